@@ -24,7 +24,10 @@ export type RunningCoordinator = {
   readonly stop: () => Promise<void>
 }
 
-/** Overrides for the hub and API limits, for benchmarks in which all hosts share one address. */
+/**
+ * Overrides for the rate and connection limits of the WebSocket hub and the API, for benchmarks in which all
+ * hosts share one IP address.
+ */
 type Limits = { readonly policy?: Partial<HubPolicy>; readonly limits?: ApiLimits }
 
 /** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */

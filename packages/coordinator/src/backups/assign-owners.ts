@@ -34,9 +34,9 @@ const deletedOwner = ({ name, deleted }: SameNameClusters, at: Time): string =>
   (deleted.find(({ deletedAt }) => at <= (deletedAt ?? 0)) ?? deleted.at(-1))?.uid ?? `${name}.deleted`
 
 /**
- * Finds the owner of a backup without a UID. The token takes precedence, because a snapshot's date comes from
- * a host's clock. A token that isn't the current cluster's belongs to the cluster that existed when it was
- * first used.
+ * Returns a function that finds which cluster owns a backup without a cluster UID. A server token of the
+ * current cluster decides first, because snapshot dates come from a host's clock. For any other token, the
+ * owner is the cluster that existed when the token's oldest snapshot was taken.
  */
 const ownerAmong = (
   all: SameNameClusters,
@@ -71,8 +71,9 @@ const assignUnowned = async (
 }
 
 /**
- * After a rollback, an older release stores backups by name again, also in a folder that has an owner. If it
- * has recreated the cluster meanwhile, the next upgrade finds them by their token.
+ * Reassigns backups that an older Drover release stored during a rollback. That release picks the folder by
+ * cluster name, so if it recreated the cluster, the new backups are in the previous cluster's folder. They
+ * are recognised by their server token.
  */
 const assignAfterRollback = async (
   context: AssignContext,

@@ -58,8 +58,8 @@ export const backupFolderOf = async (
 }
 
 /**
- * Makes a cluster the owner of the folder with its name, unless that has an owner or the cluster already has
- * a UID folder.
+ * Records a cluster as the owner of the backup folder `NAME`. Does nothing if that folder has an owner, or if
+ * the cluster already has a folder named after its UID.
  */
 export const claimFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
   if ((await readFolderOwner(root, cluster)) !== null || (await isFolder(folderByUid(root, uid)))) return

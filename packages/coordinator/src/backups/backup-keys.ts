@@ -5,8 +5,8 @@ import type { Context } from '../context/context.ts'
 import { hasSecret, readSecret, secretId, LEGACY_BACKUP_KEY_NAME } from '../store/secrets.ts'
 
 /**
- * Derives the 32-byte key with which a host encrypts one specific backup. Like transfer tickets, it is
- * derived from the key-encryption key, so nothing is stored that could be lost or leaked.
+ * Derives the 32-byte key with which a host encrypts one specific backup. Deriving it from the coordinator's
+ * key-encryption key means that no backup key is stored, so none can be lost or leaked.
  */
 export const deriveBackupKey = (kek: Uint8Array, snapshot: Snapshot): Uint8Array => {
   const info = Buffer.concat([

@@ -40,8 +40,8 @@ export type BackupStore = {
   /** Removes partial uploads that haven't grown for a week, and returns how many. */
   readonly removeStaleUploads: (now: Time) => Promise<number>
   /**
-   * Assigns backups that were stored by cluster name to the given UIDs. `owner` gets all the rest. It can be
-   * interrupted and repeated.
+   * Assigns each of `copies`, backups that were stored by cluster name only, to its cluster UID. All other
+   * backups under that name go to `owner`. It is safe to interrupt and repeat.
    */
   readonly assign: (
     owner: { readonly cluster: string; readonly uid: string },

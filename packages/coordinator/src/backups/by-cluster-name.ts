@@ -2,8 +2,8 @@ import type { FleetState } from '../state/fleet-state.ts'
 import type { BackupRef, BackupStore } from './backup-store.ts'
 
 /**
- * Wraps a backup store so that a snapshot without a UID belongs to the cluster that has, or last had, its
- * cluster name.
+ * Wraps a backup store to fill in missing cluster UIDs. The default is the UID of the most recent cluster
+ * with the snapshot's cluster name.
  */
 export const withDefaultClusterUid = (
   store: BackupStore,

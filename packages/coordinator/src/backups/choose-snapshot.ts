@@ -22,7 +22,10 @@ export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly 
 
 const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
 
-/** Servers that a restore has left behind take no snapshots, so they can't confirm any. */
+/**
+ * Whether more than one server has the data of the cluster's latest restore (the highest incarnation).
+ * Servers with older data take no snapshots, so they can't confirm another server's.
+ */
 const hasSeveralServers = ({ state }: Deps, cluster: ClusterRow): boolean => {
   const incarnations = serverIdsOf(cluster).map(
     (id) => state.hosts.get(id)?.facts?.value.facts.claim?.incarnation ?? 0,
@@ -42,10 +45,10 @@ const newestGood = async (
 }
 
 /**
- * Returns the restore point, which `--latest` uses and the status, web page and metrics show: the newest
- * snapshot without a flaw, or a misdated one as a last resort. With several servers, it prefers one that an
- * operator requested or that two servers reported, so that a compromised server can't choose it. While no
- * server is reachable, it is the one that `--latest --onto` would use.
+ * Returns the snapshot that `--latest` restores and that the status, web page and metrics show: the newest
+ * usable one, or a future-dated one as a last resort. With several servers, it prefers a snapshot that an
+ * operator requested or that two servers reported, so that one compromised server can't plant it. While no
+ * server is reachable, it returns the backup that `--latest --onto` would use.
  */
 export const restorePointOf = async (
   context: Deps,

@@ -48,7 +48,7 @@ export async function* decryptBackupFrames(
   }
 }
 
-/** Decrypts a frame, and discards the other openers once one has worked. */
+/** Decrypts a frame by trying each key's decryptor. Once one works, the others are removed from `openers`. */
 const decryptFrame = (openers: BackupDecryptor[], index: number, sealed: Uint8Array): Uint8Array | null => {
   for (const opener of openers) {
     const plain = opener.open(index, sealed)

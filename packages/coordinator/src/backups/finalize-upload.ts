@@ -32,7 +32,8 @@ export const finalizeBackupUpload = async (
     await context.withLock(async () => {
       const now = context.now()
       const { cluster, name, bytes } = snapshot
-      // The file is the source of truth, so the backup counts even if the disk has no room for its row.
+      // Record the backup in memory even if the database's disk is too full for its row, because the backup
+      // file is the source of truth.
       await commitHostReport(context, {
         backups: [
           { snapshot, since: now, from, word: await snapshotProvenanceOf(context, snapshot), checkedAt: now },

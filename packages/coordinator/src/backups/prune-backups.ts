@@ -23,8 +23,9 @@ export const backupRetentionOf = ({ state, now }: Deps, cluster: ClusterRow): Ba
 })
 
 /**
- * Returns the backups that newer ones have superseded, except those that a planned restore needs. A backup
- * that hasn't been verified since startup may be damaged, so it supersedes none.
+ * Returns the backups that newer ones have superseded, except those that a planned restore needs. Backups
+ * that haven't been verified since startup are ignored, so that a damaged one can't cause an intact one to be
+ * pruned.
  */
 export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] => {
   const needed = openRequests(context.state, cluster.name).flatMap((request) =>

@@ -15,7 +15,10 @@ const START_SETTING_KEY = 'copies-reencrypt-after'
 /** How long after an upgrade it must stay possible to roll back to the release that made these backups. */
 export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
 
-/** The first call starts the rollback period, and so does a call after the clock was set back. */
+/**
+ * Whether a rollback to the previous release must still be possible. The period starts on the first call, and
+ * starts again if the clock was set back.
+ */
 const isInRollbackPeriod = async (context: Deps): Promise<boolean> => {
   const [after, now] = [await readSetting<number>(context.db, START_SETTING_KEY), context.wallTime()]
   if (after !== null && after <= now + ROLLBACK_PERIOD_MS) return now < after

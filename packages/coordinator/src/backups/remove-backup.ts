@@ -7,7 +7,10 @@ import { patchState } from '../state/patch-state.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
-/** `mayDrop` is checked under the global lock, just before the backup is withdrawn. It may throw. */
+/**
+ * `mayDrop` can cancel the removal by returning false or throwing. It is called under the global lock, just
+ * before the backup is removed from the in-memory state.
+ */
 type RemoveOptions = { readonly why: string; readonly mayDrop?: () => boolean }
 
 /**

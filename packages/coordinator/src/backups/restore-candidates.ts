@@ -65,7 +65,10 @@ export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly Hos
 
 const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
 
-/** Rejects in advance any snapshot that the host would refuse to restore. */
+/**
+ * Returns why the host would refuse to restore a snapshot, or null. This lets the coordinator reject it in
+ * advance.
+ */
 const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Source): SnapshotFlaw | null => {
   const { cluster: of, opens, token, version, datastore } = snapshot
   if (of !== cluster.name) return refused('snapshot.cluster', `belongs to cluster ${of}`)
@@ -86,13 +89,19 @@ const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | 
     : null
 }
 
-/** A host gets a grace period to reconnect, which it needs after a coordinator restart. */
+/**
+ * Whether a host has been disconnected for longer than the grace period, which gives it time to reconnect
+ * after a coordinator restart.
+ */
 const isUnreachable = ({ state, now }: Deps, host: HostId): boolean => {
   const live = state.live.get(host)
   return live === undefined || (!live.online && now() - live.onlineAt >= UNREACHABLE_AFTER_MS)
 }
 
-/** Returns the servers that could restore right now. Without any, only a new host can, from a backup. */
+/**
+ * Returns the servers that could restore a snapshot right now. If there are none, the cluster can only be
+ * restored from a backup onto a new host.
+ */
 const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
   restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context, host))
 
@@ -115,8 +124,8 @@ const candidatesOnHost = (
 }
 
 /**
- * A backup is fetched by a server that has no different snapshot with the same name. Only that host can tell
- * whether its token decrypts it.
+ * Pairs a backup with a server that could restore it: one that has the same snapshot, or else none with that
+ * name. Unless that server has already checked the snapshot, its token is assumed to decrypt it.
  */
 export const candidatesFromBackup = (
   context: Deps,
@@ -143,8 +152,8 @@ const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
 ]
 
 /**
- * Lists each snapshot of a cluster once, newest first, from its best source: a server rather than the
- * coordinator's backup, unless the server's has a worse flaw. `seeds` are the hosts that may restore.
+ * Lists each snapshot of a cluster once, newest first. The file on a server is preferred to the coordinator's
+ * backup, unless it has a worse problem. `seeds` are the hosts that may restore.
  */
 export const listRestoreCandidates = (
   context: Deps,

@@ -1,7 +1,10 @@
 import { dirname } from 'node:path'
 import { dataFileError } from '../system/data-file-error.ts'
 
-/** Listing the backups of hundreds of clusters takes about a second. */
+/**
+ * How long startup waits for the backup folder. Listing the backups of hundreds of clusters takes only about
+ * a second.
+ */
 export const STORAGE_TIMEOUT_MS = 20_000
 
 const toStorageError = (folder: string, error: unknown): unknown => {

@@ -10,15 +10,15 @@ const macOf = (kek: Uint8Array, order: string): Uint8Array => {
 }
 
 /**
- * Creates the ticket that authorizes an order's backup transfer. It is the order id plus a MAC that only this
- * coordinator can compute, so nothing has to be stored.
+ * Creates the ticket that lets a host upload or download a backup for one step order. It is the order id plus
+ * a MAC that only this coordinator can compute, so nothing has to be stored.
  */
 export const createTransferTicket = (kek: Uint8Array, order: string): string =>
   `${order}.${toBase64Url(macOf(kek, order))}`
 
 const SCHEME = /^Ticket (ord-[a-z2-7]{16})\.([A-Za-z0-9_-]{43})$/
 
-/** The order kinds that carry a ticket: uploading a backup and downloading one. */
+/** The step kinds that need a transfer ticket: uploading a backup and downloading one. */
 export type TicketKind = 'snapshot.copy' | 'snapshot.fetch'
 
 /** Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order. */
@@ -33,7 +33,10 @@ const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
 /** A verified ticket, which authorizes the transfer of one backup for one order. */
 export type TransferTicket = { readonly order: OrderRow; readonly snapshot: Snapshot }
 
-/** Verifies the ticket in an Authorization header. Throws `copy.ticket` unless it belongs to an open order. */
+/**
+ * Verifies the backup transfer ticket in an Authorization header. Throws `copy.ticket` unless the step that
+ * it was issued for is still in progress.
+ */
 export const verifyTransferTicket = (
   { state, keys }: Pick<Context, 'state' | 'keys'>,
   header: string | undefined,

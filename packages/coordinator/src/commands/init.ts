@@ -74,7 +74,7 @@ export const runRecoverCommand = async (
   return output
 }
 
-/** Stores a new API token and returns what a profile needs. */
+/** Stores a new API token and returns the login details for the CLI. */
 const newApiToken = async (
   target: CommandTarget,
   options: { readonly owner: string; readonly role: ApiRole },

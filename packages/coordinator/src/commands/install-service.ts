@@ -11,7 +11,8 @@ export const installService = (folder: string, args: readonly string[]): number 
   const installer = join(folder, 'install-coordinator.sh')
   if (!existsSync(installer))
     throw new DroverError('request.invalid', `there is no installer in ${folder}: build a release first`)
-  // After a root npm install, the folder only gets its `node` binary the first time root runs the program.
+  // A missing `node` binary means that this isn't root: after a global npm install, the binary is only added
+  // to the folder when root first runs the program.
   if (!existsSync(join(folder, 'node')))
     throw new DroverError('request.invalid', 'this needs root: sudo drover-coordinator install')
   return spawnSync('sh', [installer, ...args], { stdio: 'inherit' }).status ?? 1

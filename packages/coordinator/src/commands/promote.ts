@@ -3,8 +3,9 @@ import { openDatabase } from '../startup/open-database.ts'
 import type { CommandTarget } from './init.ts'
 
 /**
- * Raises the stored epoch to the highest that any host has reported, so that the next startup exceeds it.
- * Returns the text to print.
+ * `promote`: raises the stored epoch (the coordinator's start counter) to the highest that any host has
+ * reported, because hosts refuse a coordinator with a lower one. It takes effect at the next startup. Returns
+ * the text to print.
  */
 export const runPromoteCommand = async (target: CommandTarget): Promise<string> => {
   const { db, close } = await openDatabase(target.dataDir, target)

@@ -27,7 +27,10 @@ const SETTINGS: Settings = {
 }
 const fixture = {} as { root: string; dataDir: DataDir; copy: string; said: string }
 
-/** `marker` is 'older' in the backup and 'newer' in the live database, which has the higher epoch. */
+/**
+ * Creates a backup and a live database that differ: the `marker` setting is 'older' in the backup and 'newer'
+ * in the live one, which also has the higher epoch.
+ */
 beforeEach(async () => {
   fixture.root = mkdtempSync(join(tmpdir(), 'drover-restore-'))
   fixture.said = ''

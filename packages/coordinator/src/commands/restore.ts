@@ -60,7 +60,10 @@ const removeAll = (file: string): void => {
   for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(file + suffix, { force: true })
 }
 
-/** Reads the backup as root, wherever it is, and writes the copy as the data directory's owner. */
+/**
+ * Copies the backup to the staging path. It reads as the current user, usually root, so that any location
+ * works, and writes as the data directory's owner.
+ */
 const copyTo = async (staged: string, file: string, root: string): Promise<void> => {
   const suffixes = existsSync(`${file}-wal`) ? ['', '-wal'] : ['']
   runAsOwnerOf(root, () => removeAll(staged))

@@ -166,7 +166,8 @@ describe('commit', () => {
       const { orders, ...others } = persistedPartOf(context.state) as Record<string, unknown>
       const { orders: stored, ...rest } = (await read()) as Record<string, unknown>
       expect(others).toEqual(rest)
-      // After a restart, the results of a host's scheduled jobs are only in `firings`, not in `orders`.
+      // Compare only `ord-` ids: a restart also loads the results of hosts' scheduled jobs, which the running
+      // state doesn't keep in `orders`.
       expect([...(orders as Map<string, OrderRow>).keys()]).toEqual(
         [...(stored as Map<string, OrderRow>).keys()].filter((id) => id.startsWith('ord-')),
       )

@@ -44,8 +44,8 @@ export type Context = {
   readonly specThread: SpecThread
   readonly log: Log
   /**
-   * The coordinator's addresses and port, used to keep firewall rules from blocking it and to let it act as a
-   * prober.
+   * The coordinator's addresses and port. They keep generated firewall rules from blocking it, and let it
+   * test a host's firewall from outside.
    */
   readonly location: CoordinatorAddress
   readonly dial: Dial
@@ -61,11 +61,11 @@ export type Context = {
   /** The hub that holds the host sessions. It is set once, when the server starts. */
   readonly hub: () => Hub
   /**
-   * The global lock. Every state change reads, decides, commits and patches under it before the next one
-   * begins.
+   * The global lock. Each state change holds it from reading the state until its commit is done, so changes
+   * never interleave.
    */
   readonly withLock: Lock
-  /** Schedules a reconcile round for a cluster that changed, or for all clusters if null. */
+  /** Schedules a pass of the reconcile loop for a cluster that changed, or for all clusters if null. */
   readonly wake: (cluster: string | null) => void
   /** Commits a single event with no other change. */
   readonly emitEvent: (event: NewEvent) => Promise<void>

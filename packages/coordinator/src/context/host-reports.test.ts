@@ -40,7 +40,7 @@ describe('buffered host reports', () => {
     expect(await stored()).toEqual(inMemory())
     const { commits } = fixture
     await flushHostReports(fixture.coordinator.context)
-    expect([commits, fixture.commits]).toEqual([2, 2]) // The hook is called before and after each commit.
+    expect([commits, fixture.commits]).toEqual([2, 2]) // Two hook calls are one commit, because the hook runs before and after each.
   })
 
   it('flushes reports when the coordinator stops', async () => {

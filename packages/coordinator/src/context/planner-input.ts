@@ -4,7 +4,7 @@ import { openOrders } from '../state/fleet-state.ts'
 import { buildPlannerView } from '../state/planner-view.ts'
 import type { Context } from './context.ts'
 
-/** Builds the planner's input for a resolved cluster from the current state. */
+/** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
 export const buildPlannerInput = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   cluster: string,

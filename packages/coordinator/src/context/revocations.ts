@@ -22,8 +22,8 @@ const read = (file: string): string[] =>
     : []
 
 /**
- * Loads the revocation file. Every addition rewrites the whole file, so a write that fails on a full disk is
- * made up by the next one.
+ * Loads the file of revoked host and token ids. Every addition rewrites the whole file, so an id that
+ * couldn't be written to a full disk is saved with the next addition.
  */
 export const openRevocations = ({ removed }: Pick<DataDir, 'removed'>): Revocations => {
   const ids = new Set(read(removed))

@@ -28,7 +28,7 @@ const advanceSeconds = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 1) await tickSite(fixture.coordinator, fixture.site)
 }
 
-/** Approves a deletion whose orders reach no host, takes a database backup, then cancels the run. */
+/** Approves a cluster deletion whose steps reach no host, takes a database backup, then cancels the run. */
 const cancelledDeletion = async () => {
   await create()
   const run = await fixture.approve(

@@ -27,9 +27,9 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
   isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
 
 /**
- * Pauses every open run and ends the orders that would be sent when their host connects, because work that is
- * open in the backup may have been cancelled or finished long ago. An expired disruptive order that was sent
- * is kept: no host will start it any more, and it blocks other changes until its host reports.
+ * Pauses every open run and cancels the steps that would be sent when their host connects, because work that
+ * is open in the backup may have ended long ago. A disruptive step that was sent and has expired stays open:
+ * no host will start it now, and it must block other changes until its host reports.
  */
 const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
   const [at, message] = [now(), createMessage('run.paused.restore')]
@@ -58,8 +58,8 @@ const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs
 }
 
 /**
- * Begins the hold that follows a database restore: stops open work and records the hosts as the database has
- * them.
+ * Pauses open runs and automatic changes after a database restore, until an admin confirms it. Also records
+ * the database's view of each host, to compare with what the hosts report.
  */
 export const beginRestoreHold = async (
   context: HoldContext,
@@ -87,8 +87,8 @@ export const beginRestoreHold = async (
 }
 
 /**
- * Loads the restore record at startup, before any host connects, and begins a hold if the database file is a
- * backup.
+ * Loads the record of the last database restore at startup, before any host connects. If the database file is
+ * marked as a backup, pauses open runs and automatic changes.
  */
 export const loadRestoreHold = async (context: HoldContext): Promise<void> => {
   context.state.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)

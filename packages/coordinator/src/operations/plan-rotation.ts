@@ -17,8 +17,9 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostW
 export type RotationOptions = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
 
 /**
- * Adds to the resolved config the certificate rotations that hosts report and a restored database lacks.
- * Hosts also count each new CA, as `desiredCertificateGeneration` does.
+ * Raises the config's certificate rotation count to the one that hosts report, which is higher after a
+ * database restore. CA rotations are subtracted first, because hosts include them in their count (see
+ * `desiredCertificateGeneration`).
  */
 const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): ResolvedConfig => {
   const { certificates = 0, ca = 0 } = resolved.rotated ?? {}

@@ -39,11 +39,17 @@ export type OrderInput = {
   readonly forecast: string | null
   readonly attempt: number
   readonly requestedBy: string
-  /** The fence, already incremented for this order. */
+  /**
+   * The host's order sequence number (fence), already incremented for this order. The host refuses a lower
+   * one.
+   */
   readonly fence: Fence
 }
 
-/** Builds and signs one order, with its secrets sealed to the host. Its fence must be stored with it. */
+/**
+ * Builds and signs the order that tells one host to run a step, with its secrets encrypted to that host's
+ * key. The caller must store the sequence number (`source.fence`) in the same commit.
+ */
 export const createOrder = async (context: Deps, source: OrderInput): Promise<OrderRow> => {
   const { action, cluster } = source
   const host = context.state.hosts.get(action.host)

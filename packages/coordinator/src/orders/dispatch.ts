@@ -25,8 +25,8 @@ type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 const OBSERVE_PACE: ToAgentBody<'observe'> = { everyMs: 1000, forMs: 120_000 }
 
 /**
- * The approved actions to turn into orders. `run` is null for actions that serve a request or routine
- * maintenance.
+ * The approved steps to sign and send to hosts. `run` is null for steps outside any run, such as a requested
+ * snapshot or routine maintenance.
  */
 export type OrderBatch = {
   readonly cluster: Pick<ClusterRow, 'name' | 'settled'>
@@ -38,7 +38,10 @@ export type OrderBatch = {
 const planHashOf = async ({ db }: Deps, run: RunRow | null): Promise<string | null> =>
   run === null ? null : readPlanHash(db, run.forecast)
 
-/** New orders and the fences that they increment, which must be committed together. */
+/**
+ * Newly signed step orders and their hosts' incremented sequence numbers (fences), which must be committed
+ * together.
+ */
 export type NewOrders = { readonly orders: readonly OrderRow[]; readonly fences: readonly Fence[] }
 
 /**
@@ -75,7 +78,7 @@ export const sendNewOrders = async (context: Deps, { orders }: NewOrders): Promi
   for (const order of orders) await sendOrder(context, order)
 }
 
-/** Signs, commits and sends orders that come with no other change. */
+/** Signs, commits and sends step orders, for callers that have nothing else to commit with them. */
 export const dispatchOrders = async (context: Deps, options: OrderBatch): Promise<NewOrders> => {
   const created = await createOrders(context, options)
   await commit(context, created)
@@ -84,16 +87,16 @@ export const dispatchOrders = async (context: Deps, options: OrderBatch): Promis
 }
 
 /**
- * Sends an order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
- * sent first, so a queued order is known never to have left and can be withdrawn. While two machines share
- * the host's key, nothing is sent or resent to either.
+ * Sends a step order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
+ * sent before sending, so an order that is still queued has never left and is safe to withdraw. Nothing is
+ * sent while two machines share the host's key.
  */
 export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> => {
   const session = context.hub().session(order.host)
   const host = context.state.hosts.get(order.host)
   if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return
-  // A newly opened session may belong to a clone. The session's open handler checks that and then sends the
-  // orders.
+  // Skip a session whose boot id hasn't been recorded yet, because it may come from a cloned machine. The
+  // handler for new sessions checks that, then sends the orders.
   if (context.state.live.get(order.host)?.boot !== bootIdOf(session)) return
   const sent: OrderRow = {
     ...order,

@@ -13,7 +13,10 @@ import { sendOrder } from './dispatch.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
-/** An upload or a request waits this long for an unreachable host. Then another server may take it over. */
+/**
+ * How long a backup upload or a non-disruptive step outside a run waits for an unreachable host. After that,
+ * another server may take it over.
+ */
 const UNREACHABLE_MS = 60_000
 
 /** Whether an approved plan has given up on the host: it was replaced, or a deletion or restore excludes it. */
@@ -28,7 +31,7 @@ const isLost = (state: FleetState, name: string, host: HostId): boolean => {
   ].includes(host)
 }
 
-/** Why an order's host can't be waited for any longer, or null. */
+/** Returns why to stop waiting for the host of a step order, or null to keep waiting. */
 const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {
   if (!state.hosts.has(order.host)) return 'removed'
   const live = state.live.get(order.host)
@@ -39,9 +42,9 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
 }
 
 /**
- * Returns the order as abandoned, or nothing if it is still awaited. A disruptive step that is merely late
- * may be running on an unreachable host. Its `endedAt` stays null, so the planner keeps counting it as the
- * cluster's one change until the host reports the result, is removed or is declared lost.
+ * Returns the step order marked as abandoned, or an empty list if it is still awaited. A disruptive step that
+ * only missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in
+ * the cluster until the host reports the result, is removed or is declared lost.
  */
 const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()
@@ -56,7 +59,9 @@ const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
 const unfinishedOrders = ({ orders }: FleetState): OrderRow[] =>
   [...orders.values()].filter(({ endedAt }) => endedAt === null)
 
-/** Makes sure that every order ends: abandons those whose host is gone or whose deadline has passed. */
+/**
+ * Abandons the step orders whose host is gone or whose deadline has passed, so that none is awaited forever.
+ */
 export const expireOrders = async (context: Deps): Promise<void> => {
   const { state: fleet } = context
   if (unfinishedOrders(fleet).length === 0) return
@@ -70,8 +75,9 @@ export const expireOrders = async (context: Deps): Promise<void> => {
     })
     await commit(context, { orders, events })
     for (const { cluster } of orders) context.wake(cluster)
-    // A connected host answers an expired order with its result or a refusal, and either ends it. An order
-    // can still be queued for a connected host if the disk was full when it should have been sent.
+    // Resend expired orders that are still open: a connected host replies with the result or a refusal, which
+    // closes them. Also send orders that are still queued, which happens if the disk was full when they
+    // should have been sent.
     for (const order of unfinishedOrders(fleet))
       if (orders.includes(order) || order.state.kind === 'queued') await sendOrder(context, order)
   })

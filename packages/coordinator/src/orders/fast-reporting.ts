@@ -4,8 +4,8 @@ import type { Context } from '../context/context.ts'
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
 
 /**
- * How often etcd members report during a membership change, and for how long per request. The request is
- * renewed at half time.
+ * During an etcd membership change, servers report every 250 ms. Each request to do so lasts 20 s and is
+ * renewed halfway through.
  */
 const MEMBERSHIP_PACE = { everyMs: 250, forMs: 20_000 } as const
 /** For mere restarts, faster reporting gains nothing and takes CPU from k3s while it starts. */
@@ -37,8 +37,8 @@ export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): 
 }
 
 /**
- * Keeps a connected server reporting at the faster rate. Returns since when it has, or null if it isn't
- * connected.
+ * Asks a connected server to keep reporting at the faster rate. Returns when its fast reporting began, or
+ * null if it isn't connected.
  */
 const renewFastReporting = (context: Deps, host: HostId, plan: Plan): Time | null => {
   const { state, now, log } = context
@@ -55,9 +55,9 @@ const renewFastReporting = (context: Deps, host: HostId, plan: Plan): Time | nul
 }
 
 /**
- * Has all servers report up to four times a second, because etcd membership changes only use facts less than
- * 5 s old. Returns the servers whose facts are older but that still have time to respond. Deciding now would
- * wrongly treat them as unreachable.
+ * Asks all servers to report up to four times a second, because etcd membership changes need reports less
+ * than 5 s old. Returns the servers with older reports that still have time to respond. The caller should
+ * wait for those, or the planner would treat them as unreachable.
  */
 export const requestFastReporting = (
   context: Deps,

@@ -18,7 +18,7 @@ const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] }
 const bare = buildPlannerInput({ hosts, spec }).input
 const resolved = convergedInput(bare)
 
-/** Lists the CA that each order of the next round carries. */
+/** Lists the CA hash that each of the planner's next steps would be sent with. */
 const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
   planRound(input).actions.map((action) => {
     const params = buildOrderParams(action, { settled: null, ca, capability: 2 }) as { readonly ca?: string }

@@ -18,10 +18,10 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
   (kind === 'k3s.start' && (params.role === 'agent' || !params.initialises))
 
 /**
- * Builds the params that an action's order carries, without optional ones that the host's Drover agent
- * doesn't know. A member digest is expanded to the member list, which the agent also checks; this throws if
- * the members aren't the approved ones. Joining hosts get the expected CA, which no plan could name because
- * it doesn't exist until the first server starts.
+ * Builds the params sent to a host for a step, leaving out optional ones that its Drover agent is too old
+ * for. Firewall steps get the member list in addition to its digest; this throws if the list isn't the
+ * approved one. Joining hosts get the cluster's CA hash, which the plan can't contain because the CA doesn't
+ * exist until the first server starts.
  */
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)

@@ -1,7 +1,7 @@
 import type { HostId } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 
-/** Returns false if the host isn't connected. */
+/** Asks one host to send a fresh inventory. Returns false if it isn't connected or the send fails. */
 export const sendRefresh = async (context: Pick<Context, 'hub'>, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
   if (session === undefined || session.state !== 'active') return false

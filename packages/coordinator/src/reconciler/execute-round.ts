@@ -24,7 +24,9 @@ type Deps = CommitDeps &
     'epoch' | 'backups' | 'uploads' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'emitEvent'
   >
 
-/** A cluster's decided round, and its run as it was before the round. */
+/**
+ * The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass.
+ */
 export type DecidedRound = {
   readonly cluster: ClusterRow
   readonly run: RunRow | null
@@ -32,8 +34,8 @@ export type DecidedRound = {
 }
 
 /**
- * Commits a round's decisions in one transaction, then sends its orders and emits events for what has ended.
- * A round that changes nothing commits nothing.
+ * Commits the decisions of one planner pass in a single transaction, then sends the steps to the hosts and
+ * emits events if the run's state changed. If nothing changed, nothing is committed.
  */
 export const executeRound = async (context: Deps, decided: DecidedRound): Promise<void> => {
   const { cluster, run: before, round } = decided
@@ -57,7 +59,10 @@ export const executeRound = async (context: Deps, decided: DecidedRound): Promis
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
 }
 
-/** Returns the change to a cluster's stored waits, or none if they are unchanged. */
+/**
+ * Returns the update to the stored list of what a cluster is waiting for, or nothing if the list is
+ * unchanged.
+ */
 const changedWaits = (
   { state }: Deps,
   cluster: string,

@@ -24,8 +24,8 @@ type Deps = CommitDeps &
   Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'hub' | 'withLock'>
 
 /**
- * A host that has refused uploads is skipped until its backoff ends, because another server may have the same
- * snapshot.
+ * Whether a host can be asked to upload a backup. One that has refused uploads is skipped until its backoff
+ * ends, so that another server with the same snapshot can be used.
  */
 const canUpload = ({ state, now }: Deps, host: HostId): boolean =>
   state.hosts.get(host)?.state === 'active' &&
@@ -62,9 +62,9 @@ const keyOf = ({ snapshot }: HostSnapshot): string =>
   `${snapshot.cluster} ${snapshot.name} ${snapshot.sha256}`
 
 /**
- * Orders uploads of a cluster's good snapshots, newest first and one at a time. Uploads change nothing on the
- * host, so they need no plan, approval or run. This runs under the global lock, so it leaves deleting files
- * to the pruning task.
+ * Tells servers to upload a cluster's good snapshots as backups, newest first and one at a time. Uploads
+ * change nothing on the host, so they need no approval. Old backups are left to the pruning task, because
+ * this runs under the global lock.
  */
 export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state } = context

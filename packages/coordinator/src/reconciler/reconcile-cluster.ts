@@ -27,7 +27,10 @@ type Deps = ChangeDeps &
   PlanningDeps &
   Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'dial' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
 
-/** Runs one round for a cluster: reads the state, decides, commits and sends orders. */
+/**
+ * Reconciles a cluster once: reads the state, runs the planner, commits its decisions and sends the steps to
+ * the hosts.
+ */
 export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) return
@@ -36,21 +39,22 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
   const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
-  // The servers' next reports trigger the next round.
+  // Don't plan on stale etcd status. The servers' next reports wake the loop again.
   if (isPaced && awaitsServers(context, cluster, plan)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
   const round = await restrictRoundAfterRestore(context, cluster, decideRound(input, run, plan))
   context.state.plans.set(name, round.plan)
   await executeRound(context, { cluster, run, round })
-  // An upload occupies its host, so it isn't begun while a run makes progress.
+  // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isRunStalled(context.state, name, context.now()))
     await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
 }
 
 /**
- * Whether a run changes etcd members and isn't just waiting for its upgrade window, which can take days. Once
- * there is work again, it is decided on fresh reports.
+ * Whether the servers should report at the faster rate: the plan changes etcd members, and the run isn't just
+ * waiting for its upgrade window, which can take days. As soon as it has other work, this is true again, so
+ * that work is planned on fresh reports.
  */
 const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   if (!changesEtcdMembers(plan)) return false
@@ -60,8 +64,8 @@ const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boo
 }
 
 /**
- * Whether servers have yet to report. If no round has been planned since startup, this records the wait so
- * that the status shows it.
+ * Requests faster reports and returns whether any server's is still awaited. If the planner hasn't run for
+ * this cluster since startup, it also records that wait so that the status shows it.
  */
 const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   const awaited = requestFastReporting(context, cluster.settled.roles, plan)
@@ -76,15 +80,14 @@ const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean 
   return awaited.length > 0
 }
 
-/** The run of a cluster that may still send something, or null. */
+/** Returns the cluster's run if it may still send steps, otherwise null. */
 const openRun = (context: Deps, cluster: string): RunRow | null => {
   const run = context.state.runs.get(cluster)
   return run !== undefined && isRunActive(run) ? run : null
 }
 
 /**
- * Returns a run's approved plan. It is cached for all rounds of the run, because it may be large and never
- * changes.
+ * Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes.
  */
 const approvedPlanOf = async ({ db, state: { cache: known } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = known.approved.get(run.cluster)

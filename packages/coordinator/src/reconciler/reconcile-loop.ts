@@ -15,15 +15,15 @@ const SLOTS_PER_POLL = 20
 const IDLE_POLL_FACTOR = 3
 
 /**
- * Reconciles a cluster soon after each wake-up, one round at a time and at most four times a second per
- * cluster.
+ * Reconciles a cluster soon after each wake-up. Passes for one cluster never overlap, and start at most four
+ * times a second.
  */
 export type ReconcileLoop = {
   readonly wake: (cluster: string | null) => void
   readonly stop: () => Promise<void>
 }
 
-/** `failed` is the error of the last round, or null if it succeeded. */
+/** The reconcile timing of one cluster. `failed` is the error of its last pass, or null if that succeeded. */
 type ClusterSchedule = {
   last: number
   timer: NodeJS.Timeout | null
@@ -39,7 +39,7 @@ type ClusterSchedule = {
 export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   const schedules = new Map<string, ClusterSchedule>()
   let stopped = false
-  // Wake-ups happen while the lock is held, so the round must start outside that async context.
+  // `wake` is called while the global lock is held, so start each pass outside the caller's async context.
   const runOutsideLock = AsyncLocalStorage.snapshot()
   const scheduleOf = (cluster: string): ClusterSchedule => {
     const schedule = schedules.get(cluster) ?? {
@@ -103,14 +103,17 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   }
 }
 
-/** The round that the status shows when planning fails, in place of outdated waits. */
+/**
+ * Builds a planner result that contains only the planning error, so that the status shows it instead of the
+ * outdated previous result.
+ */
 const failedRound = (cluster: string, message: string): Round => ({
   actions: [],
   waits: [],
   findings: [{ level: 'fatal', said: createMessage('finding.no-plan', { cluster, message }), on: [] }],
 })
 
-/** Returns the clusters that are due in the given slot, counted from startup. */
+/** Returns the clusters to poll on this timer tick. `slot` counts the ticks since startup. */
 const clustersDueIn = ({ clusters, runs, requests }: FleetState, slot: number): readonly string[] => {
   const withRequests = new Set([...requests.values()].map(({ cluster }) => cluster))
   return [...clusters.keys()].filter((name, index) => {

@@ -26,7 +26,8 @@ const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> 
     .filter((holder) => canReportTokens(holder) && holder.isRunning)
     .toSorted((a, b) => revisions(b) - revisions(a))
   const { at = -Infinity, count = 0 } = state.recovery.tokenReads.get(cluster.name) ?? {}
-  // A server that has reconnected may have been fixed.
+  // Retry immediately on a server that has reconnected since the last attempt, because it may have been
+  // fixed.
   const reconnected = servers.find(({ host }) => (state.live.get(host.id)?.onlineAt ?? 0) > at)
   const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
   const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
@@ -54,8 +55,9 @@ const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecis
 })
 
 /**
- * Even without a run, the reconciler wipes a lost host when it returns. After a database restore that host
- * may be a member again, so only orders for an operator's requests are sent.
+ * While a database restore is unconfirmed and no run is open, sends only the steps that an operator
+ * requested. Otherwise the reconciler could wipe a host that the old database lists as lost but that is a
+ * member again.
  */
 const restrictDuringHold = (round: RoundDecision): RoundDecision =>
   withFinding(
@@ -66,9 +68,9 @@ const restrictDuringHold = (round: RoundDecision): RoundDecision =>
   )
 
 /**
- * Removes from a round whatever a coordinator with an outdated database must not do. While the hosts use
- * tokens that it lacks, it requests them from a server and skips rounds that would write tokens, so the run
- * waits.
+ * Removes from the planner's decisions whatever is unsafe with an outdated database. If the hosts use k3s
+ * tokens that the coordinator lacks, it requests them from a server, and makes a run that would write tokens
+ * wait until they arrive.
  */
 export const restrictRoundAfterRestore = async (
   context: Deps,

@@ -7,9 +7,12 @@ import { queryHost } from './query-host.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
 
-/** Minimum time between two audit log heads sent to one host, because each is a write to its disk. */
+/** Minimum time between two audit log hashes sent to one host, because each is a write to its disk. */
 const HEAD_INTERVAL_MS = 300_000
-/** How many hosts are queried for their stored heads. The longest-enrolled ones are chosen. */
+/**
+ * How many hosts are asked for the audit log hashes that they have stored. The longest-enrolled ones are
+ * chosen.
+ */
 const MAX_QUERIED_HOSTS = 5
 
 const auditCapableHosts = ({
@@ -21,7 +24,10 @@ const auditCapableHosts = ({
     return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
   })
 
-/** Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet. */
+/**
+ * Returns a function that sends the hash of the newest audit log entry (the head) to each connected host that
+ * doesn't have it yet.
+ */
 export const createAuditHeadSender = (context: Deps): (() => Promise<void>) => {
   const lastSent = new WeakMap<HubSession, AuditHead>()
   return async () => {
@@ -30,12 +36,15 @@ export const createAuditHeadSender = (context: Deps): (() => Promise<void>) => {
       const { seq = 0, at = -Infinity } = lastSent.get(session) ?? {}
       if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
       lastSent.set(session, head)
-      session.send('audit.keep', head).catch(() => undefined) // If this fails, the host's next session gets the head again.
+      session.send('audit.keep', head).catch(() => undefined) // On failure, the hash is resent when the host reconnects.
     }
   }
 }
 
-/** Heads from before the host enrolled belong to another coordinator's log, so they are dropped. */
+/**
+ * Asks a host for its stored audit log hashes, or returns null if it doesn't answer. Hashes from before it
+ * enrolled are dropped, because they belong to another coordinator's log.
+ */
 const headsOf = (context: Deps, host: HostRow): Promise<AuditHead[] | null> =>
   queryHost(context, host, {
     t: 'audit.read',
@@ -46,7 +55,7 @@ const headsOf = (context: Deps, host: HostRow): Promise<AuditHead[] | null> =>
     throw error
   })
 
-/** Queries a few hosts for the audit log heads that they have stored. */
+/** Asks a few hosts for the audit log hashes that they have stored. */
 export const queryAuditWitnesses = (context: Deps): Promise<HostAuditHeads[]> =>
   Promise.all(
     auditCapableHosts(context)

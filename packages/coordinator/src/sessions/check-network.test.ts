@@ -22,7 +22,10 @@ describe('network check between hosts', () => {
     NetworkCheckSchema.parse(await apiRequest('POST /api/v1/clusters/home/network-check'))
   const cluster = () => requireCluster(fixture.coordinator.context, 'home')
 
-  /** Moves the cluster's nodes to loopback addresses and lets one host per argument probe there. */
+  /**
+   * Moves the cluster's nodes to loopback addresses, and enables real network probes on one host for each
+   * argument.
+   */
   const enableProbes = (...changes: readonly Parameters<typeof enablePathProbes>[2][]) => {
     const endpoints = fixture.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
     const node = Object.fromEntries(endpoints.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))

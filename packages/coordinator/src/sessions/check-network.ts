@@ -94,8 +94,8 @@ export const checkNetwork = async (
 }
 
 /**
- * Finds blocked network paths that would keep a spec's new hosts from joining. Paths into a firewall that the
- * run will open are skipped, because the firewall trial probes them.
+ * Finds blocked network paths that would keep a spec's new hosts from joining. It skips paths to hosts whose
+ * firewall the run will configure, because those are tested when the new rules are applied.
  */
 export const findBlockedJoins = async (
   context: Deps,

@@ -13,7 +13,10 @@ type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub' | 
 type BootHistory = { readonly seen: readonly string[]; readonly at: Time }
 
 const MAX_BOOTS = 8
-/** An agent reconnects within a minute, so one that hasn't for two minutes is gone. */
+/**
+ * How long until a cloned machine is assumed gone. A running Drover agent reconnects within a minute, so two
+ * minutes is enough.
+ */
 const CLONE_GONE_AFTER_MS = 120_000
 
 const keyOf = (host: HostId): string => `boots/${host}`

@@ -46,7 +46,10 @@ export const handleOrderReport = (context: Deps, host: HostId, report: OrderRepo
     else patchState(context.state, { orders: [{ ...order, state }] })
   })
 
-/** Commits an order's result, its effect on the run and the answer to its request in one transaction. */
+/**
+ * Commits a step's result in one transaction with the resulting update to its run, or to the operator's
+ * request that it served.
+ */
 const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
@@ -62,15 +65,15 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
     requests: [retry, answered].filter((request) => request !== null),
     events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said: message }],
   })
-  if (order.run !== null) context.state.cache.steps.delete(order.run) // The result may arrive after the run has ended.
+  if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
   await storeReportedTokens(context, order)
   if (isCurrent && isBackupUploadOrder(order)) recordUploadResult(context.state, order)
   context.wake(order.cluster)
 }
 
 /**
- * A late result may belong to a deleted cluster. Data stored by cluster name must not pass to a new cluster
- * with that name.
+ * Whether a step order belongs to the cluster that has this name now. A late result from a deleted cluster
+ * must not change data of a new cluster with the same name.
  */
 const belongsToCurrentCluster = async ({ db, state }: Deps, { id, cluster }: OrderRow): Promise<boolean> =>
   state.clusters.has(cluster) && (await readOwningCluster(db, 'orders', id)) !== null
@@ -97,8 +100,8 @@ const advanceRun = (
 }
 
 /**
- * Closes the order's request: as done, with the sealed result in the case of a kubeconfig, or as refused with
- * the host's message.
+ * Closes the operator's request that a step served: as done, with the encrypted result in the case of a
+ * kubeconfig, or as refused with the host's error message.
  */
 const closeRequestOf = (context: Deps, order: OrderRow): ClosedRequest | null => {
   const request = order.request === null ? undefined : context.state.requests.get(order.request)

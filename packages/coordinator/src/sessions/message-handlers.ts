@@ -146,8 +146,8 @@ const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): S
   facts !== null && isSame(facts.value, reported) ? facts.value : reported
 
 /**
- * The nodes of one reading are a single object, so an identity check avoids comparing a thousand nodes every
- * second.
+ * Compares two host reports. An unchanged Node list is the same object, so an identity check avoids comparing
+ * a thousand Nodes every second.
  */
 const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
   const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
@@ -159,7 +159,7 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
 const hasEndedOrder = (context: Deps, host: HostId): boolean =>
   [...context.state.orders.values()].some((order) => order.host === host && order.endedAt !== null)
 
-/** An ended order stays in memory only until its host has reported newer facts and its run is over. */
+/** Drops a host's finished step orders from memory once it has reported newer facts and their run is over. */
 const evictEndedOrders = (context: Deps, host: HostRow): void => {
   const { state } = context
   const seenAt = host.facts?.seenAt ?? 0

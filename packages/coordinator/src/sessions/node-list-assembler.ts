@@ -1,14 +1,14 @@
 import type { ObservedNode, NodesMessage } from '@drover/protocol'
 
 /**
- * Reassembles the multi-part list of Kubernetes nodes that one session reports. A part with another reading
- * number or part count starts over.
+ * Reassembles the list of Kubernetes Nodes that a server sends in several parts. `reading` numbers each
+ * version of the list; a part with a different number or part count discards the incomplete list.
  */
 export type NodeListAssembler = {
   readonly take: (message: NodesMessage) => void
   /**
-   * Returns a reading's nodes by name, always as the same object, or null unless all parts of that reading
-   * arrived.
+   * Returns the Nodes of the given list version by name, always as the same object, or null unless all its
+   * parts have arrived.
    */
   readonly whole: (reading: number) => Readonly<Record<string, ObservedNode>> | null
 }
@@ -19,7 +19,7 @@ type PartialReading = {
   readonly got: Map<number, readonly ObservedNode[]>
 }
 
-/** Creates an empty assembler, which holds at most one complete reading and one partial one. */
+/** Creates an empty assembler, which holds at most one complete Node list and one partial one. */
 export const createNodeListAssembler = (): NodeListAssembler => {
   let pending: PartialReading | null = null
   let latest: { readonly reading: number; readonly nodes: Readonly<Record<string, ObservedNode>> } | null =

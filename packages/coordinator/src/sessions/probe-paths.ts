@@ -21,7 +21,10 @@ export type PathProbeOptions = {
   readonly withinMs: number
 }
 
-/** The probed paths, and what was listening on each host that took part throughout. */
+/**
+ * The results for each network path between two hosts, and the listening ports of each host that answered
+ * both before and after the probes.
+ */
 export type ProbeResult = {
   readonly probed: readonly ProbedPath[]
   readonly listening: ReadonlyMap<HostId, ProbeListeners>
@@ -33,7 +36,7 @@ type ListeningByHost = ProbeResult['listening']
 /** Time for a host to report what is listening, and to finish a probe that started within the window. */
 const TIMEOUTS_S = { listen: 3, path: 9 } as const
 
-/** An offline or slow host is left out of the result. */
+/** Turns a host's offline or timeout error into an empty result, so that the check continues without it. */
 const emptyOnHostError = (error: unknown): readonly never[] => {
   if (error instanceof DroverError) return []
   throw error

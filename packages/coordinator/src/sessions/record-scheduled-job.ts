@@ -24,8 +24,9 @@ const STEP_KINDS = {
 } as const satisfies Record<ScheduledJob['what'], string>
 
 /**
- * Stores the result of a job that a host ran on its own schedule, as an order row although no order was sent.
- * It is recorded once and only for the reporting host, and dropped if the host has no cluster.
+ * Stores the result of a job that a host ran on its own schedule, such as a snapshot. It goes in the table of
+ * step orders, although the coordinator sent none. Duplicates and results from hosts without a cluster are
+ * dropped.
  */
 export const recordScheduledJob = async (context: Deps, host: HostId, report: OrderReport): Promise<void> => {
   const job = parseScheduledJobId(report.order)

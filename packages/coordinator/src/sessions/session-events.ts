@@ -53,8 +53,8 @@ const handleOpen = async (context: Deps, session: HubSession): Promise<void> => 
     ...context.state.live.get(id),
     boot,
   })
-  // Send pending orders before the host counts as online, so that newer ones never overtake them. On a full
-  // disk, queued ones stay queued, and `expireOrders` sends them once there is room.
+  // Send pending step orders before the host counts as online, so that newer ones never overtake them. If the
+  // disk is full, unsent orders stay queued until `expireOrders` can send them.
   await resendOpenOrders(context, id).catch((error: unknown) => {
     if (!isDiskFault(error)) throw error
   })

@@ -10,7 +10,10 @@ import type { SpecJobs } from './spec-worker.ts'
 /** The code of spec-worker.ts, inlined by the bundler. Undefined when running from source. */
 declare const BUNDLED_SPEC_WORKER: string | undefined
 
-/** Keeps large YAML off the event loop. The planner is synchronous, and finds the results in its caches. */
+/**
+ * Parses and renders large YAML in a worker thread, to keep it off the event loop. The results go into
+ * caches, where the synchronous planner finds them.
+ */
 export type SpecThread = {
   /** Like `parseSpec`, and also caches the manifests' summaries. */
   readonly parse: (...input: Parameters<typeof parseSpec>) => Promise<ParsedSpec>
@@ -70,7 +73,7 @@ const createRunner = (): RunJob => {
     })
 }
 
-/** See {@link SpecThread}. The thread starts with the first large input. */
+/** Creates the YAML parser and renderer. Its worker thread starts with the first large input. */
 export const createSpecThread = (): SpecThread => {
   const run = createRunner()
   return {

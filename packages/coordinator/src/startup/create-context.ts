@@ -34,19 +34,19 @@ export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
   readonly assetsFolder: string
   readonly version: string
   readonly log: Log
-  /** See Context. Defaults to a monotonic clock anchored to `wallTime` at startup. */
+  /** Monotonic Unix time in milliseconds. Defaults to a clock anchored to `wallTime` at startup. */
   readonly now?: () => number
-  /** See Context. Defaults to `now` if given, otherwise to the system clock. */
+  /** The system clock in Unix milliseconds. Defaults to `now` if given, otherwise to `Date.now`. */
   readonly wallTime?: () => number
   /** This machine's IP addresses. Empty if unknown. */
   readonly addresses?: readonly string[]
-  /** See Context. Defaults to a folder in the data directory. */
+  /** Storage for snapshot backups. Defaults to a folder in the data directory. */
   readonly backups?: BackupStore
-  /** See Context. Defaults to querying the file system. */
+  /** Returns the free disk space at a path. Defaults to querying the file system. */
   readonly freeBytes?: Context['freeBytes']
   /** HTTP proxies for fetching k3s releases. Defaults to none. */
   readonly proxies?: ProxySettings
-  /** See Context. Defaults to 8 s. */
+  /** How long a plan request waits for hosts to respond or become idle. Defaults to 8 s. */
   readonly hostWaitTimeoutMs?: number
 }
 
@@ -58,7 +58,10 @@ export type OpenedContext = {
   readonly setHub: (hub: Hub) => void
 }
 
-/** Opens the database, loads the state and increments the epoch. It doesn't start listening or planning. */
+/**
+ * Opens the database, loads the state and increments the coordinator's start counter (epoch). It doesn't
+ * start listening or planning.
+ */
 export const createContext = async (options: StartOptions): Promise<OpenedContext> => {
   const {
     dataDir: home,
@@ -123,8 +126,8 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
 }
 
 /**
- * Merges the revocations in the database and in the revocation file in both directions, because either may be
- * older.
+ * Syncs the revoked host and token ids between the database and the revocation file in both directions,
+ * because either may be out of date.
  */
 const syncRevocations = async (
   { db }: OpenedDatabase,

@@ -1,7 +1,7 @@
 import type { Context } from '../context/context.ts'
 import type { RunningCoordinator } from '../start.ts'
 
-/** A smaller skew doesn't matter in displayed times. */
+/** The system clock change that triggers a restart. A smaller one isn't noticeable in displayed times. */
 const MAX_CLOCK_SKEW_MS = 5_000
 const CHECK_INTERVAL_MS = 60_000
 

@@ -10,9 +10,9 @@ import type { HostRow } from '../store/hosts.ts'
 import { isCloned, isHostOnline, type FleetState } from './fleet-state.ts'
 
 /**
- * The hash of a cluster's CA. `other` is a server that reports a different one, and `awaited` is a server
- * that will report it while none is known. k3s writes the CA shortly after its API responds, and an unhealthy
- * or unreachable server isn't trusted meanwhile.
+ * The hash of a cluster's CA, or null while it is unknown. `other` is a server that reports a conflicting CA.
+ * `awaited` is a server expected to report the CA, which is unknown until k3s has written it and a healthy,
+ * connected server has reported it.
  */
 export type ClusterCa = {
   readonly hash: string | null
@@ -21,8 +21,9 @@ export type ClusterCa = {
 }
 
 /**
- * On etcd, a server counts as soon as it is a voter, as it does for the next joiners. Its systemd unit may
- * take a few more seconds to become active.
+ * Whether a server is up, so that the CA it reports can be trusted. On etcd it only has to be a voter, the
+ * same condition that lets the next server join, because its systemd unit may take a few more seconds to
+ * become active.
  */
 const isServing = ({ k3s, etcd }: ReportedFacts): boolean => {
   if (k3s?.role !== 'server') return false
@@ -38,8 +39,8 @@ type CaReport = {
 }
 
 /**
- * Returns the CA that a server of this incarnation reports, whether its Drover agent can report one, and
- * whether it is trusted now.
+ * Returns the CA that a server reports, whether its Drover agent can report one, and whether the server is up
+ * and so trusted. Empty unless the server's restore counter (incarnation) is the cluster's.
  */
 const caReportOf = (state: FleetState, id: HostId, incarnation: number): readonly CaReport[] => {
   const host = state.hosts.get(id)
@@ -73,7 +74,10 @@ export const clusterCaOf = (
   }
 }
 
-/** Whether k3s on a host sends its token only to servers with this CA. Empty if that is unknown. */
+/**
+ * Returns `{ pinned }`: whether a host's k3s token contains this CA hash, so that k3s sends it only to
+ * servers with that CA. Returns `{}` if that is unknown.
+ */
 export const caPinStatusOf = (
   { hash }: Pick<ClusterCa, 'hash'>,
   { facts }: HostRow,
@@ -83,8 +87,8 @@ export const caPinStatusOf = (
 }
 
 /**
- * Returns the CA hash that an order writes into a host's tokens: the cluster's or, while that is unknown, the
- * one already pinned.
+ * Returns the CA hash to write into a host's k3s tokens: the cluster's or, while that is unknown, the one
+ * that they already contain.
  */
 export const caHashForHost = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null =>
   ca.hash ?? facts?.value.facts.trust?.pinned ?? null

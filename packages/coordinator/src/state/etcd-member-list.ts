@@ -33,8 +33,8 @@ const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListR
 type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[]
 
 /**
- * Returns the members promoted since a time. A promotion only ends once its server lists the voter, so its
- * result is as reliable as the next facts and arrives sooner.
+ * Returns the etcd members that were promoted to voter after a given time. A promotion step only succeeds
+ * once etcd lists the voter, so its result is as reliable as the next status report and arrives sooner.
  */
 const promotedSince = (
   state: FleetState,

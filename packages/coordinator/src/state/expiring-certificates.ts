@@ -5,8 +5,8 @@ import type { FleetState } from './fleet-state.ts'
 
 const DAY_MS = 86_400_000
 /**
- * k3s renews its certificates when it starts within 120 days of their expiry, so within this period a restart
- * always helps.
+ * How early to warn about expiring certificates. k3s renews those within 120 days of expiry when it starts,
+ * so a restart always fixes this warning.
  */
 const LEAF_WARNING_MS = 90 * DAY_MS
 /** Warn early, because new CAs need a separate plan and restarts of everything. */

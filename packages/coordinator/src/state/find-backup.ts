@@ -7,7 +7,10 @@ import type { FleetState } from './fleet-state.ts'
 const MAX_NAME_LENGTH = 63
 const CHECKSUM_DIGITS = 8
 
-/** A snapshot's name with the start of its checksum. It is a valid snapshot name, so every route takes it. */
+/**
+ * Returns a snapshot's name with the start of its checksum appended, to make it unique. The result is a valid
+ * snapshot name, so every API route accepts it.
+ */
 const longName = ({ name, sha256 }: Snapshot): string =>
   `${name.slice(0, MAX_NAME_LENGTH - CHECKSUM_DIGITS - 1)}.${sha256.slice(0, CHECKSUM_DIGITS)}`
 
@@ -24,11 +27,17 @@ const isAmbiguous = (state: FleetState, backup: EarlierClusterBackup): boolean =
   )
 }
 
-/** The name under which an earlier cluster's backup is listed: its own, unless that is ambiguous. */
+/**
+ * Returns the name to list for a backup of a deleted cluster whose name was reused: its snapshot name, with a
+ * checksum suffix if that is ambiguous.
+ */
 export const listedBackupName = (state: FleetState, backup: EarlierClusterBackup): string =>
   isAmbiguous(state, backup) ? longName(backup.snapshot) : backup.snapshot.name
 
-/** Finds an earlier cluster's backup by its listed name. A token restricted to one cluster finds none. */
+/**
+ * Finds a backup of a deleted cluster whose name was reused, by its listed name. Callers whose API token is
+ * restricted to one cluster find none.
+ */
 export const findEarlierClusterBackup = (
   state: FleetState,
   principal: Pick<Principal, 'cluster'>,

@@ -1,8 +1,8 @@
 import type { HostId, Message, Time, Prober } from '@drover/protocol'
 
 /**
- * A probe requested from one prober: its time, target address and ports, and the ports reached. A null `id`
- * means that it must be retried.
+ * One machine's connection test through a host's new firewall rules: when it was requested, the target
+ * address and ports, and the ports reached. A null `id` means that it must be retried.
  */
 export type TrialProbe = {
   readonly id: string | null
@@ -14,8 +14,8 @@ export type TrialProbe = {
 }
 
 /**
- * The firewall rules on trial on a host, and the probe results so far. It is kept only in memory, so probes
- * are repeated after a restart.
+ * A host's new firewall rules that are being tested from outside, and the test results so far. It is kept
+ * only in memory, so the tests are repeated after a restart.
  */
 export type FirewallTrial = {
   readonly cluster: string
@@ -29,14 +29,16 @@ export type FirewallTrial = {
 /** Firewall trials by host. */
 export type FirewallTrials = Map<HostId, FirewallTrial>
 
-/** How long a prober may take to respond before another one is used. */
+/** How long a machine may take to report its firewall test before another one is asked. */
 export const PROBE_TIMEOUT_MS = 10_000
 
 /** Whether a probe's result may still arrive, or the probe still has to be retried. */
 export const isProbePending = ({ id, at, reached }: TrialProbe, now: Time): boolean =>
   reached === null && (id === null || now - at < PROBE_TIMEOUT_MS)
 
-/** Clears a cluster's firewall trials, including doubted ones, when the operator chooses to continue. */
+/**
+ * Forgets a cluster's firewall test results, including failed ones, when the operator chooses to continue.
+ */
 export const clearFirewallTrials = (trials: FirewallTrials, cluster: string): void => {
   for (const [host, trial] of trials) if (trial.cluster === cluster) trials.delete(host)
 }

@@ -2,7 +2,10 @@ import type { HostId, Time } from '@drover/protocol'
 import type { FleetState } from './fleet-state.ts'
 
 const HOUR_MS = 3_600_000
-/** Two disconnects in an hour are normal, for example a reboot and a Drover agent upgrade. */
+/**
+ * Disconnects per hour at which a host counts as flapping. Two are normal, for example a reboot and a Drover
+ * agent upgrade.
+ */
 const FLAP_THRESHOLD = 3
 
 const withinHour = (times: readonly Time[], now: Time): readonly Time[] =>

@@ -42,7 +42,10 @@ export type HostConnection = {
   /** When a disconnected host last sent a message, which may be before its session was closed. */
   readonly lastMessageAt?: Time
   readonly clockOffsetMs: number | null
-  /** The boot id of the newest session, set once it has been checked for a clone. */
+  /**
+   * The boot id of the host's newest session. It is set only after the check for a cloned machine using the
+   * same host key.
+   */
   readonly boot?: string
   /** The period for which the host has been asked to report at the faster rate for etcd membership changes. */
   readonly fastReporting?: { readonly since: Time; readonly until: Time }
@@ -64,11 +67,11 @@ export type FleetState = {
   readonly clusters: ReadonlyMap<string, ClusterRow>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
-  /** Orders that have not ended, and ended ones until their host has reported newer facts. */
+  /** Steps ordered on hosts that haven't ended, and ended ones until their host has reported newer facts. */
   readonly orders: ReadonlyMap<string, OrderRow>
   /** Open requests. Closed ones are only in the database. */
   readonly requests: ReadonlyMap<string, RequestRow>
-  /** The start time of each wait, by cluster and wait key. */
+  /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
   readonly scheduledJobs: ReadonlyMap<HostId, readonly ScheduledJob[]>
@@ -81,7 +84,7 @@ export type FleetState = {
    * and no restore picks them automatically.
    */
   readonly earlierBackups: ReadonlyMap<string, EarlierClusterBackup>
-  /** Firewall rules on trial, by host. */
+  /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
   /** The host that each open round-trip probe was sent to, by probe id. */
   readonly roundTrips: Map<string, HostId>
@@ -96,7 +99,7 @@ export type FleetState = {
   readonly backupAttempts: Map<string, BackupAttempts>
   /** Why the last upload of a snapshot failed, by cluster. */
   readonly backupErrors: Map<string, string>
-  /** Hosts whose policy or veto forbids backup uploads. */
+  /** Hosts that refuse backup uploads because of their policy file or /etc/drover/VETO. */
   readonly backupRefusals: Map<HostId, BackupRefusal>
   /** Each host's disconnect times within the last hour. */
   readonly disconnectTimes: Map<HostId, readonly Time[]>
@@ -109,7 +112,7 @@ export type FleetState = {
   readonly recovery: RecoveryState
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
-  /** Each cluster's last round, for the status. */
+  /** The planner's latest result for each cluster, shown in the status. */
   readonly plans: Map<string, Round>
   /** Callbacks that are called with the id of every host whose row is patched. */
   readonly hostWatchers: Set<(id: HostId) => void>
@@ -127,11 +130,17 @@ export type StateCaches = {
   readonly members: WeakMap<ResolvedConfig['roles'], readonly HostId[]>
   /** The parsed plan that each cluster's run is executing. */
   readonly approved: Map<string, { readonly id: string; readonly content: Plan }>
-  /** The measurements derived from each inventory. Most hosts report the same for days. */
+  /**
+   * The planner's measurements, by the inventory that they were derived from. Most hosts report the same
+   * inventory for days.
+   */
   readonly measured: WeakMap<StoredInventory, Fact<HostMeasurements> | null>
   /** The last API view of each cluster, with its sources and validity period. */
   readonly view: Map<string, CacheEntry<ClusterResponse>>
-  /** The last API view of each host and, in `observations`, the validity of each cluster's Node reports. */
+  /**
+   * The cached API response for each host. `observations` tracks how long each cluster's Node reports stay
+   * valid.
+   */
   readonly hosts: Map<HostId, CacheEntry<HostResponse>>
   readonly observations: Map<string, CacheEntry<null>>
   /** The API views of finished runs' steps, by run id. */
@@ -238,7 +247,10 @@ export const hostByName = (state: FleetState, name: string): HostRow | null => {
 /** Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them. */
 export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
 
-/** Params can be large and few rules read them, so they are parsed on use. */
+/**
+ * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely
+ * read.
+ */
 const toOpenOrder = (order: OrderRow): OpenOrder =>
   ({
     key: order.actionKey,
@@ -253,8 +265,8 @@ const toOpenOrder = (order: OrderRow): OpenOrder =>
   }) as OpenOrder
 
 /**
- * Returns a cluster's orders that the planner counts as open. An ended one counts until its host has reported
- * newer facts, and an abandoned one only while it may still be running.
+ * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
+ * until its host has reported newer facts, and an abandoned one only while it may still be running.
  */
 export const openOrders = (fleet: FleetState, cluster: string): OpenOrder[] =>
   [...fleet.orders.values()]

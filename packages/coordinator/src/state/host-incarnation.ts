@@ -4,8 +4,8 @@ import type { NamedConfig } from './token-holders.ts'
 import { openRequests, type FleetState } from './fleet-state.ts'
 
 /**
- * Returns the incarnation that a host reports for a cluster, or 0 if it isn't in that cluster. It is higher
- * than the database's if a snapshot was restored after the database backup was made.
+ * Returns a cluster's restore counter (incarnation) as a host reports it, or 0 if the host isn't in that
+ * cluster. It is higher than the database's if a snapshot was restored after the database backup was made.
  */
 export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, host: HostId): number => {
   const claim = hosts.get(host)?.facts?.value.facts.claim
@@ -13,8 +13,8 @@ export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, ho
 }
 
 /**
- * Returns the resolved config with the later incarnation that all its servers report. All must agree, because
- * a server of an earlier incarnation would lose its data.
+ * Raises the config's restore counter (incarnation) to the one that the servers report. It is raised only if
+ * they all agree, because a server with a lower counter would lose its data.
  */
 export const withHostIncarnation = (
   state: FleetState,
@@ -25,7 +25,10 @@ export const withHostIncarnation = (
   return others.length === 0 && incarnation > resolved.incarnation ? { ...resolved, incarnation } : resolved
 }
 
-/** Returns the incarnation to put in an order. An approved deletion applies to the cluster in any incarnation. */
+/**
+ * Returns the restore counter (incarnation) to send to a host with a step. For an approved cluster deletion
+ * it is raised to the host's own, so that the host doesn't refuse the step.
+ */
 export const orderIncarnation = (
   state: FleetState,
   { name, settled: resolved }: NamedConfig,

@@ -15,8 +15,8 @@ export const hostlessNodes = (state: FleetState, cluster: ClusterRow): readonly 
 }
 
 /**
- * Returns the names of the hostless Nodes that are etcd servers. k3s waits for them before it rotates
- * encryption keys.
+ * Returns the names of the etcd server Nodes that match no Drover host. They matter because k3s waits for
+ * them before it rotates encryption keys.
  */
 export const hostlessServers = (state: FleetState, cluster: ClusterRow): readonly string[] =>
   hostlessNodes(state, cluster)

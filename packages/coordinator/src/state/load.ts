@@ -30,7 +30,10 @@ const clampReportTimes = (host: HostRow, now: Time): HostRow => {
   }
 }
 
-/** Clamps an order's end time to now, and keeps it before its host's last report if that came later. */
+/**
+ * Clamps a step's end time to now, in case the clock was set back. If its host reported after the step ended,
+ * that sequence is preserved, so the step doesn't count as open again.
+ */
 const clampEndTime = (
   { endedAt, host }: OrderRow,
   reportedAt: ReadonlyMap<HostId, Time>,

@@ -14,8 +14,8 @@ const outboundInterfacesOf = ({
 }
 
 /**
- * Condenses a host's inventory into the measurements that rules read, dated by its oldest section. Returns
- * null until every section has been reported.
+ * Condenses a host's inventory into the measurements that the planner reads, dated by its oldest section.
+ * Returns null until every section has been reported.
  */
 export const measurementsOf = (
   inventory: StoredInventory,

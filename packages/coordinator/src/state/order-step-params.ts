@@ -1,9 +1,8 @@
 import type { OrderSummary } from '../store/orders.ts'
 
 /**
- * Returns the params of an order's action. The database has them only inside the action key, and this is the
- * only code that reads them from there. A scheduled job's key ends with the job's id instead, so it has
- * none.
+ * Parses a step's params from the end of its `actionKey`, which is where the database keeps them; no other
+ * code reads them from there. Returns `{}` for a scheduled job, whose key ends with the job's id instead.
  */
 export const stepParamsOf = ({ actionKey }: Pick<OrderSummary, 'actionKey'>): unknown => {
   const text = actionKey.slice(actionKey.indexOf('#') + 1)

@@ -8,7 +8,10 @@ import type { MutableFleetState, FleetState } from './fleet-state.ts'
 /** The patch for changes that have no in-memory counterpart. */
 const databaseOnly = (): void => undefined
 
-/** A new cluster has no backups. Those of a deleted cluster with its name stay with that cluster's UID. */
+/**
+ * When a new cluster reuses a deleted cluster's name, moves the old backups to `earlierBackups`, so that the
+ * new cluster starts with none.
+ */
 const transferClusterName = (
   { backups: copies, backupOwners: copyOwners, earlierBackups: earlierCopies }: MutableFleetState,
   cluster: ChangeRows['clusters'],
@@ -60,7 +63,8 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       transferClusterName(state, cluster)
     },
     runs: ({ runs }, run) => {
-      // A report may still arrive for a run that has been superseded.
+      // Don't let a superseded run replace the cluster's newest one. It can still be updated by a host's late
+      // report.
       const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
       if (isNewest) runs.set(run.cluster, run)
     },

@@ -83,8 +83,8 @@ export const buildPlannerView = (
 }
 
 /**
- * etcd knows a host by the address in its k3s config. A new address is only written there once the old member
- * is removed.
+ * Returns the address by which etcd knows a host: the one in its k3s config. A new address is only written
+ * there once the old member is removed.
  */
 const memberAddress = ({ id, facts }: HostRow, node: ResolvedConfig['node']): string | undefined =>
   nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? node[id]?.ip
@@ -118,7 +118,10 @@ const leaderIn = (
   }
 }
 
-/** These facts are only set when a server disagrees about the CA or has yet to report it. */
+/**
+ * Returns the planner's facts about the cluster CA. They are set only when a server reports a conflicting CA
+ * or has yet to report one.
+ */
 const caFactsOf = (
   { other, awaited }: ClusterCa,
   now: Time,
@@ -168,8 +171,8 @@ const observeCluster = (
 type ServerReport = { readonly id: string; readonly capability: number; readonly value: StoredFacts['value'] }
 
 /**
- * Uses the first server's Nodes, or else those of another server whose Drover agent supports labels. Rules
- * choose the server that changes labels the same way.
+ * Returns the Nodes as reported by the server that manages labels: the first server, or else another whose
+ * Drover agent supports labels. The planner picks that server the same way.
  */
 const nodesFromLabelServer = (reports: readonly ServerReport[], seed: HostId): Nodes | null => {
   const capable = reports.filter(({ capability }) => capability >= Capability.nodeLabels)
@@ -212,13 +215,19 @@ const hostView = (options: HostViewInput): HostView => {
   }
 }
 
-/** Returns the doubt that probes raised about the firewall rules on trial. New plans ignore it. */
+/**
+ * Returns why a host's new firewall rules failed their connection test, if they did. Only open runs use this,
+ * not new plans.
+ */
 const doubtOf = ({ trials }: FleetState, { id }: HostRow): Pick<HostView, 'doubt'> => {
   const doubt = trials.get(id)?.doubt ?? null
   return doubt === null ? {} : { doubt }
 }
 
-/** Returns the firewall rules now on trial on the host if probes have confirmed them. */
+/**
+ * Returns the id of the firewall rules being tested on a host, if other machines have confirmed that they can
+ * connect through them.
+ */
 const confirmedRulesOf = (
   { trials }: FleetState,
   { id, facts }: HostRow,
@@ -238,8 +247,8 @@ const blockersOf = (host: HostRow): Pick<HostView, 'state' | 'clone'> => ({
 const cachedPlannerFacts = memoizeByIdentity((value: StoredFacts['value']) => toPlannerFacts(value.facts))
 
 /**
- * Returns a host's own facts in the form that rules read. They are cached, because most hosts report the same
- * for days.
+ * Returns a host's own reported state in the form that the planner reads. It is cached, because most hosts
+ * report the same for days.
  */
 export const plannerFactsOf = ({ facts }: Pick<HostRow, 'facts'>): Pick<HostView, 'own' | 'seenAt'> =>
   facts === null
@@ -268,7 +277,10 @@ export type ObservedCluster = Pick<View['facts'], 'api'> & {
   readonly nodeOf: (host: HostRow) => HostView['heard']['node']
 }
 
-/** Returns only the part of the planner's view that lists need, which is much cheaper than the full view. */
+/**
+ * Returns a cluster's API and Node state for list views, which is much cheaper than building the planner's
+ * full view.
+ */
 export const observedClusterOf = (state: FleetState, { settled: resolved }: ClusterRow): ObservedCluster => {
   const observation = observeCluster(state, resolved)
   return {

@@ -12,9 +12,15 @@ export type HostSummary = Readonly<Record<string, string>>
 /** Records the last time that the coordinator found its database to be an older backup. */
 export type RestoreRecord = {
   readonly since: Time
-  /** The host whose handshake revealed it, or null if the file was marked as a backup. */
+  /**
+   * The host whose handshake showed that the database is outdated, or null if the database file was marked as
+   * a backup.
+   */
   readonly detectedBy: string | null
-  /** The highest epoch in which another coordinator, or an earlier start of this one, sent orders. */
+  /**
+   * The highest coordinator start counter (epoch) that a host has seen, from another coordinator or an
+   * earlier start of this one.
+   */
   readonly epochSeen: number
   /** The hosts as the backup has them. Emptied when the restore is confirmed. */
   readonly hosts: Readonly<Record<string, HostSummary>>
@@ -26,16 +32,15 @@ export type TokenReadAttempt = {
   readonly order: string
   readonly host: HostId
   readonly at: Time
-  /** Attempts so far. */
   readonly count: number
-  /** Null while the order is open. */
+  /** The outcome of reading the tokens, or null while the server hasn't answered. */
   readonly result: 'taken' | { readonly error: string } | null
 }
 
 /** The state of recovery from a database restore. Only `restore` is stored. */
 export type RecoveryState = {
   restore: RestoreRecord | null
-  /** By cluster name. */
+  /** The last attempt to read each cluster's k3s tokens from a server, by cluster name. */
   readonly tokenReads: Map<string, TokenReadAttempt>
 }
 
@@ -43,7 +48,10 @@ export type RecoveryState = {
 export const isHeldAfterRestore = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
   recovery.restore?.confirmed === null
 
-/** Returns the finding that names the command to end the restore hold, or none if there is no hold. */
+/**
+ * While a database restore is unconfirmed, returns a finding that names the command to confirm it. Otherwise
+ * returns an empty list.
+ */
 export const findRestoreHold = (state: { readonly recovery: RecoveryState }): readonly Finding[] =>
   isHeldAfterRestore(state)
     ? [{ level: 'asks', said: createMessage('finding.restore-unconfirmed'), on: [] }]

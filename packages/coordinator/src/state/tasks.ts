@@ -15,9 +15,9 @@ export type TaskStatus = {
   state: 'idle' | 'running' | 'held'
   nextRunAt: Time
   lastRun: { readonly at: Time; readonly durationMs: number } | null
-  /** Kept after the task has recovered. */
+  /** The task's most recent error. It is kept even after the task succeeds again. */
   lastError: { readonly at: Time; readonly cluster: string | null; readonly message: string } | null
-  /** By cluster name; null for a task that doesn't run per cluster. */
+  /** The task's current failures by cluster name. The key is null for a task that doesn't run per cluster. */
   readonly failures: Map<string | null, TaskFailure>
 }
 
@@ -28,7 +28,7 @@ export const POLICY_TASKS = ['repair', 'catch-up', 'renew-certificates'] as cons
 
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
-/** Returns why a policy currently can't act on a cluster, or undefined if it can. */
+/** Returns why an automatic task such as repair currently can't act on a cluster, or undefined if it can. */
 export const policyFailure = ({ tasks }: WithTasks, task: PolicyTask, cluster: string): string | undefined =>
   tasks.get(task)?.failures.get(cluster)?.message
 

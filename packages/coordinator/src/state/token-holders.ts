@@ -59,7 +59,7 @@ export const tokenHolders = (state: FleetState, cluster: NamedConfig): readonly 
   return (hasServer ? servers : members).flatMap((host) => holderOf(state, host, cluster))
 }
 
-/** Whether a holder is a connected server whose Drover agent has the step `tokens.read`. */
+/** Whether a host is a connected server whose Drover agent supports the `tokens.read` step. */
 export const canReportTokens = (holder: TokenHolder): boolean =>
   holder.role === 'server' && holder.isOnline && holder.host.capability >= Capability.tokenRecovery
 
@@ -69,7 +69,10 @@ export const serverNeedingAgentUpdate = (holders: readonly TokenHolder[]): strin
     ? undefined
     : holders.find((holder) => holder.role === 'server' && holder.isOnline)?.host.name
 
-/** Returns the resolved config with every rotation that the hosts' revisions show. No count is ever lowered. */
+/**
+ * Raises the config's rotation counts to match the token and key revisions that the hosts report. No count is
+ * ever lowered.
+ */
 export const withRotations = (
   resolved: ResolvedConfig,
   all: readonly CredentialGenerations[],

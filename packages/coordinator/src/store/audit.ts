@@ -54,8 +54,8 @@ export type AuditFilter = {
 }
 
 /**
- * Excludes the entries of earlier clusters with this name. A cluster's first plan predates the cluster, so it
- * is matched by plan.
+ * A SQL condition that excludes the audit entries of earlier clusters with this name. Entries about a
+ * cluster's first plan predate the cluster, so they are matched by plan id.
  */
 const isOwnLine = (by: ExpressionBuilder<Schema, 'audit'>, cluster: string): Expression<SqlBool> =>
   by.or([

@@ -17,7 +17,10 @@ export const backupKey = (cluster: string, name: string): string => `${cluster}/
 /** Identifies a backup by its cluster and snapshot name. */
 export type BackupName = { readonly cluster: string; readonly name: string }
 
-/** Stores which host uploaded a backup, and its provenance. The file itself is already in the backup store. */
+/**
+ * Stores which host uploaded a backup, and the evidence that its snapshot is genuine (`word`). The file
+ * itself is already in the backup store.
+ */
 export const writeBackupRow = async (db: Db, { snapshot, from, word }: CachedBackup): Promise<void> => {
   const { cluster, name, sha256 } = snapshot
   const columns = { sha256, host_id: from, word }

@@ -15,7 +15,7 @@ export type JoinTokenRow = {
   readonly approve: 'auto' | 'manual'
   readonly replaces: string | null
   readonly createdBy: string
-  /** Defaults to operator. */
+  /** The API role of whoever created the token. Defaults to operator. */
   readonly creatorRole?: ApiRole
   readonly createdAt: Time
   readonly expiresAt: Time

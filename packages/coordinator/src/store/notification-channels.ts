@@ -90,7 +90,7 @@ export const updateNotificationChannel = (
   transact(db, async (trx) => {
     const row = await trx.selectFrom('receiver').selectAll().where('boxed', '=', boxed).executeTakeFirst()
     if (row === undefined) return
-    // The row has one version for both columns, so both are written.
+    // Write both JSON columns even if only one changed, because they share one `json_version`.
     const json = { shown: JSON.stringify(shown), notices: JSON.stringify(notices ?? fromRow(row).notices) }
     await trx
       .updateTable('receiver')

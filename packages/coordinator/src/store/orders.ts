@@ -5,7 +5,7 @@ import type { Db } from './db.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored order, with its exact signed bytes and its state. */
+/** A stored order: a signed instruction for one host to run one step, with its exact bytes and its state. */
 export type OrderRow = {
   readonly id: string
   readonly run: string | null
@@ -100,7 +100,10 @@ export const readOrdersOfRuns = async (
 
 const NO_BYTES = new Uint8Array()
 
-/** Scheduled jobs have no bytes and are numerous, so they share one empty array. */
+/**
+ * Converts a stored blob to bytes. Empty blobs share one array, because the many rows for scheduled jobs have
+ * no bytes.
+ */
 const bytesOf = (stored: Buffer): Uint8Array => (stored.length === 0 ? NO_BYTES : new Uint8Array(stored))
 
 const toOrderSummary = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSummary => ({

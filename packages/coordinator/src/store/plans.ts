@@ -9,13 +9,19 @@ import type { Schema } from './schema.ts'
 
 /** A stored plan, with its exact bytes and their SHA-256. */
 export type PlanRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'> & {
-  /** Omitted in a row that isn't stored yet, which has the current version. */
+  /**
+   * The JSON format version of the plan. Omitted for a row that isn't stored yet, which has the current
+   * version.
+   */
   readonly json_version?: number
   /** The cluster version that the plan was made from, or null if none was recorded. */
   readonly base: string | null
 }
 
-/** Plans repeat the same content for each host, so gzip shrinks them to a fifth, and large ones further. */
+/**
+ * Plans of at least this size are gzipped. They repeat the same content for each host, so they shrink to a
+ * fifth or less.
+ */
 const COMPRESS_FROM_BYTES = 1_000
 
 /** Orders plans by insertion, because two may have the same timestamp and the clock may be set back. */
@@ -34,7 +40,10 @@ const refOf = ({ id, json_version = JSON_VERSION }: Pick<PlanRow, 'id' | 'json_v
   version: json_version,
 })
 
-/** Detects gzip by its first byte, which JSON never starts with. */
+/**
+ * Converts a database row to a `PlanRow`, decompressing the plan if it starts with gzip's first byte, which
+ * JSON never does.
+ */
 const unpack = (stored: Schema['forecast'] | undefined): PlanRow | null => {
   if (stored === undefined) return null
   const { base_revision: base, bytes, ...row } = stored
@@ -120,7 +129,9 @@ export const markPlanApproved = async (db: Db, approval: PlanApproval): Promise<
 /** Filters plans by cluster (null for all), approval and time, with a limit. */
 export type PlanFilter = {
   readonly cluster: string | null
-  /** Selects among clusters with that name. Defaults to the one that has the name, or had it last. */
+  /**
+   * The cluster's UID, to choose among clusters that have had the same name. Defaults to the most recent one.
+   */
   readonly uid?: string | null | undefined
   readonly isApproved: boolean
   readonly before?: number

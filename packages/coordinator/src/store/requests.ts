@@ -4,7 +4,10 @@ import type { Db } from './db.ts'
 import { JSON_VERSION, parseStoredJson, REQUEST_DOCUMENTS, invalidRowError } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored request, with its cluster, its outcome and its sealed answer. */
+/**
+ * A stored request for a one-time operation such as a snapshot, with its cluster, its outcome and its
+ * encrypted answer (a kubeconfig).
+ */
 export type RequestRow = Request & {
   readonly cluster: string
   readonly message: string | null
@@ -76,8 +79,8 @@ export const readOpenRequests = async (db: Db): Promise<RequestRow[]> =>
   (await db.selectFrom('request').selectAll().where('state', '=', 'open').execute()).map(fromRow)
 
 /**
- * Clears the answers of requests made before `before`. A sealed kubeconfig is either fetched right away or
- * requested again.
+ * Clears the encrypted kubeconfigs stored for requests made before `before`. Clients fetch theirs right away
+ * or request a new one.
  */
 export const clearOldRequestAnswers = async (db: Db, before: Time): Promise<void> => {
   await db

@@ -89,7 +89,10 @@ const pruneRunOrders: RetentionRule['forget'] = async (db, before, max) => {
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())
 }
 
-/** Scheduled jobs have no signature. They are pruned by count in `scheduled-jobs.ts`. */
+/**
+ * Excludes the results of hosts' scheduled jobs, which have no signature. `scheduled-jobs.ts` prunes those by
+ * count instead.
+ */
 const isSigned = sql<boolean>`signature <> x''`
 
 const pruneStandaloneOrders: RetentionRule['forget'] = async (db, before, max) => {

@@ -22,7 +22,7 @@ export const reapplyRevocations = (
 ): Promise<void> =>
   transact(db, async (trx) => {
     const ids = new Set(options.ids)
-    // A host with a role in a cluster stays there, unreachable, until a plan removes it.
+    // Skip hosts that have a role in a cluster. They stay in it, unreachable, until a plan removes them.
     const placed = new Set(
       (await readClusters(trx)).flatMap(({ settled: resolved }) => Object.keys(resolved.roles)),
     )

@@ -35,7 +35,7 @@ export const scheduledJobOf = ({
     : null
 }
 
-/** Excludes the jobs of a deleted cluster with the same name. */
+/** Whether a scheduled job belongs to this cluster, and not to a deleted one with the same name. */
 export const isJobOfCluster = (cluster: ClusterRow, row: ScheduledJob): boolean =>
   row.cluster === cluster.name && row.createdAt >= cluster.createdAt
 

@@ -173,7 +173,7 @@ export type Schema = {
   }
   /** A plan's metadata: its spec as submitted, and who discarded it. */
   forecast_note: Versioned & { id: string; spec: Json | null; discarded_by: string | null }
-  /** The cookie and the key are stored as SHA-256 digests. */
+  /** Login sessions of the web page. The cookie and the key are stored as SHA-256 digests. */
   session: {
     cookie: string
     key: string

@@ -25,7 +25,10 @@ export const writeSetting = async (db: Db, { key, value }: Setting): Promise<voi
     .execute()
 }
 
-/** Increments the epoch for this start of the coordinator and returns it. */
+/**
+ * Increments and returns the epoch, which counts the coordinator's starts. Hosts refuse steps from an older
+ * epoch.
+ */
 export const incrementEpoch = async (db: Db): Promise<number> =>
   transact(db, async (trx) => {
     const epoch = ((await readSetting<number>(trx, 'epoch')) ?? 0) + 1
@@ -33,15 +36,21 @@ export const incrementEpoch = async (db: Db): Promise<number> =>
     return epoch
   })
 
-/** The highest fence value that any order for a resource has carried. */
+/**
+ * A fencing token: the highest sequence number sent with any step for a resource such as a host. The host
+ * refuses lower ones.
+ */
 export type Fence = { readonly resource: string; readonly value: number }
 
-/** Reads a resource's fence value, or 0 if it has had no order yet. */
+/** Reads the last sequence number (fence) sent with a step for a resource, or 0 if none was sent yet. */
 export const readFence = async (db: Db, resource: string): Promise<number> =>
   (await db.selectFrom('fence').select('value').where('resource', '=', resource).executeTakeFirst())?.value ??
   0
 
-/** Stores a fence. Commit it together with the orders that carry its value. */
+/**
+ * Stores a resource's latest step sequence number (fence). Commit it together with the step orders that carry
+ * it.
+ */
 export const writeFence = async (db: Db, { resource, value }: Fence): Promise<void> => {
   await db
     .insertInto('fence')
@@ -50,10 +59,16 @@ export const writeFence = async (db: Db, { resource, value }: Fence): Promise<vo
     .execute()
 }
 
-/** The setting that stores the highest epoch reported by a host, if above this coordinator's own. */
+/**
+ * The setting that stores the highest coordinator start counter (epoch) reported by a host, if it is above
+ * this coordinator's own.
+ */
 export const EPOCH_SEEN_SETTING = 'epoch-seen'
 
-/** Raises the stored epoch to the highest that a host has reported. Returns both as they were before. */
+/**
+ * Raises the stored start counter (epoch) to the highest that a host has reported. Returns both values as
+ * they were before.
+ */
 export const raiseEpochToSeen = (db: Db): Promise<{ readonly epoch: number; readonly seen: number }> =>
   transact(db, async (trx) => {
     const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0

@@ -202,8 +202,8 @@ export const readKeys = async (home: DataDir): Promise<Keys> => {
 }
 
 /**
- * Reads the succession records up to the current signing key. A trailing record for another key is left over
- * from an interrupted rotation and was never sent, so it is dropped.
+ * Reads the records in which each old signing key names its successor, up to the current key. A trailing
+ * record for another key is dropped: it is left over from an interrupted rotation and was never sent.
  */
 const readSuccession = ({ succession }: DataDir, { publicKey }: SigningKey): readonly string[] => {
   const lines = existsSync(succession) ? readFileSync(succession, 'utf8').split('\n') : []

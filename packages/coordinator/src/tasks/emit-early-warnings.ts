@@ -43,7 +43,10 @@ const clusterWarnings = (
     ])
 }
 
-/** Warnings about the coordinator itself. The key includes the id, because several tokens may be expiring. */
+/**
+ * Returns the warnings about the coordinator itself. Each key includes the message's `id` argument, because
+ * several API tokens may be expiring at once.
+ */
 const coordinatorWarnings = async (context: Deps): Promise<readonly (readonly [string, NewEvent])[]> =>
   (await findCoordinatorFindings(context)).map(({ said: message }) => [
     ` ${message.code} ${String(message.args['id'] ?? '')}`,

@@ -29,7 +29,10 @@ const statusOf = ({ state, now }: Context, { name, summary, everyMs, atStart }: 
   return status
 }
 
-/** Each cluster is read when its job comes up, since earlier jobs may have taken long. */
+/**
+ * Yields a task's jobs: one per cluster, or a single one for the coordinator. Each cluster is read only when
+ * its turn comes, because earlier jobs may have taken long.
+ */
 const jobsOf = function* (context: Context, task: Task): Generator<Job> {
   if ('run' in task) yield { cluster: null, isDue: () => true, run: (signal) => task.run(context, signal) }
   else
@@ -47,11 +50,14 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
   return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
 }
 
-/** Checked before each job, because a host's handshake can begin a restore hold at any time. */
+/**
+ * Whether a task is paused by an unconfirmed database restore. It is checked before each job, because a
+ * connecting host can reveal a restore at any time.
+ */
 const isHeld = ({ state }: Context, task: Task): boolean =>
   task.heldAfterRestore === true && isHeldAfterRestore(state)
 
-/** A job can fail after its cluster was deleted. */
+/** Drops the recorded failures of deleted clusters. A job can still fail after its cluster was deleted. */
 const forgetDeletedClusters = ({ state }: Context, { failures }: TaskStatus): void => {
   for (const name of failures.keys()) if (name !== null && !state.clusters.has(name)) failures.delete(name)
 }

@@ -66,7 +66,7 @@ export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<vo
     const isApproved = context.state.runs.get(row.cluster)?.endedAt === null
     await commit(context, {
       discards: [{ id: row.id, by }],
-      // An open run may be serving the same request.
+      // Keep the requests while a run is open, because that run may be executing one of them.
       requests: isApproved
         ? []
         : planRequests.map((request) => withdrawRequest(request, `${by} has discarded its plan`)),
@@ -161,8 +161,8 @@ const assertNoFatalFindings = (plan: Plan): void => {
 }
 
 /**
- * The compare step of a compare-and-swap. The commit that follows under the same lock increments the
- * generation.
+ * Throws if the cluster has changed since the plan was made. With the commit that follows under the same
+ * lock, which increments the cluster's generation, this forms a compare-and-swap.
  */
 const assertCurrent = ({ state }: Deps, row: PlanRow): void => {
   if (!isPlanOutOfDate(state, row)) return
@@ -202,7 +202,7 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
   })
   if (requests.length < plan.requests.length)
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
-  // A lost host that has come back has no role, but this plan also cleans it up.
+  // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.
   const involved = [...hostsInPlan(plan), ...(Object.keys(plan.settled.lost ?? {}) as HostId[])]
   const members: Record<string, unknown> = {}
   for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]

@@ -66,8 +66,9 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
 }
 
 /**
- * A server that is in a later incarnation than a plan refuses all of its orders. A restore is compared by the
- * incarnation that it starts from: a server that already has the next one would count as restored.
+ * Returns a fatal finding if a server has been through a later snapshot restore (a higher incarnation) than
+ * the plan assumes, because it would refuse every step. A restore plan is compared by its starting
+ * incarnation, because a server that already has the next one would wrongly count as restored.
  */
 const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   const { cluster, settled: resolved, requests } = plan
@@ -91,8 +92,8 @@ const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
 }
 
 /**
- * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or are in a later
- * incarnation. Deletions are exempt.
+ * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or have been through a
+ * snapshot restore that it doesn't know of. Plans that delete the cluster are exempt.
  */
 export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
   const found = await tokenFinding(context, plan)
@@ -100,7 +101,10 @@ export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }
 
-/** Whether a plan would undo a rotation. Only a snapshot restore may do so, and that raises the incarnation. */
+/**
+ * Whether a plan would undo a token or key rotation. Snapshot restores may do so, and are recognised by their
+ * changed restore counter (incarnation).
+ */
 const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): boolean => {
   const stored = state.clusters.get(cluster)?.settled
   if (stored?.incarnation !== resolved.incarnation) return false

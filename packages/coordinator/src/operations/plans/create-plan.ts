@@ -43,13 +43,18 @@ export type HostScope = 'all' | 'members'
 export type PlanRequest = {
   readonly spec: ClusterSpec
   readonly by: string
-  /** The cluster as it was when the spec was taken from it. Defaults to the cluster as it is now. */
+  /**
+   * The cluster that `spec` was read from, if any. The plan is out of date once that cluster changes.
+   * Defaults to the current cluster.
+   */
   readonly base?: ClusterRow
   readonly from?: string
   readonly among?: HostScope
   /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
-  /** Set when the operator applies the spec, which allows a member that lost its address to get another one. */
+  /**
+   * Lets a member host that has lost its IP address use another one. Set when the operator applies the spec.
+   */
   readonly followsAddresses?: true
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
@@ -94,7 +99,10 @@ export const resolveSpec = async (
   }
 }
 
-/** Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in. */
+/**
+ * Returns the resolved config that a plan starts from, with the restore counter (incarnation) that the
+ * cluster's servers report.
+ */
 const startingPoint = (
   { state }: Deps,
   cluster: ClusterRow | undefined,
@@ -115,8 +123,8 @@ const withVersionAlias = (resolved: ResolvedConfig, alias: PlanRequest['versionW
   typeof alias === 'string' ? { ...resolved, versionWord: alias } : resolved
 
 /**
- * Predicts the whole run for a spec, stores the plan's exact bytes and returns it. `previous` is as in
- * {@link resolveSpec}.
+ * Computes every step needed to reach a spec, stores the plan's exact bytes and returns it. `previous`
+ * overrides the cluster's stored config as the starting point.
  */
 export const createPlan = async (
   context: Deps,
@@ -141,8 +149,8 @@ const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
   })
 
 /**
- * Options for planning requests. `cluster` has the spec and resolved config that apply while they are
- * executed.
+ * Options for planning one-time operations such as a restore. `cluster` has the spec and resolved config that
+ * apply while they run.
  */
 export type RequestPlanOptions = {
   readonly cluster: ClusterRow

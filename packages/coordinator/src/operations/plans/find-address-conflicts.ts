@@ -27,7 +27,10 @@ type Results = ToCoordinatorBody<'probed'>['results']
 type ProbingServer = { readonly host: HostId; readonly from: string; readonly network: AddressPool }
 
 const API_PORT = 6_443
-/** The kernel gives up on an unused address after 3 s, which the second attempt detects. */
+/**
+ * Two attempts are needed: the kernel takes 3 s to report an unused address as unreachable, so only the
+ * second one sees that.
+ */
 const TRIES = 2
 /** How many targets of one probe request a host tries at a time. */
 const TARGETS_PER_PROBE = 32
@@ -93,7 +96,7 @@ const findingOf = (
 
 /**
  * Finds new virtual IPs and pool addresses that are already in use, by having a server probe those in its own
- * subnet. There, only an address with no ARP reply is unreachable, so a timeout means a device behind a
+ * subnet. An unused address gets no ARP reply and fails as unreachable, so a timeout means a device behind a
  * firewall. Waits a few seconds at most.
  */
 export const findAddressConflicts = async (

@@ -13,10 +13,13 @@ import { waitUntil } from '../../context/wait-until.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
-/** SSH is open nearly everywhere, and a closed port responds just as quickly. */
+/**
+ * The ports used to time a TCP connect. SSH is open nearly everywhere, and a closed port responds just as
+ * quickly.
+ */
 const PORTS = [22, 6_443] as const
 
-/** The fastest attempt counts. */
+/** Connection attempts per target. The fastest one is taken as the round-trip time. */
 const TRIES = 10
 
 /**

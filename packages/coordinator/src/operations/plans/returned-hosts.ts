@@ -3,8 +3,8 @@ import type { FleetState } from '../../state/fleet-state.ts'
 
 /**
  * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
- * such cluster. Automatically replaced hosts that are back online lose their `unasked` flag, so that the plan
- * cleans them up and shows what is lost with them.
+ * such cluster. It clears `unasked` (replaced automatically) on lost hosts that are back online, so that the
+ * plan wipes them and lists the data that this deletes.
  */
 export const configWithReturnedHosts = (
   { clusters, live }: FleetState,

@@ -52,7 +52,7 @@ export const planAndAutoApprove = async (
     throw new Error(result)
   }
   const check = (): void => {
-    // A restore hold may have begun while the plan was being created.
+    // Check again, because a database restore may have been detected while the plan was being created.
     if (isHeldAfterRestore(context.state))
       throw new Error(
         "the coordinator's database is from a backup: check it, then run drover recovery confirm",

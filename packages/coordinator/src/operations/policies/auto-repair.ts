@@ -73,7 +73,8 @@ const repairBlockedReason = ({ state, now }: Deps, { name }: ClusterRow): string
   const run = state.runs.get(name)
   if (run?.approvedBy === APPROVER && now() - run.startedAt < MIN_REPAIR_INTERVAL_MS)
     return 'it already replaced one within the last day'
-  // A repair brings the cluster to its spec, which includes whatever that run didn't get to.
+  // Don't repair after a cancelled run: a repair applies the whole spec, including the changes that the
+  // operator cancelled.
   return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null
 }
 

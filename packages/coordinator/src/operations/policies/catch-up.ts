@@ -12,7 +12,10 @@ import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
-/** A catch-up needs no new approval, because it is the remainder of an approved plan. */
+/**
+ * The approver recorded when hosts that were offline during a run are updated later. No person has to approve
+ * that, because it is the remainder of an approved plan.
+ */
 const APPROVER = 'catch-up'
 
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */

@@ -13,7 +13,10 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostW
 
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const APPROVER = 'upgrade.window in the spec'
-/** Hosts report their certificates only occasionally, so reports may still show the old ones after a renewal. */
+/**
+ * The minimum time between renewals. Hosts report their certificates only occasionally, so an old report
+ * could otherwise trigger a second renewal.
+ */
 const MIN_RENEWAL_INTERVAL_MS = 30 * 86_400_000
 
 /** Returns the earliest certificate expiry among the online hosts if it is soon, otherwise null. */
@@ -25,13 +28,19 @@ const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | nul
   return certificatesNearExpiry(state, cluster, now()).own.find(({ id }) => isOnline(id))?.at ?? null
 }
 
-/** An unfinished or stopped run takes precedence over a renewal. */
+/**
+ * Whether the cluster's last run, if any, completed. Certificates aren't renewed over a run that is
+ * unfinished, failed or cancelled.
+ */
 const isIdle = ({ state }: Deps, { name }: ClusterRow): boolean => {
   const run = state.runs.get(name)
   return run === undefined || run.state.kind === 'done'
 }
 
-/** Whether the cluster's certificates expire soon, its upgrade window is open, and no run takes precedence. */
+/**
+ * Whether the cluster's certificates expire soon, its upgrade window is open, and its last run, if any,
+ * completed.
+ */
 export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
   isWindowOpen(cluster.spec, context.now()) &&
   isIdle(context, cluster) &&

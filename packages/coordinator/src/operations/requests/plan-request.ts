@@ -15,7 +15,10 @@ import { newRequest } from './requests.ts'
 
 type Deps = CommitDeps & PlanningDeps
 
-/** A request, its author and the findings to add to its plan. `hosts` is as in RequestPlanOptions. */
+/**
+ * A one-time operation to plan, who requested it, and the findings to add to its plan. Set `hosts` to `all`
+ * if a host joins the cluster through it.
+ */
 export type RequestToPlan<K extends RequestKind> = {
   readonly kind: K
   readonly params: RequestParams<K>

@@ -34,8 +34,8 @@ export type KubeconfigOptions = {
 }
 
 /**
- * Stores a request for a kubeconfig sealed to the requester's key. The next round serves it. Throws
- * `request.invalid` if the named host isn't a server.
+ * Stores a request for a kubeconfig encrypted to the requester's key, and wakes the reconcile loop to fetch
+ * it. Throws `request.invalid` if the named host isn't a server.
  */
 export const requestKubeconfig = (
   context: Deps,
@@ -64,8 +64,8 @@ const requireServerId = ({ state }: Deps, cluster: ClusterRow, name: string): Ho
 }
 
 /**
- * Stores a request to delete a cluster, reusing an identical open one, and creates the plan that must be
- * approved to execute it. It waits for a finished run's leftover orders, but not for an active run.
+ * Stores a request to delete a cluster, reusing an identical open one, and creates the plan for the operator
+ * to approve. It waits for steps that a finished run left running, and throws if a run is still active.
  */
 export const planClusterDeletion = async (
   context: Deps,
@@ -77,8 +77,8 @@ export const planClusterDeletion = async (
 }
 
 /**
- * Who requests the deletion, and the names of the hosts to skip. With `release`, only Drover forgets the
- * cluster.
+ * Who requests the deletion, and the names of the hosts to skip. With `release`, Drover stops managing the
+ * cluster but leaves it running.
  */
 export type ClusterDeletionOptions = {
   readonly by: string
@@ -112,7 +112,10 @@ const storeDeletion = async (
   })
 }
 
-/** Backups outlive their cluster, in case it was deleted by mistake. */
+/**
+ * Returns a note that the cluster's backups will remain. They outlive the cluster in case it is deleted by
+ * mistake.
+ */
 const findRemainingBackups = ({ state, backups: copies }: Deps, cluster: string): readonly Finding[] => {
   const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
   return count === 0

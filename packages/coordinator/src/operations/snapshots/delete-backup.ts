@@ -11,8 +11,8 @@ import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /**
- * A snapshot that a server still has must be deleted there, through an approved plan. That deletes its backup
- * too.
+ * Throws if a server still has the backup's snapshot. The operator must delete it there through an approved
+ * plan, which deletes the backup too.
  */
 const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }: CachedBackup): void => {
   const holder = reportedSnapshotsOf(state, row).find(

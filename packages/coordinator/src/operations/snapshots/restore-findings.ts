@@ -23,7 +23,10 @@ export type RestoreOptions = {
 const formatUtcMinute = (at: Time): string =>
   `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-/** Builds the command for the same restore with this snapshot. */
+/**
+ * Builds the `drover restore` command that uses a skipped snapshot with the operator's other options
+ * unchanged.
+ */
 const commandFor = ({ snapshot }: SkippedSnapshot, { without = [], onto, withK3s }: RestoreOptions): string =>
   [
     `drover restore ${snapshot.cluster} --snapshot ${snapshot.name}`,

@@ -20,7 +20,7 @@ import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 
-/** Stores a request for a snapshot. The next round serves it, without approval. */
+/** Stores a request for a snapshot and wakes the reconcile loop, which takes it without needing approval. */
 export const requestSnapshot = (context: Deps, cluster: ClusterRow, by: string): Promise<RequestRow> =>
   context.withLock(async () => {
     const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
@@ -56,7 +56,10 @@ export const planSnapshotDeletion = async (
  */
 export type RestoreRequestOptions = RestoreOptions & { readonly by: string }
 
-/** Stores a request to restore a snapshot and creates its plan, as the next incarnation of the cluster. */
+/**
+ * Stores a request to restore a snapshot and creates the plan for the operator to approve. The restore raises
+ * the cluster's restore counter (incarnation).
+ */
 export const planSnapshotRestore = async (
   context: Deps,
   cluster: ClusterRow,
@@ -64,7 +67,8 @@ export const planSnapshotRestore = async (
 ): Promise<StoredPlan> => {
   await requireNoRunningOrders(context, cluster.name)
   assertNoActiveRun(context, cluster)
-  // Outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a release.
+  // Prepare outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a k3s
+  // release.
   const { target, asked } = await (options.onto === undefined
     ? restoreInPlace(context, cluster, options)
     : restoreOnto(context, cluster, { ...options, onto: options.onto }))
@@ -75,7 +79,10 @@ export const planSnapshotRestore = async (
   })
 }
 
-/** Throws snapshot.unknown if a backup was removed during planning. A stored request protects it. */
+/**
+ * Throws snapshot.unknown if the backup was removed during planning. Once the restore request is stored, the
+ * backup is safe from pruning.
+ */
 const requireBackup = ({ state }: Deps, backup: Snapshot | undefined): void => {
   const all = [...state.backups.values(), ...state.earlierBackups.values()]
   if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))

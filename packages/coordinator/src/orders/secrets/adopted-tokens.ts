@@ -8,13 +8,16 @@ import { encryptSecret, secretId, type SecretRow } from '../../store/secrets.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 
 /**
- * Derives the key pair to which a host seals a cluster's tokens. It is specific to one order and never
- * stored.
+ * Derives the key pair that a host uses to encrypt a cluster's k3s tokens for the coordinator. It is specific
+ * to one step order and never stored.
  */
 const deriveKeyPair = (kek: Uint8Array, order: string) =>
   sealPairFrom(new Uint8Array(hkdfSync('sha256', kek, new Uint8Array(), `drover adoption 1 ${order}`, 32)))
 
-/** Returns the public key that an order tells the host to seal the cluster's tokens to. */
+/**
+ * Returns the public key with which a host must encrypt the cluster's k3s tokens when it answers the given
+ * step order.
+ */
 export const tokenSealingPublicKey = (kek: Uint8Array, order: string): string =>
   toBase64Url(deriveKeyPair(kek, order).publicKey)
 

@@ -17,8 +17,8 @@ import { tokenSecretName } from './order-secret.ts'
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
 
 /**
- * Caches the checks that passed, so that a round doesn't read the database. Stored secrets are never lost, so
- * they stay valid.
+ * Caches the token checks that passed, so that the reconcile loop doesn't read the database on every pass.
+ * They stay valid because stored secrets are never lost.
  */
 const passedFor = memoizeByIdentity((_cluster: ClusterRow) => new Set<string>())
 
@@ -37,7 +37,8 @@ const hasRevisions = async (
     const id = secretId(cluster.name, tokenSecretName(kind, held[kind] ?? 0))
     if (!(await passes(cluster, id, () => hasSecret(db, id)))) return false
   }
-  // A snapshot restore goes back to an older server token, so a higher revision of that one proves nothing.
+  // Check that the host has no newer rotation than the config. The server token is ignored, because a
+  // snapshot restore can legitimately take the config back to an older one.
   return withRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
 }
 
@@ -51,9 +52,9 @@ const hasServerToken = async (context: Deps, cluster: string, fingerprint: strin
 }
 
 /**
- * Revisions can match while the tokens differ, because the database backup may be of an earlier cluster with
- * this name. A server's newest snapshot carries its token's fingerprint, with Drover agents of every
- * version.
+ * Whether the coordinator has the server token of a host's newest snapshot, judged by the fingerprint that
+ * Drover agents of every version report. Comparing revision numbers isn't enough after a database restore,
+ * because the backup may be of an earlier cluster with this name.
  */
 const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: TokenHolder): Promise<boolean> => {
   const { restore, tokenReads } = context.state.recovery
@@ -76,7 +77,10 @@ const refusingHost = ({ state: fleet }: Deps, cluster: string): string | undefin
   return undefined
 }
 
-/** An adoption stores the tokens with the result of its first order. */
+/**
+ * Whether an adoption step is in progress. Tokens are expected to be missing then, because they arrive with
+ * the result of the first such step.
+ */
 const isAdopting = ({ state }: Deps, cluster: string): boolean =>
   [...state.orders.values()].some(
     (order) => order.kind === 'k3s.adopt' && order.cluster === cluster && order.endedAt === null,

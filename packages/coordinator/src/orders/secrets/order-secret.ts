@@ -15,8 +15,8 @@ export type OrderSecretRef = {
 }
 
 /**
- * Returns a secret that an order carries: its transfer ticket, the key for the backup that it uploads, or a
- * cluster token.
+ * Returns a secret to send with a step: the ticket that authorizes a backup transfer, the backup's encryption
+ * key, or a k3s token.
  */
 export const resolveOrderSecret = async (
   { db, keys }: Pick<Context, 'db' | 'keys'>,

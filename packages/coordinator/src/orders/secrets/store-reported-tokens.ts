@@ -18,8 +18,8 @@ const ResultSchema = z.object({ held: CredentialGenerationsSchema })
 type Token = { readonly kind: string; readonly revision: number; readonly value: string }
 
 /**
- * If a different token is stored under the same revision, it moves to an unused revision, because snapshots
- * may need it.
+ * Returns the secret rows that store a token reported by a server. A different token stored under the same
+ * revision is moved to an unused one, because snapshots may still need it.
  */
 const rowsFor = async (
   context: Deps,

@@ -6,15 +6,15 @@ import { isProbePending, type FirewallTrial } from '../../state/firewall-trial.t
 
 type Deps = Pick<Context, 'state' | 'now' | 'wake' | 'emitEvent'>
 
-/** Returns a prober's display name. */
+/** Returns the display name of the host, coordinator or CLI that tests a firewall from outside. */
 export const proberName = ({ state }: Deps, prober: Prober): string => {
   if (prober === 'coordinator') return 'the coordinator'
   return prober === 'operator' ? 'the drover command' : hostNameOf(state, prober)
 }
 
 /**
- * Evaluates a firewall trial once no probe is pending, stores the verdict and emits it as an event. Returns
- * the trial unchanged while it is undecided.
+ * Decides whether a host's new firewall rules passed their connection tests, once no test is pending, then
+ * stores the verdict and emits an event. Returns the trial unchanged while it is undecided.
  */
 export const concludeFirewallTrial = async (
   context: Deps,

@@ -12,8 +12,8 @@ const isReached = (result: ProbeReport['results'][number]): boolean =>
   result.outcome === 'open' || result.outcome === 'refused'
 
 /**
- * Records a prober's result. It only counts if it answers the open probe that was sent to this prober for the
- * rules now on trial.
+ * Records the result of a connection test through a host's new firewall rules. It is ignored unless it
+ * answers the open request that was sent to this tester (prober) for the rules now being tested.
  */
 export const handleFirewallProbeResult = async (
   context: Deps,
@@ -40,7 +40,10 @@ export const handleFirewallProbeResult = async (
   }
 }
 
-/** An unreached port is probed once more, because a busy machine occasionally drops a connection. */
+/**
+ * Returns the probe updated with its result. If the first attempt missed a port, it is marked for one retry
+ * instead, because a busy machine occasionally drops a connection.
+ */
 const withResult = (
   probe: TrialProbe,
   source: { readonly host: HostId; readonly told: ProbeReport },

@@ -18,9 +18,9 @@ import { concludeFirewallTrial } from './evaluate-trial.ts'
 type Deps = ChangeDeps & Pick<Context, 'log' | 'location' | 'dial' | 'hub' | 'emitEvent'>
 
 /**
- * Has probers connect to each host whose new firewall rules are on trial. Up to three probe at a time, chosen
- * to cover every required port, and one that doesn't respond is replaced. A finished trial is dropped unless
- * its result is in doubt.
+ * Has other machines (probers) connect to each host whose new firewall rules are being tested. Up to three
+ * probe at a time, chosen to cover every required port, and one that doesn't respond is replaced. The record
+ * of a finished test is dropped, unless a prober missed a port.
  */
 export const requestFirewallProbes = async (context: Deps, input: PlannerInput): Promise<void> => {
   if (input.spec.firewall === undefined) return
@@ -61,7 +61,10 @@ type TrialContext = {
   readonly trial: FirewallTrial
 }
 
-/** A prober, the ports that the rules allow it to reach, and the source address that they allow. */
+/**
+ * A machine that tests the firewall (`witness`), its source address, and the ports that the new rules let
+ * that address reach.
+ */
 type ProbeRoute = {
   readonly witness: Prober
   readonly from: string | null
@@ -87,8 +90,8 @@ const requestMoreProbes = (context: Deps, scope: TrialContext): FirewallTrial =>
 }
 
 /**
- * Chooses the next probers: first to cover the required ports that aren't covered yet, then until there are
- * three.
+ * Chooses the next machines to test the firewall: first those that cover required ports not yet tested, then
+ * others until there are three.
  */
 const nextRoutes = (
   context: Deps,
@@ -123,8 +126,8 @@ const isAvailable = (context: Deps, prober: Prober): boolean => {
 }
 
 /**
- * Returns a prober's candidate source addresses. A member probes from its node address, and any other prober
- * from an address in the admin networks.
+ * Returns the source addresses from which a machine could test the firewall. A cluster member uses its node
+ * address; any other machine needs one in the admin networks.
  */
 const addressesOf = (context: Deps, { input }: TrialContext, prober: Prober): readonly string[] => {
   if (prober === 'coordinator') return context.location.addresses
@@ -162,7 +165,10 @@ const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext):
   return (resolved.external?.[member.id] ?? own)?.ip
 }
 
-/** A non-member may have no route into the node network, so its second attempt targets the external address. */
+/**
+ * Returns the address to probe: normally the host's node address. A retry from outside the cluster uses the
+ * external address, because there may be no route into the node network.
+ */
 const addressFor = (scope: TrialContext, prober: Prober, again: boolean): string => {
   const { node } = scope.input.settled
   const outside = again && !Object.hasOwn(node, prober) ? outsideAddress(scope) : undefined

@@ -27,8 +27,8 @@ const role = z.enum(['server', 'agent'])
 const addresses = storedMapSchema(z.looseObject({ ip: text, iface: text }))
 
 /**
- * An approved spec has all its defaults written out. A new default needs an upgrade that fills in the
- * previous behaviour.
+ * The schema of a stored spec. Approval writes out all defaults, so a missing field is an error. When adding
+ * a field with a default, also add a JSON upgrade that keeps the old behaviour for stored specs.
  */
 export const STORED_SPEC: z.ZodType<ClusterSpec> = lenientSchemaOf(ClusterSpecSchema, 'required')
 
@@ -83,8 +83,8 @@ const isLine = ({ action, touches, waits: lineWaits, members, voters, tolerates 
   [members, voters, tolerates].every(Number.isInteger)
 
 /**
- * A plan for 1,000 hosts has thousands of lines, so they are checked in place instead of being copied. That
- * also leaves the parameters exactly as they were approved.
+ * Validates one step of a plan in place, without zod's copying, because a plan for 1,000 hosts has thousands.
+ * That also leaves the params exactly as they were approved.
  */
 const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 

@@ -34,7 +34,10 @@ export const AnyObjectSchema: z.ZodType = z.custom(isObject, 'expected an object
 
 export const StringListSchema: z.ZodType<string[]> = z.array(z.string())
 
-/** A stored message. Any code is accepted, because history outlives the table of messages. */
+/**
+ * The schema of a stored message. Any code is accepted, because old rows may use codes that Drover no longer
+ * defines.
+ */
 export const StoredMessageSchema: z.ZodType<Message> = storedObjectSchema<Message>({
   code: z.string(),
   args: AnyObjectSchema,

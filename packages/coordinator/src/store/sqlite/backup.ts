@@ -12,7 +12,10 @@ export type SqliteSource = { readonly raw: Database.Database; readonly nativeBin
 export const nativeBindingOption = (nativeBinding: string | undefined): { nativeBinding?: string } =>
   nativeBinding === undefined ? {} : { nativeBinding }
 
-/** The setting that marks a database file as a backup. A coordinator that starts on one begins a restore hold. */
+/**
+ * The setting that marks a database file as a backup. A coordinator that starts on such a file pauses runs
+ * and automatic changes until an admin confirms the restore.
+ */
 export const IS_BACKUP_SETTING = 'is-backup'
 
 /** Sets {@link IS_BACKUP_SETTING}, in any schema version. */
@@ -22,7 +25,7 @@ export const markAsBackup = (raw: Database.Database): void =>
 const PARTIAL_PREFIX = '.drover-backup-'
 const STALE_MS = 3_600_000
 
-/** A backup that was killed leaves its temporary file behind. */
+/** Removes temporary files more than an hour old, which killed backups leave behind. */
 const removeStalePartials = (folder: string): void => {
   for (const name of readdirSync(folder).filter((one) => one.startsWith(PARTIAL_PREFIX))) {
     const modifiedAt = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity

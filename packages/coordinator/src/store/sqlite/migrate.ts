@@ -3,8 +3,8 @@ import { MIGRATIONS } from './migrations/index.ts'
 import { writeSqliteBackup, type SqliteSource } from './backup.ts'
 
 /**
- * Records, once, the schema version that migrations started from. At version 0, the table only exists after
- * the first migration.
+ * Records the schema version that migrations first started from; later calls change nothing. It is also
+ * called after each migration, because a new database has no `setting` table before the first.
  */
 const recordFirstSchema = (raw: SqliteSource['raw'], version: number): void => {
   raw.prepare("INSERT OR IGNORE INTO setting (key, value) VALUES ('first-schema', ?)").run(String(version))

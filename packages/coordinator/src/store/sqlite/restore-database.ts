@@ -106,8 +106,8 @@ const raiseEpochTo = (file: string, epoch: number, nativeBinding: string | undef
 
 /**
  * Replaces a closed database with a validated backup, and keeps the previous one complete at `kept`. The
- * backup continues from the previous epoch, so that hosts accept its orders. Returns false if that epoch
- * can't be read.
+ * backup takes over the previous start counter (epoch), because hosts refuse a coordinator with a lower one.
+ * Returns false if that counter can't be read.
  */
 export const swapInDatabaseBackup = (
   staged: string,

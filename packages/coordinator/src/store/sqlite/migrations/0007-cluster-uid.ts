@@ -49,7 +49,10 @@ const OWNERS = [
   ownedByCluster('request', 'asked_at', LATEST),
 ].join('')
 
-/** API tokens were revoked with their cluster, so a valid one is of the present cluster. Join tokens weren't. */
+/**
+ * Assigns valid API tokens to the existing cluster, because a deleted cluster's were already revoked. Join
+ * tokens weren't, so this revokes those of deleted clusters.
+ */
 const TOKENS = `
 UPDATE api_token SET cluster_uid = (SELECT uid FROM cluster WHERE name = api_token.cluster)
 WHERE revoked_at IS NULL AND cluster IN (SELECT name FROM cluster);
@@ -66,8 +69,8 @@ const firstLine = (table: string): string => `coalesce(
 )`
 
 /**
- * Events and audit entries are numbered, so a cluster that had a predecessor only records where its own
- * begin.
+ * For a cluster that reused a name, records the sequence numbers of its first event and audit entry. Earlier
+ * entries belong to its predecessors.
  */
 const LOGS = `
 UPDATE cluster_identity SET first_event = ${firstLine('event')}, first_audit = ${firstLine('audit')}

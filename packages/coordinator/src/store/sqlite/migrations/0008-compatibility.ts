@@ -1,11 +1,11 @@
 import { API_LEVEL } from '@drover/protocol'
 
 /**
- * Adds the default API level, each host's agent capability, and for tokens their API level, the token that
- * they replace and their creator's role. The default level follows from the `first-schema` setting that
- * `migrateDatabase` stores: 0 is a new installation, and commit 3312bca9 had schema 6. Until a host
- * reconnects and reports its capability, that is 2 if its inventory has traits, which came with that
- * capability. A join token's creator had at most the highest role among the API tokens with that name.
+ * Adds the default API level, each host's Drover agent capability, each API token's level and predecessor,
+ * and the role of each join token's creator. The default level depends on the schema that migrations started
+ * from (`first-schema`): the newest for a new installation, 1 before schema 6, otherwise 2. Until a host
+ * reconnects, its capability is taken as 2 if its inventory has traits, which came with that capability. A
+ * join token's creator counts as admin if an admin API token has that owner.
  */
 export const COMPATIBILITY_MIGRATION = `
 INSERT INTO setting (key, value)
