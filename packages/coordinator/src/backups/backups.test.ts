@@ -74,7 +74,7 @@ beforeEach(async () => {
 })
 
 describe("when uploads don't arrive", () => {
-  it('status, an alert and a metric report the age of the newest backup, until one arrives', async () => {
+  it('status, an alert and a metric report an overdue backup until a new one is uploaded', async () => {
     const at = await backUp('first')
     expect((await status()).kind).toBe('well')
     failUploads('the disk is full')
@@ -109,7 +109,7 @@ describe("when uploads don't arrive", () => {
   })
 })
 
-it("needs attention once snapshots are overdue because the server's disk is full", async () => {
+it("a cluster needs attention once its snapshots are overdue because the server's disk is full", async () => {
   await backUp('first')
   const failSnapshot = async (): Promise<void> => {
     fixture.coordinator.clock.advance(2 * HOUR_MS)
@@ -139,7 +139,7 @@ it.each(['paused', 'asking'])('backups continue while a run is in state %s', asy
 })
 
 describe("after a server's clock was a month ahead", () => {
-  it('new snapshots are backed up and restored, and the misdated ones are reported and then pruned', async () => {
+  it("after a server's clock is corrected, future-dated backups are reported, skipped and pruned", async () => {
     await backUp('before')
     const { live: hosts } = fixture.coordinator.context.state
     const setOffset = (clockOffsetMs: number): unknown =>
@@ -182,7 +182,7 @@ describe('a damaged backup', () => {
     ['missing', (file) => rmSync(file), 0],
     ['truncated', (file) => truncateSync(file, 2000), 0],
     ['corrupted', flipBit, 24 * HOUR_MS],
-  ])('detects a backup that is %s and uploads it again from the server', async (_what, damage, afterMs) => {
+  ])('verification detects a backup that is %s, and the server uploads it again', async (_what, damage, afterMs) => {
     const at = await backUp('a')
     const intact = readFileSync(fileOf('a'))
     damage(fileOf('a'))
@@ -196,7 +196,7 @@ describe('a damaged backup', () => {
     expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
   })
 
-  it("a download detects the damage, and its error doesn't suggest deleting the snapshot", async () => {
+  it("downloading a truncated backup fails with copy.damaged and doesn't advise deleting the snapshot", async () => {
     await backUp('a')
     truncateSync(fileOf('a'), 2000)
     const answer = await api('GET /api/v1/clusters/home/snapshots/a/copy')
@@ -271,7 +271,7 @@ it('logs each backup download', async () => {
   )
 })
 
-it('keeps a complete upload after a transient read error', async () => {
+it('a fully received backup upload survives a transient read error and is finalized on retry', async () => {
   const { context } = fixture.coordinator
   const snapshot = snapshotOfBytes(SNAPSHOT_BYTES)
   const sealed = sealBackup(
@@ -295,7 +295,7 @@ describe('removing backups', () => {
     expect(await stored()).toHaveLength(1)
   })
 
-  it("doesn't hold the global lock while the store is busy", async () => {
+  it("deleting a backup file doesn't hold the coordinator's global lock", async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
     const { context } = fixture.coordinator
     const { remove } = context.backups
@@ -311,7 +311,7 @@ describe('removing backups', () => {
     expect(await stored()).toEqual(['c'])
   })
 
-  it("keeps a backup listed whose file can't be removed, and removes it on the next attempt", async () => {
+  it("a backup whose file can't be deleted stays listed, and the next pruning removes it", async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
     const { context } = fixture.coordinator
     vi.spyOn(context.backups, 'remove').mockRejectedValueOnce(new Error('EROFS'))

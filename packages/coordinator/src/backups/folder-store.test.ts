@@ -43,7 +43,7 @@ it("lists no backups when the folder doesn't exist", async () => {
 describe('an unreadable backup folder', () => {
   const store = (): BackupStore => createFolderStore(fixture.folder, async () => 0)
 
-  it('throws an error with the path instead of listing no backups', async () => {
+  it('an unreadable backup folder throws an error with its path instead of appearing empty', async () => {
     symlinkSync('other', join(fixture.folder, 'other'))
     const message = `${join(fixture.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
     await expect(store().list()).rejects.toThrow(message)
@@ -64,7 +64,7 @@ describe('an unreadable backup folder', () => {
     expect(await store().list()).toEqual([])
   })
 
-  it("times out when the storage doesn't respond", async () => {
+  it("listing backups times out when the storage doesn't respond", async () => {
     // Opening a named pipe blocks, as a dead network mount does.
     const pipe = join(fixture.folder, 'home.owner')
     expect(spawnSync('mkfifo', [pipe]).status).toBe(0)
@@ -118,7 +118,7 @@ process.stdout.write(JSON.stringify({ answer, left: readdirSync(folder + '/${SNA
 const mayMount = spawnSync('unshare', ['-m', 'true']).status === 0
 
 describe.skipIf(!mayMount)('when the disk fills up', () => {
-  it('fails with copy.space and deletes the partial upload to free space for the database', async () => {
+  it('an upload to a full disk fails with copy.space and is deleted to free space for the database', async () => {
     mkdirSync(join(fixture.folder, 'small'))
     await build({
       stdin: { contents: PROGRAM, loader: 'ts', resolveDir: fixture.folder },

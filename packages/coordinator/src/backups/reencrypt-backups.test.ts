@@ -58,7 +58,7 @@ beforeEach(async () => {
 })
 afterEach(() => fixture.coordinator.remove())
 
-it('reads a backup encrypted with the cluster-wide key, and re-encrypts it after the rollback period', async () => {
+it('a backup with a cluster-wide key stays readable and gets its own key after the rollback period', async () => {
   const { context } = fixture.coordinator
   expect((await open(OLD, await backupDecryptionKeys(context, OLD))).equals(PLAIN)).toBe(true)
   expect(await reencryptLegacyBackups(context, never)).toBe(1)
@@ -68,7 +68,7 @@ it('reads a backup encrypted with the cluster-wide key, and re-encrypts it after
   expect(await reencryptLegacyBackups(context, never)).toBe(0)
 })
 
-it("re-encrypts an earlier cluster's backup in that cluster's own folder", async () => {
+it("a backup of an earlier cluster with the same name is re-encrypted in that cluster's folder", async () => {
   const { context } = fixture.coordinator
   const { settled: resolved, spec } = buildPlannerInput({ hosts: [] }).input
   const cluster = { name: 'home', revision: 1, generation: 1, spec, settled: resolved, createdAt: 1 }
@@ -96,7 +96,7 @@ it('leaves the backup unchanged when re-encryption is aborted, and starts over n
   expect(await reencryptLegacyBackups(context, never)).toBe(1)
 })
 
-it("continues past a damaged backup, and doesn't bring back one that was deleted meanwhile", async () => {
+it("re-encryption continues past a damaged backup, and doesn't recreate one deleted meanwhile", async () => {
   const { context } = fixture.coordinator
   const damaged = snapshotOfBytes(PLAIN, { name: 'manual-cccccccccccccccc', at: 1 })
   const deleted = snapshotOfBytes(PLAIN, { name: 'manual-dddddddddddddddd', at: 2 })

@@ -33,7 +33,7 @@ beforeAll(async () => void (await run(['init', '--advertise', 'https://127.0.0.1
 afterAll(() => rmSync(root, { recursive: true }))
 
 describe('backup FILE', () => {
-  it('refuses to overwrite the live database or its side files under any name, and leaves the WAL intact', async () => {
+  it('backup refuses to overwrite the live database or its side files, even through links', async () => {
     const live = await openSqlite(at('drover.db'), { now: 0 })
     await sql`insert into setting (key, value) values ('only-in-the-wal', '1')`.execute(live.db)
     const wal = readFileSync(at('drover.db-wal'))
@@ -69,13 +69,13 @@ describe('backup FILE', () => {
     })
   })
 
-  it('overwrites an earlier backup and leaves no other file', async () => {
+  it('backup overwrites an earlier backup file and leaves no temporary file', async () => {
     const codes = [await run(['backup', at('backups/b.db')]), await run(['backup', at('backups/b.db')])]
     expect([codes.map(({ code }) => code), readdirSync(at('backups'))]).toEqual([[0, 0], ['b.db']])
   })
 })
 
-it('refuses a second coordinator or a restore on a data directory until the first coordinator is killed', async () => {
+it('serve and restore refuse a data directory that another coordinator uses, until it is killed', async () => {
   await run(['backup', at('copy.db')])
   const script = `import { tryLock } from '../store/sqlite/open-lock.ts'
     const unlock = tryLock(${JSON.stringify(at('drover.db'))}, {}); console.log('locked'); setInterval(() => unlock, 1000)`
@@ -96,7 +96,7 @@ it('refuses a second coordinator or a restore on a data directory until the firs
 })
 
 describe('on a full disk', () => {
-  it('startup fails with an explanation and a fix instead of a stack trace', async () => {
+  it('startup on a full disk fails with an explanation and a fix instead of a stack trace', async () => {
     const { code, text } = await run(['serve'], async (_, unlock) => {
       const { db, close } = await openSqlite(at('drover.db'), { now: 0 })
       await sql`pragma max_page_count = 1`.execute(db)

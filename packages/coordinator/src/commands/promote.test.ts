@@ -36,7 +36,7 @@ const promoteHere = (): Promise<string> =>
   runPromoteCommand({ dataDir: fixture.coordinator.context.dataDir, now: 0 })
 
 describe('a coordinator running on an older database', () => {
-  it("reports the stale epoch, and exceeds the hosts' epoch only after promote and a restart", async () => {
+  it("a coordinator whose epoch is behind its hosts' is degraded until promote and a restart", async () => {
     await connect(7)
     await connect(5)
     expect(await stored('epoch-seen')).toBe(7)
@@ -62,7 +62,7 @@ describe('a coordinator running on an older database', () => {
     expect(await stored('epoch')).toBe(8)
   })
 
-  it('ignores a host that reports an epoch more than a million ahead', async () => {
+  it("the coordinator ignores a host's reported epoch if it is more than a million ahead of its own", async () => {
     await connect(1_000_002)
     expect([await stored('epoch-seen'), await status()]).toEqual([null, 'ok'])
     expect(errors()).toEqual([expect.stringContaining('ignored')])

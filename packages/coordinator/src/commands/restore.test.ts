@@ -91,7 +91,7 @@ const killWriter = async (database: string): Promise<void> => {
 }
 
 describe('restore', () => {
-  it('restores the backup, continues from the current epoch and keeps the previous database', async () => {
+  it('restore installs the backup, but keeps the current epoch and a copy of the previous database', async () => {
     expect(await run([fixture.copy], 'y')).toBe(0)
     expect(fixture.said).toMatch(/complete backup[^]*has been restored[^]*Next, start the coordinator/)
     expect(await marker()).toEqual(['older', 5])
@@ -99,7 +99,7 @@ describe('restore', () => {
     expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
-  it("keeps a killed coordinator's WAL with the previous database and out of the restored one", async () => {
+  it("restore keeps a killed coordinator's WAL with the previous database, not the restored one", async () => {
     await killWriter(fixture.dataDir.database)
     expect(readdirSync(fixture.dataDir.root)).toContain('drover.db-wal')
     expect(await run([fixture.copy, '--yes'])).toBe(0)
@@ -109,7 +109,7 @@ describe('restore', () => {
     await withDatabase(before, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
   })
 
-  it('replaces a damaged database, keeps it unchanged and suggests running promote', async () => {
+  it('restore replaces a damaged database, keeps a copy of it and suggests running promote', async () => {
     writeFileSync(fixture.dataDir.database, 'no longer a database')
     expect(await run([fixture.copy, '--yes'])).toBe(0)
     expect(fixture.said).toContain('drover-coordinator promote')
@@ -144,21 +144,21 @@ describe('restore', () => {
     ['one of a newer version', () => edit('pragma user_version = 999'), 'newer version of Drover'],
     ['one of another coordinator', () => edit("update secret set boxed = x'00'"), 'another coordinator'],
     ['a file that is not there', () => rmSync(fixture.copy), 'there is no file'],
-  ])('refuses %s and changes nothing', async (_, damage, expected) => {
+  ])('restore refuses %s and changes nothing', async (_, damage, expected) => {
     damage()
     await expect(run([fixture.copy, '--yes'])).rejects.toThrow(expected)
     expect([await marker(), rollbackCopies()]).toEqual([['newer', 5], []])
     expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
-  it('changes nothing unless the user confirms, and requires --yes without a terminal', async () => {
+  it('restore changes nothing unless the user confirms, and requires --yes without a terminal', async () => {
     expect(await run([fixture.copy], 'n')).toBe(1)
     expect(fixture.said).toContain('Nothing was changed')
     await expect(run([fixture.copy])).rejects.toThrow('--yes')
     expect([await marker(), rollbackCopies()]).toEqual([['newer', 5], []])
   })
 
-  it('names the process that has the database open', async () => {
+  it('restore refuses while another process has the database open, and names that process', async () => {
     const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(fixture.dataDir.database)}); console.log('open'); setInterval(() => 0, 1000)`
     const child = spawn(process.execPath, ['-e', script], {
       cwd: import.meta.dirname,
@@ -171,7 +171,7 @@ describe('restore', () => {
     expect(rollbackCopies()).toEqual([])
   })
 
-  it('stops and restarts the service for its data directory, or prints the sudo command when not root', async () => {
+  it('restore stops and restarts the systemd service, or prints the sudo command when not root', async () => {
     const [tools, log] = [join(fixture.root, 'tools'), join(fixture.root, 'log')]
     mkdirSync(tools)
     const shown = `LoadState=loaded\\nActiveState=active\\nEnvironment=NODE_ENV=production DROVER_HOME=${fixture.dataDir.root}\\n`

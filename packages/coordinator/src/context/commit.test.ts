@@ -132,7 +132,7 @@ const read = async (): Promise<unknown> => {
 }
 
 describe('commit', () => {
-  it('leaves the in-memory state equal to what a restart would load, for every kind of change', async () => {
+  it('after any commit, the in-memory state equals what a restart would load from the database', async () => {
     const { context } = fixture.coordinator
     await insertPlan(context.db, FORECAST)
     const fired = `${fixture.host.id}/sched-snapshot-20260101t0000z/1`
@@ -188,7 +188,7 @@ describe('commit', () => {
     expect((await readRun(context.db, 'run-a'))?.state.kind).toBe('failed')
   })
 
-  it('publishes events only after they are stored and the state is patched', async () => {
+  it('commit publishes events only after storing them and updating the in-memory state', async () => {
     const { context } = fixture.coordinator
     const seen: unknown[] = []
     context.listen(({ seq, host }) =>
@@ -203,7 +203,7 @@ describe('commit', () => {
     expect(seen).toEqual([[last?.seq, 'node-1', { site: 'b' }]])
   })
 
-  it('flags a full disk, and still applies host reports in memory', async () => {
+  it('on a full disk, commit sets the disk-full flag and host reports are still applied in memory', async () => {
     const { context } = fixture.coordinator
     const pages = async (pragma: string): Promise<unknown> =>
       (await sql.raw(`PRAGMA ${pragma}`).execute(context.db)).rows
@@ -220,7 +220,7 @@ describe('commit', () => {
     expect(context.state.disk.isFull).toBe(false)
   })
 
-  it('leaves the database and the state unchanged and publishes no event when one change fails', async () => {
+  it('a failed commit changes neither the database nor the in-memory state, and publishes no event', async () => {
     const { context } = fixture.coordinator
     const seen: unknown[] = []
     context.listen((event) => seen.push(event))
@@ -239,7 +239,7 @@ describe('commit', () => {
     expect([await read(), persistedPartOf(context.state), seen]).toEqual([before, before, []])
   })
 
-  it('starts no transaction when there are no changes', async () => {
+  it('commit starts no transaction when there are no changes', async () => {
     await change({})
     await change({ hosts: [], events: [] })
     expect(fixture.commits).toEqual([])

@@ -31,7 +31,7 @@ const inMemory = (): readonly string[] =>
   [...fixture.coordinator.context.state.hosts.values()].map(({ facts }) => JSON.stringify(facts?.value.facts))
 
 describe('buffered host reports', () => {
-  it('applies reports in memory immediately and stores them all in one commit', async () => {
+  it('host reports are applied in memory immediately and flushed to the database in one commit', async () => {
     const before = await stored()
     for (const text of ['a', 'b', 'c']) await reportChange(text)
     expect([fixture.commits, await stored()]).toEqual([0, before])

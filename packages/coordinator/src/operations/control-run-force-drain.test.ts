@@ -8,7 +8,7 @@ const fixture = useSite()
 const WITHOUT_AGENTS = SMALL_SPEC.replace('agents: { select: { role: worker } }\n', '')
 const isForced = (params: unknown): boolean => (params as { readonly force?: true }).force === true
 
-it('a drain blocked by a PodDisruptionBudget needs attention, and the operator can force it for that run only', async () => {
+it('a drain blocked by a PodDisruptionBudget stops the run, and can be forced for that run only', async () => {
   await fixture.startRun()
   await fixture.until('done')
   const [server] = fixture.site.hosts

@@ -44,7 +44,7 @@ const cancelledDeletion = async () => {
 }
 
 describe('a run that was open in the restored database backup', () => {
-  it('is listed by restore, will be paused without its orders, and continues only when resumed', async () => {
+  it('a run that was open in a restored database is paused, and sends no steps until it is resumed', async () => {
     const { id, file, before } = await cancelledDeletion()
     expect(await restoreDatabaseBackup(fixture, file)).toContain(
       `${id} on home, approved by admin-person: will be paused`,
@@ -59,7 +59,7 @@ describe('a run that was open in the restored database backup', () => {
     expect(fixture.coordinator.context.state.clusters.size).toBe(0)
   })
 
-  it("is paused too when one of Drover's backup files is copied over the database by hand", async () => {
+  it('an open run is paused when a Drover backup file is copied over the database by hand', async () => {
     const { file } = await cancelledDeletion()
     const [source, marked] = [await openSqlite(file, { now: 0 }), join(fixture.coordinator.root, 'hourly.db')]
     await source.backup(marked)
@@ -83,7 +83,7 @@ describe('an older data directory that was copied back by hand', () => {
     ['a later epoch', { maxEpochSeen: 5 }, true],
     ['the epoch of this start', { maxEpochSeen: 2 }, true],
     ['more orders than were signed', { maxEpochSeen: 1, ...journal(99) }, false],
-  ])('is detected when a host has seen %s', async (_, facts, needsPromotion) => {
+  ])('a manually restored database is detected when a host has seen %s', async (_, facts, needsPromotion) => {
     const { file, before } = await cancelledDeletion()
     await replaceDatabaseManually(fixture, file)
     await greet(facts)
@@ -93,7 +93,7 @@ describe('an older data directory that was copied back by hand', () => {
     expect([runStateOf(fixture.coordinator), fixture.ledger()]).toEqual(['paused', before])
   })
 
-  it("isn't suspected after a plain restart, a reconnect or a recounted host journal", async () => {
+  it("a plain restart, a reconnect or a recounted host journal isn't mistaken for a database restore", async () => {
     await create()
     await restartWith(fixture)
     await greet({ maxEpochSeen: 1, ...journal(fixture.site.hosts[0].ledger.length) })
@@ -102,7 +102,7 @@ describe('an older data directory that was copied back by hand', () => {
     expect(await report()).toMatchObject({ held: false, since: null })
   })
 
-  it("isn't suspected when a host returns after a confirmed restore, but is detected the next time", async () => {
+  it('a host that returns after a confirmed restore raises no alarm, but a second restore is detected', async () => {
     await create()
     await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
     await confirm((await report()).digest)
@@ -115,7 +115,7 @@ describe('an older data directory that was copied back by hand', () => {
 })
 
 describe('the hold after a database restore', () => {
-  it('stops flagged tasks and shows a finding, across restarts, until an admin confirms', async () => {
+  it('after a database restore, tasks such as pruning stay off across restarts until an admin confirms', async () => {
     await create()
     await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
     await restartWith(fixture)
@@ -142,7 +142,7 @@ describe('the hold after a database restore', () => {
     expect((await report()).held).toBe(false)
   })
 
-  it('lists how the hosts differ from the database, and refuses to confirm an outdated report', async () => {
+  it("the recovery report lists how hosts differ from the database, and can't be confirmed once stale", async () => {
     await create()
     const { context } = fixture.coordinator
     await commit(context, { hosts: [...context.state.hosts.values()] })
@@ -160,7 +160,7 @@ describe('the hold after a database restore', () => {
     expect([(await confirm(early.digest)).status, (await report()).held]).toEqual([409, true])
   })
 
-  it('wipes a host that the backup lists as lost only after the confirmation', async () => {
+  it('a host that a restored database lists as lost is wiped only after an admin confirms the restore', async () => {
     await create()
     const [{ context }, [server, worker]] = [fixture.coordinator, fixture.site.hosts]
     await disconnectHost(fixture.coordinator, worker)

@@ -58,7 +58,7 @@ const loseChangesByRestore = async (later: () => Promise<void>): Promise<void> =
 const isHeld = (): boolean => isHeldAfterRestore(fixture.coordinator.context.state)
 
 describe('when the restored database predates a certificate rotation', () => {
-  it.each(['certificates', 'ca'])('`rotate %s` still gives every host new certificates', async (what) => {
+  it.each(['certificates', 'ca'])("`rotate %s` renews every host's certificates even if the restored database missed a rotation", async (what) => {
     await create()
     await loseChangesByRestore(() => approveAndRun(post('rotation', { what: 'certificates' })))
     await approveAndRun(post('rotation', { what }))
@@ -83,7 +83,7 @@ describe('when the restored database predates a snapshot restore', () => {
     return [...new Set(orders.filter(({ kind }) => kind !== 'snapshot.copy').map((one) => one.incarnation))]
   }
 
-  it('refuses another snapshot restore, which would look already done, until the spec is applied again', async () => {
+  it('if the database missed a snapshot restore, another is refused until the spec is applied again', async () => {
     await createWithSnapshot()
     await loseChangesByRestore(restoreSnapshot)
     const refused = await post('restoration', { snapshot: null, without: [] })
@@ -92,7 +92,7 @@ describe('when the restored database predates a snapshot restore', () => {
     expect(await incarnationsOf(restoreSnapshot)).toEqual([3])
   })
 
-  it('the cluster can still be released', async () => {
+  it('Drover can stop managing a cluster even if the restored database missed its snapshot restore', async () => {
     await createWithSnapshot()
     await loseChangesByRestore(restoreSnapshot)
     await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
@@ -102,7 +102,7 @@ describe('when the restored database predates a snapshot restore', () => {
     expect(fixture.coordinator.context.state.clusters.size).toBe(0)
   })
 
-  it('takes the incarnation from the hosts when the database lacks the cluster too', async () => {
+  it('a cluster that the restored database lacks takes its restore counter from its hosts', async () => {
     await loseChangesByRestore(() => createWithSnapshot().then(restoreSnapshot))
     const plan = await fixture.forecast()
     expect(plan.text).toContain('finding.tokens-kept')
@@ -111,7 +111,7 @@ describe('when the restored database predates a snapshot restore', () => {
   })
 })
 
-it("keeps counting an unreachable server's abandoned restart across a database restore, and records its late result", async () => {
+it("an unreachable server's k3s restart stays open across a database restore until its result arrives", async () => {
   await create()
   const [server] = fixture.site.hosts
   await fixture.approve(await fixture.forecast(CHANGED))
@@ -137,7 +137,7 @@ it("keeps counting an unreachable server's abandoned restart across a database r
 describe('when a restore hold begins while a task is running', () => {
   const hold = () => beginRestoreHold(fixture.coordinator.context, { detectedBy: 'node-1', epochSeen: 0 })
 
-  it('the task skips the remaining clusters', async () => {
+  it('a running task skips the remaining clusters once a database restore is detected', async () => {
     await fixture.startRun()
     const { context } = fixture.coordinator
     const clusters = [...context.state.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
@@ -147,7 +147,7 @@ describe('when a restore hold begins while a task is running', () => {
     expect(perCluster).toHaveBeenCalledOnce()
   })
 
-  it("a policy's plan isn't approved", async () => {
+  it("an automatic plan isn't approved if a database restore is detected while it is being created", async () => {
     await create()
     const { context } = fixture.coordinator
     const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
@@ -181,7 +181,7 @@ describe('false alarms of a restored database', () => {
     ['enrolled', enrolHost],
     ['taken back', readmit],
   ])(
-    'starts no restore hold after a restart when a host was %s with earlier orders in its journal',
+    "a host that was %s with a non-empty journal isn't mistaken for a database restore",
     async (_, admit) => {
       const plain = makeScriptedHost({ name: 'used', ip: '10.0.0.19' })
       const facts = { ...plain.keys.facts, journalHead: { count: 3, hash: null } }
@@ -195,7 +195,7 @@ describe('false alarms of a restored database', () => {
     },
   )
 
-  it('starts no restore hold when a host reconnects after a full disk kept its first handshake from being stored', async () => {
+  it("a handshake that a full disk kept from being stored isn't later mistaken for a database restore", async () => {
     await restartWith(fixture)
     const [{ context }, [host]] = [fixture.coordinator, fixture.site.hosts]
     const transaction = vi.spyOn(context.db, 'transaction').mockImplementation(() => {

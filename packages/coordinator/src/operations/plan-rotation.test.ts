@@ -52,7 +52,7 @@ const secretSentTo = async (host: ScriptedHost, kind: string, name: string): Pro
 }
 
 describe('server token rotation', () => {
-  it('takes a snapshot, then rotates the token in the datastore and restarts only the servers', async () => {
+  it('server token rotation takes a snapshot, changes the token and restarts only the servers', async () => {
     const [server] = fixture.site.hosts
     const first = await secretSentTo(server, 'k3s.config', 'server-token')
     const plan = await rotate('server-token')
@@ -83,7 +83,7 @@ describe('server token rotation', () => {
     expect([first, second]).not.toContain(await secretSentTo(server, 'k3s.rotate', 'server-token'))
   })
 
-  it('is refused while a Drover agent is too old to rotate', async () => {
+  it('server token rotation is refused while a Drover agent is too old to support it', async () => {
     const [server] = fixture.site.hosts
     const { takes: _, ...facts } = server.keys.facts
     await fixture.coordinator.decide.resume({ ...greetingOf(server.keys, { facts }), claimed: null })
@@ -108,7 +108,7 @@ it('agent token rotation sends the new token to every host and restarts k3s ther
 })
 
 describe('certificate rotation', () => {
-  it('takes a snapshot, restarts every host, and leaves the cluster matching its spec', async () => {
+  it('certificate rotation takes a snapshot, restarts every host and leaves nothing more to apply', async () => {
     const plan = await rotate('certificates')
     expect(plan).toMatchObject({ status: 201, json: { quiet: false, findings: [] } })
     expect((await approve(plan)).status).toBe(201)
@@ -123,7 +123,7 @@ describe('certificate rotation', () => {
     expect(fixture.site.hosts.map(({ facts }) => facts.k3s?.certificates)).toEqual([2, 2])
   })
 
-  it('is refused while the server is unreachable, as is an unknown kind of rotation', async () => {
+  it('a rotation is refused if the server is unreachable or the kind of rotation is unknown', async () => {
     await disconnectHost(fixture.coordinator, fixture.site.hosts[0])
     const plan = await rotate('certificates')
     expect(plan.json['findings']).toMatchObject([

@@ -41,7 +41,7 @@ describe('replacing a permanently lost server', () => {
     for (let second = 0; second < seconds; second += 1) await tickSite(fixture.coordinator, fixture.site)
   }
 
-  it('replaces the server only while it is offline, and uninstalls k3s when it returns', async () => {
+  it('a server can be replaced only while it is offline, and its k3s is uninstalled when it returns', async () => {
     await fixture.approve(await fixture.forecast(WITH_FIREWALL))
     await fixture.until('done')
     expect(await replace('node-4')).toMatchObject({ status: 409 })
@@ -72,7 +72,7 @@ describe('replacing a permanently lost server', () => {
     expect(cluster()?.settled.lost).toBeUndefined()
   })
 
-  it('requests fresh etcd facts from the other servers when their last reports are too old', async () => {
+  it('planning a replacement requests fresh etcd status from the other servers if theirs is stale', async () => {
     await fixture.approve(await fixture.forecast(LARGE_SPEC))
     await fixture.until('done')
     await disconnectHost(fixture.coordinator, hostNamed('node-4'))

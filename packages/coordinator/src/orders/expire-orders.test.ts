@@ -48,7 +48,7 @@ const declareLost = async (host: ScriptedHost) => {
 }
 
 describe('a backup upload order', () => {
-  it('is abandoned when its host has been unreachable for a minute, and is not sent again', async () => {
+  it('a backup upload is abandoned, and never resent, once its host is unreachable for a minute', async () => {
     await bringUp()
     const [server] = fixture.site.hosts
     const { id } = await orderBackupUpload(fixture.coordinator, server, SNAPSHOT)
@@ -63,7 +63,7 @@ describe('a backup upload order', () => {
     expect(newOrders(fixture.coordinator, server)).toEqual([])
   })
 
-  it('is abandoned when its host is removed', async () => {
+  it('a backup upload order is abandoned when its host is removed', async () => {
     const [host] = fixture.site.hosts
     const { id } = await orderBackupUpload(fixture.coordinator, host, SNAPSHOT)
     expect(await api(`DELETE /api/v1/hosts/${host.name}`)).toMatchObject({ status: 200 })
@@ -71,7 +71,7 @@ describe('a backup upload order', () => {
     expect(await stored(id)).toMatchObject({ state: { kind: 'abandoned', reason: 'removed' } })
   })
 
-  it('is abandoned at its deadline although its host is connected', async () => {
+  it('a backup upload order is abandoned at its deadline although its host is connected', async () => {
     await bringUp()
     const { id } = await orderBackupUpload(fixture.coordinator, fixture.site.hosts[0], SNAPSHOT)
     const kinds = []
@@ -111,7 +111,7 @@ describe('a restart order on an unreachable server', () => {
       .filter(({ endedAt }) => endedAt === null)
       .map(({ change }) => change)
 
-  it('is abandoned, but blocks other changes in the cluster until its late result is recorded', async () => {
+  it('an overdue k3s restart on an unreachable server blocks other changes until its result arrives', async () => {
     const { host, id, run } = await restartAndCut()
     expect((await api(`GET /api/v1/runs/${run}`)).json['orders']).toContainEqual(
       expect.objectContaining({
@@ -131,7 +131,7 @@ describe('a restart order on an unreachable server', () => {
     await fixture.until('done')
   })
 
-  it('stops blocking when the host is declared lost, and a later result is still recorded', async () => {
+  it('an overdue k3s restart stops blocking once its host is declared lost; a late result is recorded', async () => {
     const { host, id, run } = await restartAndCut()
     await api(`POST /api/v1/runs/${run}/cancel`)
     await declareLost(host)

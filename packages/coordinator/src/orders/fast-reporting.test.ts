@@ -14,7 +14,7 @@ describe('fast reporting on idle servers', () => {
     ['k3s.start', 1_000],
     ['etcd.promote', 250],
   ])(
-    'is requested once for a run with %s, and servers get 5 s to respond before they count as unreachable',
+    'a plan with %s asks servers once to report faster, then waits up to 5 s for their reports',
     async (kind, everyMs) => {
       await fixture.approve(await fixture.forecast(SMALL_SPEC))
       await fixture.until('done')

@@ -53,7 +53,7 @@ it('sends the CA to adopted hosts, except the server that reports the tokens', (
   expect(adopted(true)).not.toHaveProperty('ca')
 })
 
-it('sends the shared settings revision to an agent node, unless its Drover agent is too old', () => {
+it('k3s.start on an agent node includes the `shared` param, unless its Drover agent is too old', () => {
   const changed = { ...resolved, settled: { ...resolved.settled, shared: 2 } }
   const { k3s } = resolved.view.hosts[hostIdOf('two')]?.own ?? {}
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
@@ -67,7 +67,7 @@ it('sends the shared settings revision to an agent node, unless its Drover agent
   expect(planRound(changed).actions).toEqual([])
 })
 
-it('requests new certificates only if the Drover agent can renew them', () => {
+it("k3s.start asks for new certificates only if the host's Drover agent can renew them", () => {
   const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { certificates: 1 } } }
   const seed = firstServerOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
@@ -77,7 +77,7 @@ it('requests new certificates only if the Drover agent can renew them', () => {
   expect(buildOrderParams(restart, context)).not.toHaveProperty('certificates')
 })
 
-it('sends token revisions only if the Drover agent records them', () => {
+it("k3s.config includes token revision numbers only if the host's Drover agent supports them", () => {
   const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { 'agent-token': 2 } } }
   const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
   const [config] = planRound(bareHost).actions

@@ -37,7 +37,7 @@ const watch = async (state: string): Promise<Set<string>> => {
 }
 
 describe('a cluster with three etcd servers', () => {
-  it('joins the servers one at a time, each promoted by the first, without delaying the agent node', async () => {
+  it('etcd servers join one at a time as learners and are promoted, without delaying the agent node', async () => {
     await begin()
     expect([...(await watch('done'))]).toEqual([
       '0 voters, 0 learners',
@@ -205,14 +205,14 @@ describe('a cluster with three etcd servers', () => {
 })
 
 describe('one server on SQLite', () => {
-  it('returns etcd.none when etcd members are requested', async () => {
+  it('listing the etcd members of a SQLite cluster fails with etcd.none', async () => {
     await begin(SMALL_SPEC.replace('{ select: { role: server } }', '{ names: [node-1] }'))
     await until('done')
     expect(await get('clusters/home/members')).toMatchObject({ status: 409, json: { code: 'etcd.none' } })
     expect((await get('clusters/home')).json['etcd']).toBeNull()
   })
 
-  it('takes a snapshot, migrates to etcd once and joins the others when the spec grows to three servers', async () => {
+  it('growing from one SQLite server to three takes a snapshot, migrates to etcd and joins the others', async () => {
     await begin(LARGE_SPEC.replace('[node-1, node-3, node-4]', '[node-1]'))
     await until('done')
     await begin(LARGE_SPEC)

@@ -110,7 +110,7 @@ describe('snapshot backups', () => {
     ])
   })
 
-  it('ignores snapshots reported by an agent node, which gets no upload order or key', async () => {
+  it('snapshots reported by an agent node are never backed up, so it receives no backup key', async () => {
     setServerSnapshots('snapshot-20260101t0000z')
     await advanceSeconds(4)
     const [, agent] = fixture.site.hosts
@@ -126,7 +126,7 @@ describe('snapshot backups', () => {
     ).toEqual(['snapshot-20260101t0000z'])
   })
 
-  it("uploads appear in no plan and don't block a run", async () => {
+  it("backup uploads aren't listed in plans, and a failing upload doesn't block a run", async () => {
     fixture.brings = false
     setServerSnapshots('manual-aaaaaaaaaaaaaaaa')
     fixture.site.hosts[0].script = (order) =>
@@ -160,7 +160,7 @@ describe('snapshot backups', () => {
     ])
   })
 
-  it('retries with backoff an upload that failed, or that succeeded without a backup arriving', async () => {
+  it('a backup upload is retried with backoff if it fails, or reports success but delivers nothing', async () => {
     fixture.brings = false
     setServerSnapshots('manual-aaaaaaaaaaaaaaaa')
     fixture.site.hosts[0].script = (order) =>
@@ -181,7 +181,7 @@ describe('snapshot backups', () => {
     expect(fixture.coordinator.context.state.backupAttempts.size).toBe(0)
   })
 
-  it('orders no upload until an offline server is back', async () => {
+  it('no backup upload is requested from an offline server until it reconnects', async () => {
     await disconnectHost(fixture.coordinator, fixture.site.hosts[0])
     setServerSnapshots('manual-aaaaaaaaaaaaaaaa')
     await advanceSeconds(5)

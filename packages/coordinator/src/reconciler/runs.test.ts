@@ -29,7 +29,7 @@ const BRING_UP = [
 ]
 
 describe('a run', () => {
-  it('sends each order once, in rule order, and finishes when the cluster matches the spec', async () => {
+  it('a run sends each step once, starts the server first, and ends when the cluster matches the spec', async () => {
     const run = await begin()
     await until('done')
     expect(ledger()).toEqual(BRING_UP)
@@ -45,7 +45,7 @@ describe('a run', () => {
     expect(again.json['quiet']).toBe(true)
   })
 
-  it('needs attention after its automatic retries fail, and continues on a manual retry', async () => {
+  it("a run needs attention after a step's automatic retries fail, and continues on a manual retry", async () => {
     const run = await begin()
     const [, agent] = state.site.hosts
     agent.script = (order) =>
@@ -67,7 +67,7 @@ describe('a run', () => {
     await until('done')
   })
 
-  it('waits while blocked, continues when unblocked, and needs attention after two minutes of being blocked', async () => {
+  it('a run waits for a suspended host, and needs attention if that lasts two minutes', async () => {
     const run = await begin()
     const [server] = state.site.hosts
     const fixture = state.coordinator.context.state
@@ -94,7 +94,7 @@ describe('a run', () => {
     await until('done')
   })
 
-  it('withdraws unsent orders when cancelled, and sends nothing new until it is retried', async () => {
+  it('cancelling a run withdraws its unsent steps, and nothing more is sent until it is retried', async () => {
     const [server, agent] = state.site.hosts
     const run = await begin()
     // The agent's connection is broken but not yet detected, so its orders stay queued.
@@ -122,7 +122,7 @@ describe('a run', () => {
     expect(ledger()).toEqual(BRING_UP)
   })
 
-  it('resumes after coordinator restarts without sending an order twice', async () => {
+  it('a run resumes after coordinator restarts without running a step twice', async () => {
     await begin()
     for (let restart = 0; restart < 6; restart += 1) {
       await state.coordinator.plan()
@@ -138,7 +138,7 @@ describe('a run', () => {
     expect(state.coordinator.context.epoch).toBe(7)
   })
 
-  it('is superseded by the run of a newer approval', async () => {
+  it("approving a newer plan supersedes the open run, which can't be retried", async () => {
     const first = await begin()
     await tickSite(state.coordinator, state.site)
     const second = await approve(await fullPlan(`${SMALL_SPEC}options: { disable: [traefik] }\n`))
@@ -155,7 +155,7 @@ describe('a run', () => {
 })
 
 describe('plan approval', () => {
-  it('is rejected when another approved plan has taken one of the hosts', async () => {
+  it("approving a plan fails when another cluster's approved plan has taken one of its hosts", async () => {
     const other = SMALL_SPEC.replace('cluster: home', 'cluster: away')
     const [one, two] = await Promise.all([fullPlan(), fullPlan(other, 'away')])
     const answers = await Promise.all([approve(one), approve(two)])
@@ -164,14 +164,14 @@ describe('plan approval', () => {
     expect(state.coordinator.context.state.clusters.size).toBe(1)
   })
 
-  it('is rejected when the hosts have changed since the plan was created', async () => {
+  it('approving a plan fails when the hosts have changed since the plan was created', async () => {
     const plan = await fullPlan()
     await approve(await fullPlan())
     await until('done')
     expect((await approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
-  it('is rejected for a wrong hash, a second approval or a plan with fatal findings', async () => {
+  it('approving a plan fails if the hash is wrong, it is already approved or it has errors', async () => {
     const plan = await fullPlan()
     const wrong = await callApi(
       state.coordinator,
@@ -203,7 +203,7 @@ describe('a kubeconfig request', () => {
   const requestOf = async (id: string): Promise<TestResponse> =>
     callApi(state.coordinator, `GET /api/v1/requests/${id}`, { token: state.admin })
 
-  it('is answered by a server with a sealed kubeconfig, without a run', async () => {
+  it('a kubeconfig request is answered by a server with an encrypted kubeconfig, without approval', async () => {
     await begin()
     await until('done')
     const id = await requestKubeconfig()
@@ -212,7 +212,7 @@ describe('a kubeconfig request', () => {
     expect(ledger().filter((line) => line.endsWith('kubeconfig.read'))).toEqual(['node-1 kubeconfig.read'])
   })
 
-  it("is refused with the server's error and not retried", async () => {
+  it('a kubeconfig request that fails on the server is refused with its error and not retried', async () => {
     await begin()
     await until('done')
     state.site.hosts[0].script = () => ({ message: 'no such file' })
@@ -222,7 +222,7 @@ describe('a kubeconfig request', () => {
     expect(ledger().filter((line) => line.endsWith('kubeconfig.read'))).toHaveLength(1)
   })
 
-  it('is withdrawn when no server has answered for ten minutes', async () => {
+  it('a kubeconfig request is withdrawn when no server has answered for ten minutes', async () => {
     await begin()
     await until('done')
     await disconnectHost(state.coordinator, state.site.hosts[0])
@@ -234,7 +234,7 @@ describe('a kubeconfig request', () => {
 })
 
 describe('an order for an offline host', () => {
-  it('is executed exactly once, after the host reconnects', async () => {
+  it('a step sent to a host that disconnects runs exactly once, after the host reconnects', async () => {
     await begin()
     await state.coordinator.plan()
     const [server] = state.site.hosts
@@ -268,7 +268,7 @@ describe('two clusters', () => {
 })
 
 describe('a host with a restricted join token', () => {
-  it('can only be used in the cluster and role that its join token allows', async () => {
+  it('a host can only be used in the cluster and role that its join token allows', async () => {
     const other = makeScriptedHost({ name: 'node-4', ip: '10.0.0.14', labels: { role: 'other' } })
     await enrolHost(state.coordinator, other, { cluster: 'elsewhere' })
     const worker = makeScriptedHost({ name: 'node-5', ip: '10.0.0.15', labels: { role: 'fifth' } })

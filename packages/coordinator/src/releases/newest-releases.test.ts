@@ -22,7 +22,7 @@ const siteOf = (clusters: readonly (readonly [version: string, origin: string])[
   return { asked: requested, clock, look: () => fetchNewestReleases(context) }
 }
 
-it('looks up each minor version once an hour, only for clusters with origin release', async () => {
+it("each minor version's newest k3s release is looked up once an hour, only for `origin: release`", async () => {
   const {
     asked: requested,
     clock,
@@ -44,7 +44,7 @@ it('looks up each minor version once an hour, only for clusters with origin rele
   expect(requested).toEqual(['v1.36', 'v1.36'])
 })
 
-it("returns null for a failed lookup and doesn't cache it", async () => {
+it("a failed lookup of the newest k3s release returns null and isn't cached", async () => {
   const { asked: requested, look: lookUp } = siteOf([['v1.36.2+k3s1', 'release']], null)
   expect([...(await lookUp()), ...(await lookUp())]).toEqual([
     ['v1.36', null],

@@ -51,14 +51,14 @@ it.each([
   expect(fixture.asked).toEqual(['/channels/stable'])
 })
 
-it('follows redirects but stops in a redirect loop', async () => {
+it('a k3s channel lookup follows redirects, but fails on a redirect loop', async () => {
   fixture.answers = { '/channels/latest': '/moved/latest', '/moved/latest': [200, 'v1.36.2+k3s1'] }
   expect(await fixture.channels.read('latest')).toMatchObject({ version: 'v1.36.2+k3s1' })
   fixture.answers['/moved/latest'] = '/channels/latest'
   expect(await fixture.channels.read('latest')).toMatchObject({ failure: 'it returned 302' })
 })
 
-it("includes the stable release when the channel doesn't exist", async () => {
+it('a failed lookup of an unknown k3s channel also returns the current stable release', async () => {
   fixture.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
   expect(await fixture.channels.read('v1.99')).toEqual({
     url: `${fixture.base}/v1.99`,
@@ -98,7 +98,7 @@ it('caches failed lookups for 30 s, but never successful ones', async () => {
   expect(await fixture.channels.read('stable')).toMatchObject({ version: 'v1.36.3+k3s1' })
 })
 
-it('rejects plain HTTP from a remote host, including after a redirect', async () => {
+it('a k3s channel lookup rejects plain HTTP to a remote host, including after a redirect', async () => {
   fixture.answers['/channels/stable'] = 'http://mirror.invalid/stable'
   expect(await fixture.channels.read('stable')).toMatchObject({
     failure: 'it redirects to mirror.invalid without HTTPS',
@@ -108,7 +108,7 @@ it('rejects plain HTTP from a remote host, including after a redirect', async ()
   expect(await remote.read('stable')).toMatchObject({ failure })
 })
 
-it('uses the configured proxy', async () => {
+it('a k3s channel lookup goes through the configured proxy', async () => {
   const proxy = await startProxy()
   const proxies = { http: '', https: proxy.url, except: '' }
   const host = `update.test:${new URL(fixture.base).port}`
@@ -119,7 +119,7 @@ it('uses the configured proxy', async () => {
   await proxy.stop()
 })
 
-it("uses the configured channel server, then the mirror's, then upstream's", () => {
+it("the channel server URL is the configured one, or else the mirror's, or else upstream's", () => {
   const releaseBase = 'https://mirror.example/k3s/'
   expect(channelBaseOf({})).toBe('https://update.k3s.io/v1-release/channels')
   expect(channelBaseOf({ releaseBase })).toBe('https://mirror.example/k3s/channels')

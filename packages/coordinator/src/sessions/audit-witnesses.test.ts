@@ -11,7 +11,7 @@ const fixture = useSite()
 const witnesses = async (): Promise<unknown> =>
   (await callApi(fixture.coordinator, 'GET /api/v1/audit/witnesses', { token: fixture.admin })).json
 
-it('sends the audit log head to capable hosts at most every five minutes, and returns their stored heads', async () => {
+it('the latest audit log hash is sent to hosts at most every five minutes, and can be read back', async () => {
   const { context, hub, root, clock } = fixture.coordinator
   const [one, old] = fixture.site.hosts
   const { heads, told } = enableAuditHeads(fixture.coordinator, one.id, join(root, 'heads.json'))
@@ -32,7 +32,7 @@ it('sends the audit log head to capable hosts at most every five minutes, and re
   expect(told.map(({ seq }) => seq)).toEqual([head.seq, head.seq + 2])
 })
 
-it('lists a host with null heads when it disconnects during the query', async () => {
+it('a host that disconnects while asked for its audit log hashes is listed with null', async () => {
   const [{ id }] = fixture.site.hosts
   enableAuditHeads(fixture.coordinator, id, join(fixture.coordinator.root, 'heads.json'))
   Object.assign(fixture.coordinator.hub.session(id) ?? {}, { send: () => Promise.reject(new Error('over')) })

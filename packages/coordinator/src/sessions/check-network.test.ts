@@ -41,7 +41,7 @@ describe('network check between hosts', () => {
     await fixture.until('done')
   }
 
-  it('probes the ports of each role, and the ports route shows the measurements', async () => {
+  it('a network check probes the ports of each k3s role, and the ports API shows the results', async () => {
     await createCluster()
     enableProbes(HEALTHY, HEALTHY)
     const { paths, findings } = await check()
@@ -77,7 +77,7 @@ describe('network check between hosts', () => {
     expect([isDueAfter(59_000), isDueAfter(1_000)]).toEqual([false, true])
   })
 
-  it('skips a host whose Drover agent is too old, with a note', async () => {
+  it('a network check skips a host whose Drover agent is too old, and reports that it did', async () => {
     await createCluster()
     enableProbes(HEALTHY)
     expect(await check()).toMatchObject({
@@ -86,7 +86,7 @@ describe('network check between hosts', () => {
     })
   })
 
-  it("adds a fatal finding to a plan when a host couldn't join", async () => {
+  it("a blocked Kubernetes API port is a fatal finding, because a new host couldn't join", async () => {
     await fixture.approve(await fixture.forecast(SMALL_SPEC))
     enableProbes(REJECTING, {})
     const { context } = fixture.coordinator

@@ -56,7 +56,7 @@ describe('two machines with the same host key', () => {
   })
   afterEach(() => coordinator.remove())
 
-  it('sends a cloned host no orders, continues with other hosts, and shows the wait and its fix in the status', async () => {
+  it('a cloned host gets no steps while other hosts continue, and the status explains the wait', async () => {
     await alternate()
     await begin()
     await seconds(20)
@@ -82,7 +82,7 @@ describe('two machines with the same host key', () => {
     })
   })
 
-  it('resumes orders once the clone is gone and the operator approves the host', async () => {
+  it('a cloned host gets steps again once the clone is gone and the operator approves the host', async () => {
     await alternate()
     await begin()
     await seconds(150)
@@ -91,7 +91,7 @@ describe('two machines with the same host key', () => {
     expect(at().ledger.map(({ kind }) => kind)).toEqual(['binary.install', 'k3s.config', 'k3s.start'])
   })
 
-  it('refuses approval while the clone was just connected, or while neither machine is', async () => {
+  it("a cloned host can't be approved if the clone was just connected, or neither machine is", async () => {
     await alternate()
     expect(await approve()).toMatchObject({ status: 409, json: { code: 'host.clone' } })
     coordinator.hub.disconnect(at().id)

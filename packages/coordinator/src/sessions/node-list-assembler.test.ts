@@ -20,7 +20,7 @@ const names = (nodes: ReturnType<typeof createNodeListAssembler>, reading: numbe
 }
 
 describe('createNodeListAssembler', () => {
-  it('returns a reading under its own number once all parts have arrived, in any order', () => {
+  it('returns a node list once all its parts have arrived, in any order', () => {
     expect(names(assemble(part(1, '0/1', 'a')), 1)).toEqual(['a'])
     expect(names(assemble(part(1, '1/2', 'b'), part(1, '0/2', 'a')), 1)).toEqual(['a', 'b'])
     expect(names(assemble(part(1, '0/1', 'a')), 2)).toBeNull()
@@ -37,7 +37,7 @@ describe('createNodeListAssembler', () => {
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([null, null])
   })
 
-  it('keeps the last complete reading until the next one is complete', () => {
+  it('keeps the last complete node list until the next one is complete', () => {
     const nodes = assemble(part(1, '0/1', 'a'), part(2, '0/2', 'b'))
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([['a'], null])
     nodes.take(part(2, '1/2', 'c'))

@@ -80,7 +80,7 @@ const bringUp = async (): Promise<void> => {
 }
 
 describe("results of a host's scheduled jobs", () => {
-  it('stores a result once and emits an event, although no order was sent', async () => {
+  it("a host's scheduled snapshot result is stored once and emits one event, even if reported twice", async () => {
     await bringUp()
     await sendReport({ order: ORDER, attempt: 1, state: 'received' })
     expect(await eventTexts()).toEqual([])
@@ -102,7 +102,7 @@ describe("results of a host's scheduled jobs", () => {
     expect(runStateOf(coordinator)).toBe('done')
   })
 
-  it('emits a separate failure event for each attempt and each host', async () => {
+  it('failed scheduled jobs emit a separate event for each attempt and each host', async () => {
     await bringUp()
     await sendReport({ ...failed, order: ORDER, attempt: 1, state: 'failed' })
     await sendReport(
@@ -155,7 +155,7 @@ describe("results of a host's scheduled jobs", () => {
     ])
   })
 
-  it('lists jobs with their attempts and next time, and reports a missed snapshot until one succeeds', async () => {
+  it('a failed scheduled snapshot is listed with its attempts, and reported until a retry succeeds', async () => {
     await bringUp()
     const { coordinator } = fixture()
     const token = await coordinator.token('viewer')

@@ -83,7 +83,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     return { before, afterwards, others: blocking.filter((name) => name !== rogue.host.name) }
   }
 
-  it.each(OWN_FACT_NAMES)("a false %s fact doesn't affect other hosts", async (name) => {
+  it.each(OWN_FACT_NAMES)("a compromised host's false %s fact doesn't affect other hosts", async (name) => {
     const { coordinator, rogue } = at()
     const {
       before,
@@ -95,7 +95,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
   })
 
   it.each(Object.keys(TO_COORDINATOR_SCHEMAS) as ToCoordinatorName[])(
-    "a false %s message doesn't affect other hosts",
+    "a compromised host's false %s message doesn't affect other hosts",
     async (name) => {
       const { coordinator, rogue, token } = at()
       await callApi(coordinator, 'POST /api/v1/clusters/home/snapshots', { token, body: {} })
@@ -122,7 +122,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     },
   )
 
-  it('the cluster still takes a requested snapshot afterwards', async () => {
+  it("a cluster still takes a requested snapshot after a compromised host's false reports", async () => {
     const { coordinator, site } = at()
     const taken = (): readonly string[] => Object.keys(site.hosts[0].facts.snapshots)
     expect(taken()).toEqual([])

@@ -25,7 +25,7 @@ afterEach(async () => {
   await fixture.coordinator.remove()
 })
 
-it('sends a host its orders once there is room again, if it rebooted while the disk was full', async () => {
+it("a host that rebooted while the coordinator's disk was full gets its steps once there is space", async () => {
   const { coordinator } = fixture
   const [host] = fixture.site.hosts
   await disconnectHost(coordinator, host)
@@ -43,7 +43,7 @@ it('sends a host its orders once there is room again, if it rebooted while the d
 })
 
 describe('when a host changes between its handshake and the session opening', () => {
-  it('closes the session of a host that was removed meanwhile', async () => {
+  it('a new session is closed if its host was removed after the handshake', async () => {
     const { hub, events } = fixture.coordinator
     const { id } = fixture.site.hosts[1]
     hub.disconnect(id)
@@ -53,7 +53,7 @@ describe('when a host changes between its handshake and the session opening', ()
     expect([hub.session(id), fixture.coordinator.context.state.live.get(id)]).toEqual([undefined, undefined])
   })
 
-  it('closes the session of a host that was approved meanwhile, so that it reconnects as active', async () => {
+  it('a new session is closed if its host was approved after the handshake, so that it reconnects', async () => {
     const { hub, events, context } = fixture.coordinator
     const { id } = fixture.site.hosts[1]
     const late = hub.connect(id, { state: 'pending' })
@@ -78,7 +78,7 @@ describe('when a host changes between its handshake and the session opening', ()
 })
 
 describe('queued host messages', () => {
-  it("subtracts the time in the queue from the clock offset and the facts' timestamp", async () => {
+  it("a message's time in the queue is excluded from the host's clock offset and report time", async () => {
     const { hub, handlers, context, clock } = fixture.coordinator
     const [host] = fixture.site.hosts
     const session = hub.session(host.id)
@@ -92,7 +92,7 @@ describe('queued host messages', () => {
 })
 
 describe('host log queries', () => {
-  it('returns host.offline and leaves no pending query when the host disconnects', async () => {
+  it('a log request fails with host.offline and leaves no pending query when the host disconnects', async () => {
     const { hub, context } = fixture.coordinator
     const { id } = fixture.site.hosts[1]
     const session = hub.connect(id)

@@ -97,7 +97,7 @@ it('resolves a version alias once, and keeps that release until an upgrade is re
   ])
 })
 
-it('needs approval to replace a tag with an alias for the same release, which then stays pinned', async () => {
+it('replacing a k3s version with an alias for the same release needs approval, and pins it', async () => {
   publish('v1.36.2+k3s1', 'a')
   await apply(await plan(spec('v1.36.2+k3s1')))
   const aliased = await plan(spec('stable'))
@@ -114,7 +114,7 @@ it('resolves a patch version to its latest k3s build', async () => {
   expect(notes(await plan(spec('1.36.2')))).toContain('k3s v1.36.2+k3s3, the newest stable release of 1.36.2')
 })
 
-it('falls back to the newest cached release when upstream fails, or reports the spec line if there is none', async () => {
+it("a failed k3s version lookup uses the newest cached release, or else reports the spec's line", async () => {
   const refused = await post('clusters/home/forecast', { spec: spec('1.36') })
   expect([refused.status, refused.json['faults']]).toEqual([
     422,

@@ -79,7 +79,7 @@ describe('clusterCaOf', () => {
     expect(clusterCaOf(stateOf({ [ONE]: reporting(CA, { k3s }) }), resolved).hash).toBe(CA)
   })
 
-  it("awaits a running server that hasn't reported its CA yet, unless another has", () => {
+  it("a running server that hasn't reported its CA is waited for, unless another has reported one", () => {
     const awaited = (reports: Readonly<Record<HostId, ReportedFacts>>) =>
       clusterCaOf(stateOf(reports), resolved).awaited
     expect(awaited({ [ONE]: reporting(null) })).toBe(ONE)
@@ -112,7 +112,7 @@ describe("a host's CA pin", () => {
   const unknown = { hash: null }
   const host = (trust: ReportedFacts['trust']): HostRow => rowOf(WORKER, { ...DEFAULT_REPORTED_FACTS, trust })
 
-  it("is true when the host's tokens name the cluster's CA, and omitted when either is unknown", () => {
+  it("a host counts as pinned if its tokens name the cluster's CA, and as unknown if either is unknown", () => {
     expect(caPinStatusOf(known, host({ ca: null, pinned: CA }))).toEqual({ pinned: true })
     expect(caPinStatusOf(known, host({ ca: null, pinned: OTHER }))).toEqual({ pinned: false })
     expect(caPinStatusOf(known, host({ ca: null, pinned: null }))).toEqual({ pinned: false })
@@ -120,7 +120,7 @@ describe("a host's CA pin", () => {
     expect(caPinStatusOf(unknown, host({ ca: null, pinned: CA }))).toEqual({})
   })
 
-  it("gets the cluster's CA, or keeps the host's current one while the cluster's is unknown", () => {
+  it("a host's tokens get the cluster's CA hash, or keep their own while the cluster's is unknown", () => {
     expect(caHashForHost(known, host({ ca: null, pinned: null }))).toBe(CA)
     expect(caHashForHost(unknown, host({ ca: null, pinned: OTHER }))).toBe(OTHER)
     expect(caHashForHost(known, host(null))).toBe(CA)

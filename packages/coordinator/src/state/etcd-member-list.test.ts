@@ -43,14 +43,14 @@ const listed = (state: FleetState, ip: string): unknown =>
   etcdMembershipAt(etcdMemberListOf(state, { roles, node }), ip)
 
 describe("a host's etcd membership", () => {
-  it("matches the host's address in a voter's member list, in any notation", () => {
+  it("a host is found in etcd's member list by its IP address, however the address is written", () => {
     const state = stateOf([[ONE, etcd(), 5, true]])
     expect(listed(state, '10.0.0.11')).toEqual({ listed: 'voter' })
     expect(listed(state, 'fd00:0::12')).toEqual({ listed: 'learner' })
     expect(listed(state, '10.0.0.13')).toEqual({ listed: 'none' })
   })
 
-  it('uses the newest member list', () => {
+  it('the newest etcd member list wins when two voters report different ones', () => {
     const state = stateOf([
       [ONE, etcd(), 5, true],
       [TWO, etcd({ members: MEMBERS.slice(0, 1) }), 6, true],
@@ -62,7 +62,7 @@ describe("a host's etcd membership", () => {
     ['finished after the list was reported', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
     ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
     ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
-  ] as const)('accounts for a promotion that %s', (_what, order, value) => {
+  ] as const)("a learner's etcd membership is correct after a promotion step that %s", (_what, order, value) => {
     const state = stateOf([[ONE, etcd(), 5, true]])
     state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
     expect(listed(state, 'fd00::12')).toEqual({ listed: value })
@@ -73,7 +73,7 @@ describe("a host's etcd membership", () => {
     ['is a learner', etcd({ member: 'learner', members: null }), true],
     ['knows no leader', etcd({ leader: null }), true],
     ['has no etcd', null, true],
-  ] as const)('is unknown when the only server that could report it %s', (_what, fact, online) => {
+  ] as const)("a host's etcd membership is unknown when the only server that could report it %s", (_what, fact, online) => {
     expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
   })
 })

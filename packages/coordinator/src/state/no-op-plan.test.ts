@@ -47,11 +47,11 @@ beforeEach(async () => {
 afterEach(() => fixture.coordinator.remove())
 
 describe('a plan without steps', () => {
-  it('is a no-op when the spec equals the approved one, ignoring comments', async () => {
+  it('a plan is a no-op when its spec differs from the approved one only in comments', async () => {
     expect((await createPlan(`# a comment\n${SMALL_SPEC}`)).json).toMatchObject({ quiet: true })
   })
 
-  it("isn't pending approval when it is a no-op", async () => {
+  it("a no-op plan isn't shown as pending approval", async () => {
     const pending = async (): Promise<unknown> =>
       (await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })).json[
         'pending'
@@ -63,7 +63,7 @@ describe('a plan without steps', () => {
     expect(await pending()).toBeNull()
   })
 
-  it("isn't a no-op while a deletion is pending, and approving it keeps the cluster", async () => {
+  it('a plan without steps needs approval while a deletion is pending, and cancels that deletion', async () => {
     for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
     await approve(
       await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -85,7 +85,7 @@ describe('a plan without steps', () => {
     expect((await createPlan(SMALL_SPEC)).json).toMatchObject({ quiet: true })
   })
 
-  it("isn't a no-op when it deletes a cluster with nothing left to uninstall", async () => {
+  it('a cluster deletion needs approval even when there is nothing left to uninstall', async () => {
     for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
     const body = { confirm: 'home', without: fixture.site.hosts.map(({ name }) => name) }
     const asked = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -98,7 +98,7 @@ describe('a plan without steps', () => {
     expect(fixture.coordinator.context.state.clusters.has('home')).toBe(false)
   })
 
-  it("isn't a no-op when another spec was approved meanwhile, and approving it reverts that spec", async () => {
+  it('going back to an earlier spec needs approval even when no host has to change', async () => {
     for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
     await approve(await createPlan(OTHER))
     await fixture.coordinator.plan()

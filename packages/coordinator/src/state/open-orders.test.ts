@@ -26,7 +26,7 @@ const approve = ({ json }: TestResponse): Promise<TestResponse> =>
   apiRequest(`POST /api/v1/forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
 const clusterExists = (): boolean => fixture.coordinator.context.state.clusters.has('home')
 
-it("a removed host's orders don't count as open after a restart, where they would block a new cluster with that name", async () => {
+it("after a restart, a removed host's steps don't count as open and so can't block a new cluster", async () => {
   await approve(await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC }))
   await driveUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
@@ -42,7 +42,7 @@ it("a removed host's orders don't count as open after a restart, where they woul
   expect(openOrders(fixture.coordinator.context.state, 'home')).toEqual([])
 })
 
-it("ended orders don't reopen when the clock is set back between two starts", async () => {
+it("finished steps don't count as open again when the clock is set back between two starts", async () => {
   await approve(await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC }))
   await driveUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',

@@ -71,14 +71,14 @@ describe('etcd leader', () => {
   }
   const [A, B] = [ONE as HostId, TWO as HostId]
 
-  it("ignores an agent node's report, however new", () => {
+  it("an agent node's report of the etcd leader is ignored, however new", () => {
     expect(leaderOf([A, etcd('1', '1'), 90_000], [WORKER as HostId, etcd('3', '3'), 99_000])).toEqual({
       value: A,
       seenAt: 90_000,
     })
   })
 
-  it('comes from the newest report that names a leader', () => {
+  it('the etcd leader is taken from the newest server report that names one', () => {
     expect(leaderOf([A, etcd('1', '1'), 90_000], [B, etcd('2', '2'), 99_000])).toEqual({
       value: B,
       seenAt: 99_000,
@@ -89,7 +89,7 @@ describe('etcd leader', () => {
     })
   })
 
-  it('is null when the leader is an unknown member, and undefined on SQLite', () => {
+  it('the etcd leader is null when it is an unknown member, and undefined on SQLite', () => {
     expect(leaderOf([A, etcd('1', '7'), 90_000], [B, null, 99_000])).toEqual({ value: null, seenAt: 90_000 })
     expect(leaderOf([A, null, 90_000], [B, null, 99_000])).toBeUndefined()
   })
@@ -112,7 +112,7 @@ describe('a cluster of several servers', () => {
     })
   })
 
-  it('prefers a newer report over one that is stale or from an offline server', () => {
+  it('a report that the API is up is ignored if it is stale or from an offline server', () => {
     const down = { value: 'down', seenAt: 99_000 }
     expect(
       seen(
@@ -160,12 +160,12 @@ describe('a rebooted host', () => {
       ?.online.value
   }
 
-  it('counts as online only once it has reported facts since the reboot', () => {
+  it('a rebooted host counts as online only once it has reported its state since the reboot', () => {
     expect(online('b-1 1', 'b-2 2')).toBe(false)
     expect(online('b-2 2', 'b-2 2')).toBe(true)
   })
 
-  it('counts as online when the boot id of its facts or session is unknown', () => {
+  it('a connected host counts as online when the boot id of its last report or session is unknown', () => {
     expect([online(undefined, 'b-2 2'), online('b-1 1', undefined)]).toEqual([true, true])
   })
 })

@@ -23,7 +23,7 @@ const ORDER = {
 } as OrderRow
 
 describe('orders', () => {
-  it('reads an order back byte for byte, and allows only one open order per action', async () => {
+  it('a signed step order is stored byte for byte, and a second open order for that step is rejected', async () => {
     const { db } = fixture.opened
     await writeOrder(db, ORDER)
     await expect(writeOrder(db, { ...ORDER, id: 'ord-b' })).rejects.toThrow('UNIQUE constraint failed')

@@ -7,7 +7,7 @@ const END = { at: 7, elapsedMs: 1 }
 const jobWithState = (state: OrderRow['state']): unknown => scheduledJobOf({ ...JOB, endedAt: 9, state })
 
 describe('scheduledJobOf', () => {
-  it("keeps only the time of a successful job's snapshot", () => {
+  it("a successful scheduled job's end time is its snapshot's time, or else when it was stored", () => {
     const done = { ...END, kind: 'done', recovered: false } as const
     const snapshot = { at: 8, name: 'snapshot-20261121t1100z', sizeBytes: 3 }
     expect(jobWithState({ ...done, result: snapshot })).toEqual({

@@ -30,7 +30,7 @@ const row = (host = ONE, index = 0, what = 'sched'): OrderRow => {
   }
 }
 
-it("retains each host's newest scheduled jobs and leaves other orders alone", async () => {
+it("only each host's newest 200 scheduled job results are kept, and ordinary steps aren't deleted", async () => {
   const coordinator = await startTestCoordinator()
   try {
     const { db } = coordinator.context

@@ -9,7 +9,7 @@ const fixture = useStore()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('secrets', () => {
-  it('encrypts a secret bound to its id, and never overwrites it', async () => {
+  it("a stored secret is encrypted, can't be read under another id, and is never overwritten", async () => {
     const { db } = fixture.opened
     const kek = new Uint8Array(32).fill(7)
     const value = new TextEncoder().encode('a very secret thing')

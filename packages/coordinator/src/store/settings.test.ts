@@ -5,7 +5,7 @@ import { incrementEpoch, readFence, writeFence } from './settings.ts'
 const fixture = useStore()
 
 describe('epoch and fences', () => {
-  it('keep increasing after the database is reopened', async () => {
+  it('the startup counter and per-host sequence numbers keep increasing after the database is reopened', async () => {
     expect([await incrementEpoch(fixture.opened.db), await incrementEpoch(fixture.opened.db)]).toEqual([1, 2])
     const fence = async (resource: string): Promise<number> => {
       const value = (await readFence(fixture.opened.db, resource)) + 1

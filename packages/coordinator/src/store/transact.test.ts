@@ -33,7 +33,7 @@ describe('transact', () => {
     await writeSetting(db, { key: 'a', value: 2 })
   })
 
-  it('is the only code that begins a transaction', () => {
+  it('no source file other than transact.ts begins a database transaction', () => {
     const files = readdirSync(join(import.meta.dirname, '..'), { recursive: true, encoding: 'utf8' }).filter(
       (name) => name.endsWith('.ts') && !name.endsWith('.test.ts'),
     )

@@ -6,7 +6,7 @@ import { readWaits, writeWaits } from './waits.ts'
 const fixture = useStore()
 
 describe('waits', () => {
-  it("replaces a cluster's waits and keeps their start times", async () => {
+  it('writeWaits replaces the conditions that a cluster is waiting for, and stores their start times', async () => {
     const { db } = fixture.opened
     const write = (...waits: readonly (readonly [string, number])[]): Promise<void> =>
       transact(db, (trx) => writeWaits(trx, { cluster: 'home', since: new Map(waits) }))

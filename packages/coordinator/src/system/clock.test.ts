@@ -32,7 +32,7 @@ it('the monotonic clock ignores changes to the system clock', () => {
 })
 
 describe.each([-HOUR_MS, HOUR_MS])('when the system clock jumps by %i ms during a run', (by) => {
-  it("the run finishes, and only expiry times such as a token's follow the new time", async () => {
+  it('a run finishes despite a system clock jump, while token expiry follows the new time', async () => {
     const { coordinator } = fixture
     const site = await enrolSite(coordinator)
     const { id, hash } = await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC })

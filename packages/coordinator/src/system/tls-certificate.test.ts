@@ -19,7 +19,7 @@ it('certifies every host name and address, valid for ten years from the previous
   expect(read.validToDate.getTime() - now).toBeGreaterThan(3_640 * 86_400_000)
 })
 
-it('keeps the pin when renewed with the same key, and changes it with a new key', async () => {
+it("a certificate's public key pin survives renewal with the same key, and changes with a new key", async () => {
   const first = await makeCertificate({ names: ['10.0.0.5'], now })
   const renewed = await makeCertificate({
     names: ['10.0.0.5', '10.0.0.6'],

@@ -71,7 +71,7 @@ describe('hourly database backups', () => {
     expect([names().length, names().at(-1)]).toEqual([24, 'drover-2026-01-02T00-00-00-001Z.db'])
   })
 
-  it('keeps the last backup when there is no room for another', async () => {
+  it('a database backup fails, and the last one is kept, when there is no room for another', async () => {
     await backUpAnHourLater()
     fixture.disk = 2 * SIZE
     await expect(backUpAnHourLater()).rejects.toMatchObject({ code: 'storage.full' })

@@ -93,7 +93,7 @@ describe('history pruning', () => {
     expect(await ids(db, 'orders')).toEqual(['ord-last', 'ord-open'])
   })
 
-  it("keeps each cluster's newest plan, open standalone orders and scheduled jobs", async () => {
+  it("pruning keeps each cluster's newest plan, unfinished steps and scheduled job results", async () => {
     const { db } = fixture.opened
     await addCluster(db, 'home')
     await addPlan(db, 'fc-a', { cluster: 'home', days: 50 })

@@ -32,14 +32,14 @@ describe('a task that runs per cluster', () => {
     return { state, run: () => runTask(context, task) }
   }
 
-  it('continues with the other clusters when one fails, and backs off only for that one', async () => {
+  it('a task that fails for one cluster continues with the others, and backs off only for that one', async () => {
     const { state, run } = await twoClusters()
     await run()
     await run()
     expect(state.ran).toEqual(['home', 'lab', 'lab'])
   })
 
-  it('doubles the delay up to ten minutes, and logs the same error once', async () => {
+  it("a failing task's retry delay doubles up to ten minutes, and the same error is logged once", async () => {
     const { state, run } = await twoClusters()
     const triedAt = []
     for (let second = 0; second <= 2_400; second += 15) {
@@ -52,7 +52,7 @@ describe('a task that runs per cluster', () => {
     expect(fixture.coordinator.lines.filter(({ sentence }) => sentence.includes('no room'))).toHaveLength(1)
   })
 
-  it('forgets the failure as soon as the work is no longer due', async () => {
+  it("a task's failure is cleared as soon as its work is no longer due", async () => {
     const { state, run } = await twoClusters()
     await run()
     state.isDue = false
@@ -60,7 +60,7 @@ describe('a task that runs per cluster', () => {
     expect((await get('/api/v1/tasks')).json).toMatchObject([{ failures: [] }])
   })
 
-  it('shows its last run and error in the API, the metrics and, if it lasts, the findings', async () => {
+  it("a task's last run and error appear in the API and metrics, and in the findings if it persists", async () => {
     const { state, run } = await twoClusters()
     const { clock } = fixture.coordinator
     const since = clock.now()
@@ -94,7 +94,7 @@ describe('task scheduling', () => {
     vi.advanceTimersByTime(1_000)
   }
 
-  it('runs a task after each period and when it is woken, and retries a failure before the period ends', async () => {
+  it('a task runs after each interval and when woken, and a failure is retried before the next interval', async () => {
     const run = vi.fn<() => Promise<void>>().mockRejectedValueOnce(new Error('busy')).mockResolvedValue()
     const stop = start({ ...TASK, run })
     const counts = []
@@ -109,7 +109,7 @@ describe('task scheduling', () => {
     await stop()
   })
 
-  it("neither overlaps a slow task nor lets it delay another, and aborts it when it's stopped", async () => {
+  it('a slow task never overlaps itself or delays other tasks, and is aborted on shutdown', async () => {
     const slow = vi.fn<(context: unknown, signal: AbortSignal) => Promise<unknown>>(
       (_context, signal) => new Promise((resolve) => signal.addEventListener('abort', resolve)),
     )

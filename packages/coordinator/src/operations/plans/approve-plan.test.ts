@@ -26,7 +26,7 @@ const REFUSED = { status: 409, json: { code: 'forecast.stale' } }
 describe('a plan created before another plan was approved', () => {
   beforeEach(async () => finish(await fixture.forecast()))
 
-  it("is rejected, so it can't undo a spec change that needed no step", async () => {
+  it('a plan that predates another approval is rejected, even if that one changed nothing on hosts', async () => {
     const old = await fixture.forecast(withRepair('30m'))
     await finish(await fixture.forecast(withRepair('15m')))
     const answer = await fixture.approve(old)
@@ -35,14 +35,14 @@ describe('a plan created before another plan was approved', () => {
     expect(cluster().spec.repair).toEqual({ after: '15m' })
   })
 
-  it('is rejected after a rotation, although the spec is unchanged', async () => {
+  it('a plan that predates a certificate rotation is rejected, although the spec is unchanged', async () => {
     const old = await fixture.forecast(withRepair('30m'))
     await finish(await api('POST /api/v1/clusters/home/rotation', { what: 'certificates' }))
     const answer = await fixture.approve(old)
     expect([answer.status, answer.text]).toEqual([409, expect.stringContaining('another plan')])
   })
 
-  it('is shown as out of date even if it is the newest plan', async () => {
+  it('the newest plan is shown as out of date once an older plan is approved', async () => {
     const first = await fixture.forecast(withRepair('30m'))
     const second = String((await fixture.forecast(withRepair('15m'))).json['id'])
     expect((await api('GET /api/v1/clusters/home')).text).toContain(second)
@@ -51,7 +51,7 @@ describe('a plan created before another plan was approved', () => {
     expect((await api(`GET /api/v1/forecasts/${second}/outline`)).json).toMatchObject({ state: 'overtaken' })
   })
 
-  it('is rejected when the other approval happened while it was being created', async () => {
+  it('a plan is rejected if another plan was approved while it was being created', async () => {
     const readBefore = cluster()
     await finish(await fixture.forecast(withRepair('15m')))
     const { row } = await planRotation(fixture.coordinator.context, readBefore, {
@@ -62,7 +62,7 @@ describe('a plan created before another plan was approved', () => {
     expect(cluster().spec.repair).toEqual({ after: '15m' })
   })
 
-  it('is rejected even if version 0.1.0 stored it without a base revision', async () => {
+  it('an outdated plan is rejected even if Drover 0.1.0 stored it without a base revision', async () => {
     const old = await fixture.forecast(withRepair('30m'))
     await fixture.coordinator.context.db.updateTable('forecast').set({ base_revision: null }).execute()
     await finish(await fixture.forecast(withRepair('15m')))

@@ -45,7 +45,7 @@ it.each<[Outcome, readonly string[]]>([
   ['refused', ['fatal']],
   ['open', ['fatal']],
   ['timeout', ['asks']],
-])('probes a new virtual IP and sets the finding level for the outcome %s', async (outcome, levels) => {
+])('planning probes a new virtual IP, and reports the right severity when the outcome is %s', async (outcome, levels) => {
   expect(await findingLevels(outcome)).toEqual(levels)
   expect(sentProbes()).toMatchObject([
     { from: '10.0.0.11', targets: [{ host: fixture.one.id, ip: '10.0.0.50', port: 6443 }] },
@@ -53,7 +53,7 @@ it.each<[Outcome, readonly string[]]>([
   expect(fixture.coordinator.context.state.addressProbes.size).toBe(0)
 })
 
-it("probes every address of a pool, but none outside the server's subnet", async () => {
+it("planning probes every address of a MetalLB pool, but none outside the server's subnet", async () => {
   const pools = 'addons: [{ name: metallb, pool: [10.0.0.100-10.0.0.150, 10.0.9.0/24] }]'
   expect(await findingLevels('refused', SPEC.replace(/^vip.*/m, pools))).toEqual(['fatal'])
   expect(sentProbes().map(({ targets }) => [targets[0]?.ip, targets.at(-1)?.ip])).toEqual([

@@ -66,7 +66,7 @@ describe('automatic repair of a dead server', () => {
       formatMessage(message),
     )
 
-  it('replaces a server once the configured time has passed, and at most one per day', async () => {
+  it('auto-repair replaces a dead server after `repair.after`, and at most one per day', async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const [, second, third] = servers()
@@ -113,7 +113,7 @@ describe('automatic repair of a dead server', () => {
     expect((await replaceAndReturn([]))()).toEqual(['k3s.uninstall'])
   })
 
-  it('leaves a replaced server that returns with volumes alone until the operator approves a plan that lists them', async () => {
+  it('a replaced server that returns with volumes is wiped only after a plan listing them is approved', async () => {
     const stepsSince = await replaceAndReturn(['shop/db', 'shop/files'])
     const { json } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
     expect(JSON.stringify(json['findings'])).toMatch(/finding\.spared.*shop\/db, shop\/files/)
@@ -137,7 +137,7 @@ describe('automatic repair of a dead server', () => {
     expect(lastApprover()).toBe('repair in the spec')
   })
 
-  it('retries soon after a temporary blocker has cleared', async () => {
+  it('auto-repair retries soon after an unhealthy etcd member that blocked it recovers', async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const [, second, third] = servers()
@@ -159,7 +159,7 @@ describe('automatic repair of a dead server', () => {
     expect(lastApprover()).toBe('repair in the spec')
   })
 
-  it('replaces a server while an upgrade waits for its window, then keeps waiting', async () => {
+  it('auto-repair replaces a server while an upgrade waits for its window, without starting it', async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const { clock, context } = fixture.coordinator

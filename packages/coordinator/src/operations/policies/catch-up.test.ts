@@ -51,7 +51,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
   const read = async (path: string): Promise<string> =>
     (await callApi(fixture.coordinator, `GET /api/v1/${path}`, { token: fixture.admin })).text
 
-  it('is skipped and reported, then upgraded in a separate run when it returns', async () => {
+  it('an upgrade skips an offline agent node, and a separate run upgrades it when it returns', async () => {
     await upgradeWithout()
     expect(fixture.site.hosts.map(runningVersion)).toEqual(['v1.36.3+k3s1', 'v1.36.3+k3s1', 'v1.36.2+k3s1'])
     const run = fixture.coordinator.context.state.runs.get('home')
@@ -78,7 +78,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
     )
   })
 
-  it("isn't upgraded automatically when another host needs changes too", async () => {
+  it("a skipped agent node isn't upgraded automatically when another host needs changes too", async () => {
     await upgradeWithout()
     const [, second] = fixture.site.hosts
     second.facts = { ...second.facts, config: { text: 'debug: true\n', overridden: {} } }
@@ -88,7 +88,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
     expect(await read('clusters/home')).toContain('finding.catch-up-blocked')
   })
 
-  it('is dropped from the skipped hosts when it returns already up to date', async () => {
+  it("a skipped agent node that returns already up to date is removed from the run's skipped hosts", async () => {
     await upgradeWithout()
     const [, second] = fixture.site.hosts
     const { binary, k3s } = second.facts

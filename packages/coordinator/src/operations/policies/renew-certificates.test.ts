@@ -47,7 +47,7 @@ const renewed = (): readonly (number | undefined)[] =>
   fixture.site.hosts.map(({ facts }) => facts.k3s?.certificates)
 
 describe('automatic renewal of k3s certificates', () => {
-  it('renews once on all hosts during the upgrade window, and records why', async () => {
+  it('expiring certificates are renewed once on all hosts during the upgrade window, with an event', async () => {
     await beginWith(0)
     await reportExpiry(91)
     expect(await runRenewalTask()).toBe('admin-person')
@@ -73,7 +73,7 @@ describe('automatic renewal of k3s certificates', () => {
     expect(await runRenewalTask()).toBe('admin-person')
   })
 
-  it('waits for an offline server and reports that once', async () => {
+  it('certificate renewal waits while a server is offline, and reports the blocker only once', async () => {
     await beginWith(0)
     const [server, agent] = fixture.site.hosts
     await reportExpiry(89, agent)

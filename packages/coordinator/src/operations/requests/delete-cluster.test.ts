@@ -16,7 +16,7 @@ const BRING_UP = [
 ]
 
 describe('deleting a cluster', () => {
-  it('uninstalls k3s, agents first, then forgets the cluster and frees its hosts', async () => {
+  it('deleting a cluster uninstalls k3s, agents first, then forgets the cluster and frees its hosts', async () => {
     await begin()
     await until('done')
     const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
@@ -94,7 +94,7 @@ describe('deleting a cluster', () => {
     })
   })
 
-  it('skips a permanently lost host once the operator names it', async () => {
+  it('cluster deletion skips an offline host once the operator lists it in `without`', async () => {
     await begin()
     await until('done')
     const requestDeletion = (without: readonly string[]): Promise<TestResponse> =>
@@ -132,7 +132,7 @@ describe('deleting a cluster', () => {
     expect(ledger().filter((line) => line.endsWith('uninstall'))).toEqual(['node-1 k3s.uninstall'])
   })
 
-  it('deletes nothing without approval, and withdraws the deletion when another plan is approved', async () => {
+  it('an unapproved cluster deletion does nothing, and is withdrawn when another plan is approved', async () => {
     await begin()
     await until('done')
     const response = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {

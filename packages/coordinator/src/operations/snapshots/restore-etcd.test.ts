@@ -64,7 +64,7 @@ describe('restoring a snapshot on three etcd servers', () => {
     expect((await plan(LARGE_SPEC)).json['quiet']).toBe(true)
   })
 
-  it('rejoins a server that was offline later, under the same approval', async () => {
+  it('a server that is offline during a restore rejoins when it returns, without a new approval', async () => {
     await disconnect('node-4')
     const planned = await restoration({ snapshot: 'first' })
     expect(codes(planned)).toContain('finding.restore-late')
@@ -117,7 +117,7 @@ describe('restoring a snapshot on three etcd servers', () => {
     expect(incarnations()).toEqual([2, 2, 1, 1])
   })
 
-  it('leaves the servers intact when the snapshot is damaged, and recovers with a new plan', async () => {
+  it('restoring a damaged snapshot leaves the servers intact, and applying the spec recovers the cluster', async () => {
     hostNamed('node-1').script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
     await approve(await restoration({ snapshot: 'first' }))

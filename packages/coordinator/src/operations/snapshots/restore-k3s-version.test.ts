@@ -54,7 +54,7 @@ it("restoring with withK3s rolls all hosts and the spec back to the snapshot's k
   expect(fixture.site.hosts.map(({ facts }) => facts.binary?.version)).toEqual([OLD, OLD])
 })
 
-it('keeps the current k3s without withK3s, and refuses withK3s for a snapshot with no version', async () => {
+it('a restore keeps the current k3s by default, and --with-k3s needs a snapshot with a version', async () => {
   addBackup('before', OLD)
   addBackup('unknown', '')
   expect((await restore('before', false)).text).not.toContain('binary.install')

@@ -35,7 +35,7 @@ beforeEach(async () => {
 })
 
 describe('restore --latest with three servers', () => {
-  it('states the age, and names each newer snapshot with the reason and the command that restores it', async () => {
+  it("restore --latest shows its snapshot's age, and why it skipped each newer one and how to use it", async () => {
     take('unconfirmed', hosts('node-1'), minutesLater(10))
     await pass(3)
     for (const host of hosts('node-3')) host.script = () => ({ code: 'copy.unreached' })
@@ -57,7 +57,7 @@ describe('restore --latest with three servers', () => {
     expect((await restore({ snapshot: 'stranded', without })).status).toBe(404)
   })
 
-  it('uses the same restore point that the web page and the metrics show', async () => {
+  it('restore --latest picks the same snapshot that the web page and the metrics show', async () => {
     take('unconfirmed', hosts('node-1'), minutesLater(3))
     await pass(3)
     expect(planFindingsOf(await restore({}))).toContainEqual({
@@ -84,7 +84,7 @@ describe('restore --latest with three servers', () => {
     ).toMatch(/snapshot newer is .*node-3 has the snapshot/s)
   })
 
-  it('uses the backup as the restore point when all servers are lost, whichever server uploaded it', async () => {
+  it('with all servers lost, the newest backup is the restore point, whichever server uploaded it', async () => {
     const at = minutesLater(3)
     take('newer', hosts('node-1', 'node-3'), at)
     for (const host of hosts('node-1')) {
@@ -97,7 +97,7 @@ describe('restore --latest with three servers', () => {
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
   })
 
-  it('accepts a snapshot reported by one server once a restore has left only that server', async () => {
+  it('an unconfirmed snapshot becomes the restore point once its server is the only one left', async () => {
     await lose('node-3', 'node-4')
     await fixture.approve(await restore({ without: ['node-3', 'node-4'] }))
     await fixture.until('done')

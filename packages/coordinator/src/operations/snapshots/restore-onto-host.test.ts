@@ -56,7 +56,7 @@ describe.each([
     for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
   }
 
-  it('planning holds no lock while it fetches release checksums, and fails if the backup is deleted meanwhile', async () => {
+  it('planning a restore fetches checksums without the lock, and fails if the backup is deleted meanwhile', async () => {
     await fixture.approve(await fixture.forecast(spec))
     await fixture.until('done')
     addBackup()
@@ -112,7 +112,7 @@ describe.each([
   it.each([
     ['node-2', 'host.in-cluster'],
     ['nobody', 'resource.unknown'],
-  ])('refuses to restore onto %s with %s', async (onto, code) => {
+  ])('a restore onto host %s is refused with the error %s', async (onto, code) => {
     await fixture.approve(await fixture.forecast(spec))
     await fixture.until('done')
     addBackup()

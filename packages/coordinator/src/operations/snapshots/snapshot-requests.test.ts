@@ -50,7 +50,7 @@ beforeEach(async () => {
 afterEach(() => fixture.coordinator.remove())
 
 describe('snapshot requests', () => {
-  it('takes a snapshot once, without a run or an approval', async () => {
+  it('a requested snapshot is taken exactly once and needs no approval', async () => {
     const response = await post('clusters/home/snapshots')
     for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
     expect((await get(`requests/${String(response.json['id'])}`)).json).toMatchObject({
@@ -61,7 +61,7 @@ describe('snapshot requests', () => {
     expect(await names()).toEqual([`manual-${String(response.json['id']).slice(4)}`])
   })
 
-  it("refuses a snapshot request with the server's error", async () => {
+  it("a snapshot request that fails on the server is marked refused, with the server's error", async () => {
     fixture.site.hosts[0].script = () => ({ code: 'step.space', message: '3 MB are free' })
     const response = await post('clusters/home/snapshots')
     for (let second = 0; second < 5; second += 1) await tickSite(fixture.coordinator, fixture.site)
@@ -97,7 +97,7 @@ describe('snapshot requests', () => {
 })
 
 describe('snapshot restore', () => {
-  it('restores as the next incarnation, restarts no agent node and reports the object counts', async () => {
+  it('a snapshot restore raises the restore counter, restarts no agent node and reports object counts', async () => {
     const name = await take()
     const plan = await post('clusters/home/restoration', { snapshot: null })
     expect(plan).toMatchObject({ status: 201 })
@@ -115,7 +115,7 @@ describe('snapshot restore', () => {
     expect((await post('clusters/home/forecast', { spec: SMALL_SPEC })).json['quiet']).toBe(true)
   })
 
-  it('restores nothing until approved, and stores repeated requests only once', async () => {
+  it('a restore does nothing until it is approved, and repeating the request stores no duplicate', async () => {
     await take()
     for (let times = 0; times < 3; times += 1) await post('clusters/home/restoration', { snapshot: null })
     for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
@@ -124,7 +124,7 @@ describe('snapshot restore', () => {
     expect((await get('clusters/home')).json).toMatchObject({ incarnation: 1 })
   })
 
-  it('a failed restore needs attention, and applying the spec supersedes it', async () => {
+  it('after a failed restore, applying the spec brings the cluster back to a running state', async () => {
     await take()
     fixture.site.hosts[0].script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
@@ -151,7 +151,7 @@ describe('snapshot restore', () => {
     expect(await post('clusters/home/restoration', { snapshot })).toMatchObject({ status, json: { code } })
   })
 
-  it('returns snapshot.unknown when no snapshot was ever taken', async () => {
+  it('restoring the latest snapshot fails with snapshot.unknown when none was ever taken', async () => {
     expect(await post('clusters/home/restoration', { snapshot: null })).toMatchObject({
       status: 404,
       json: { code: 'snapshot.unknown' },

@@ -82,7 +82,7 @@ const configs = (): number => fixture.ledger().filter((line) => line.endsWith('k
 
 describe('with a database backup from before a token rotation', () => {
   it.each(['server-token', 'agent-token'])(
-    'refuses plans until the rotated %s is read from a server, then keeps using it',
+    'if a restored database lacks the rotated %s, plans are refused until a server reports it',
     async (what) => {
       await create()
       const tokens = await loseChangesByRestore(async () => {
@@ -102,7 +102,7 @@ describe('with a database backup from before a token rotation', () => {
     },
   )
 
-  it("a plan that was waiting in the backup can't be approved, before or after the tokens are read", async () => {
+  it('a plan from a database backup that predates a token rotation can never be approved', async () => {
     await create()
     const plan = await fixture.forecast(CHANGED)
     const tokens = await loseChangesByRestore(async () => {
@@ -113,7 +113,7 @@ describe('with a database backup from before a token rotation', () => {
     expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
-  it("an old Drover agent isn't asked for its tokens, the plan says to update it, and the cluster can still be deleted", async () => {
+  it('if a Drover agent is too old to report lost tokens, plans say to update it but deletion works', async () => {
     await create()
     await loseChangesByRestore(() => approveAndRun(rotation('server-token')))
     await greetAs(OLD_AGENT)
@@ -125,7 +125,7 @@ describe('with a database backup from before a token rotation', () => {
 })
 
 describe('with a database backup from before the cluster was created', () => {
-  it('adopt suggests apply, which needs a current Drover agent and waits for the real tokens instead of generating any', async () => {
+  it('applying the spec of a cluster that the database lost reads its real tokens and generates none', async () => {
     const tokens = await loseChangesByRestore(async () => {
       await create()
       await approveAndRun(rotation('agent-token'))
@@ -152,7 +152,7 @@ describe('with a database backup from before the cluster was created', () => {
   })
 })
 
-it('refuses a rotation with a database backup from before a snapshot restore, because the hosts would reject its orders', async () => {
+it("a rotation is refused if the restored database doesn't know of a later snapshot restore", async () => {
   await create()
   const [server] = fixture.site.hosts
   await loseChangesByRestore(async () => {
@@ -167,7 +167,7 @@ it('refuses a rotation with a database backup from before a snapshot restore, be
 describe('when the server has a different token with the same revision', () => {
   const TOKENS = { server: 'the-real-server-token', agent: 'the-real-agent-token' }
 
-  it("detects the mismatch from the server's newest snapshot, and keeps the old token too", async () => {
+  it("a server's different token is detected from its newest snapshot, and both tokens are stored", async () => {
     await create()
     const [server] = fixture.site.hosts
     const old = await loseChangesByRestore(async () => {
@@ -182,7 +182,7 @@ describe('when the server has a different token with the same revision', () => {
     expect(fromUtf8(await readSecret(db, 'cluster/home/server-token-1', keys.kek))).toBe(old.server)
   })
 
-  it('reads the tokens after the Drover agent refuses an order, and a retry uses them', async () => {
+  it("when a host rejects the coordinator's token, the real tokens are read and a retry uses them", async () => {
     await create()
     const [server] = fixture.site.hosts
     server.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'k3s.token' } : null)

@@ -73,7 +73,7 @@ const rollBack = (host: ScriptedHost): void =>
   void (host.facts = { ...host.facts, firewall: { ...host.facts.firewall, staged: null } })
 
 describe('firewall trial probes', () => {
-  it("commits each host's rules only after other members reach it, with one canary host first and k3s started last", async () => {
+  it('new firewall rules go to one canary host first, and are committed only once peers can connect', async () => {
     await begin()
     const first = await canary()
     expect(first).not.toBe(fixture.site.hosts[0])
@@ -102,7 +102,7 @@ describe('firewall trial probes', () => {
       })
   })
 
-  it('stores the measured connect times in the inventory', async () => {
+  it("connect times measured by firewall probes are stored in the host's inventory", async () => {
     await begin()
     await until(isDone)
     const [server, worker] = fixture.site.hosts
@@ -117,7 +117,7 @@ describe('firewall trial probes', () => {
     })
   })
 
-  it("replaces probers that don't respond", async () => {
+  it("hosts that don't respond when asked to test a firewall are replaced by others", async () => {
     const more = [14, 15, 16].map((at) =>
       makeScriptedHost({
         name: `node-${String(at)}`,
@@ -142,7 +142,7 @@ describe('firewall trial probes', () => {
     expect([silent.size, kept()]).toEqual([3, true])
   })
 
-  it('needs attention when probers disagree, and can be retried', async () => {
+  it("a run needs attention when one host can't connect through new firewall rules, and can be retried", async () => {
     const run = await begin()
     const first = await canary()
     const liar = all().find((host) => host !== first && host !== fixture.site.hosts[0])
@@ -162,7 +162,7 @@ describe('firewall trial probes', () => {
     await until(isDone)
   })
 
-  it('accepts a probe result only from the requested prober while those rules are on trial', async () => {
+  it('a firewall probe result is ignored if it is from the wrong host or the rules were rolled back', async () => {
     for (const host of all()) host.probeOutcome = () => null
     await begin()
     const worker = await canary()
@@ -262,7 +262,7 @@ describe('firewall lifecycle', () => {
       expect(host.ledger.slice(-2).map(({ kind }) => kind)).toEqual(['k3s.uninstall', 'firewall.remove'])
   })
 
-  it('refuses the plan when another firewall such as ufw is active', async () => {
+  it("a plan with a firewall can't be approved while another firewall such as ufw is active", async () => {
     const [server] = fixture.site.hosts
     server.facts = {
       ...server.facts,

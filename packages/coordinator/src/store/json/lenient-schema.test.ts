@@ -17,7 +17,7 @@ const INPUT = z.strictObject({
 })
 const STORED = { name: 'Old!', ports: [80, 'all'], labels: { long: 0 }, more: { keep: 1 }, retired: true }
 
-it('accepts stored data that only violates input rules, and keeps unknown fields', () => {
+it('a lenient schema accepts data that breaks format or size limits, and keeps unknown fields', () => {
   expect(INPUT.safeParse(STORED).success).toBe(false)
   expect(lenientSchemaOf(INPUT, 'required').parse(STORED)).toEqual(STORED)
 })
@@ -29,11 +29,11 @@ it.each([
   { labels: [] },
   { more: { keep: '1' } },
   { note: null },
-])('refuses the wrong type in %o', (overrides) => {
+])('a lenient schema still rejects the wrong type in %o', (overrides) => {
   expect(lenientSchemaOf(INPUT, 'filled').safeParse({ ...STORED, ...overrides }).success).toBe(false)
 })
 
-it.each([undefined, {}])('rejects or fills a missing default, depending on the mode (%o)', (more) => {
+it.each([undefined, {}])('a missing field with a default is rejected in mode `required` and filled in mode `filled` (%o)', (more) => {
   expect(lenientSchemaOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
   expect(lenientSchemaOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
 })

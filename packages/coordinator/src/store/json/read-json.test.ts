@@ -71,7 +71,7 @@ it('reads a version 1 spec without a schedule as having snapshots disabled', asy
   ])
 })
 
-it('upgrades a plan of version 1 in memory, and approves it by the hash of its unchanged bytes', async () => {
+it('a plan stored as JSON version 1 is upgraded in memory and can be approved by its original hash', async () => {
   const { db } = fixture.coordinator.context
   const plan = await fixture.forecast()
   const id = String(plan.json['id'])
@@ -85,7 +85,7 @@ it('upgrades a plan of version 1 in memory, and approves it by the hash of its u
   expect(row && parsePlanRow(row).spec.snapshots).toBe(false)
 })
 
-it('names the plan line whose step has no params', async () => {
+it("a stored plan with a step that has no params is rejected with that step's position", async () => {
   const id = String((await fixture.forecast()).json['id'])
   const row = await readPlanRow(fixture.coordinator.context.db, id)
   const bytes = Buffer.from(String(row?.bytes).replace('"params":', '"other":'))

@@ -18,7 +18,7 @@ const raw = <T>(work: (database: Database.Database) => T): T => {
 }
 
 describe('the database file', () => {
-  it('uses WAL mode, file mode 0600 and only STRICT tables', async () => {
+  it('the database uses WAL mode, file mode 0600 and only STRICT tables', async () => {
     const { db } = fixture.opened
     expect(statSync(fixture.file).mode & 0o777).toBe(0o600)
     expect(raw((database) => database.pragma('journal_mode', { simple: true }))).toBe('wal')
