@@ -2,8 +2,8 @@
 export const BACKOFF = { minMs: 1_000, maxMs: 60_000, hourMs: 3_600_000 } as const
 
 /**
- * Delay in whole milliseconds before attempt `attempt` + 1 (0 after the first failure); `random` is in [0,
- * 1).
+ * Returns how long to wait before reconnecting, in whole milliseconds. `attempt` is 0 after the first
+ * failure, and `random` is in [0, 1).
  */
 export const backoffMs = (attempt: number, random: number): number => {
   const { minMs, maxMs } = BACKOFF

@@ -1,4 +1,3 @@
-/** The number of bytes in a MiB. */
 export const MIB = 1_048_576
 
 /** Returns a message if a folder has less free space than needed (both in bytes), or null if it has enough. */

@@ -6,9 +6,8 @@ const failure = { code: ErrorCodeSchema, message: z.string(), evidence: z.string
 const elapsedMs = z.int().min(0)
 
 /**
- * The body schema for each type of order journal record. A type's number on disk is its index in
- * {@link
- * JOURNAL_RECORD_TYPES}.
+ * The body schema for each type of record in a step's on-disk journal. A type's number on disk is its index
+ * in {@link JOURNAL_RECORD_TYPES}.
  */
 const JOURNAL_RECORD_SCHEMAS = {
   RECEIVED: z.strictObject({ order: z.string(), signature: z.string(), at: z.int() }),
@@ -38,7 +37,7 @@ const JOURNAL_RECORD_SCHEMAS = {
 } as const
 
 export type JournalRecordType = keyof typeof JOURNAL_RECORD_SCHEMAS
-/** One record of an order's journal. */
+/** One record in the on-disk journal that tracks a step's progress. */
 export type JournalRecord = {
   [T in JournalRecordType]: { readonly type: T } & (T extends 'ACKED'
     ? unknown

@@ -1,8 +1,8 @@
 import { PACKAGE_SETS, type PackageManager, type PackageSet } from '@drover/protocol'
 
 /**
- * Commands that install OS packages non-interactively. The `before` commands are allowed to fail, because one
- * unreachable repository makes them fail.
+ * Commands that install OS packages non-interactively. Failures of the `before` commands are ignored, because
+ * a single unreachable repository is enough to fail them.
  */
 export type PackageCommands = { readonly before: readonly string[]; readonly install: readonly string[] }
 

@@ -59,8 +59,9 @@ const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null
 }
 
 /**
- * Returns why a step is denied, or null if it may run. Any class value other than `allow` denies. A broken
- * policy file or a VETO file blocks every class except `observe`.
+ * Returns why the host's policy denies a step, or null if it may run. A class of steps set to anything but
+ * `allow` is denied. While the policy file is broken or /etc/drover/VETO exists, only read-only (`observe`)
+ * steps may run.
  */
 export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
   const changes = request.class !== 'observe'

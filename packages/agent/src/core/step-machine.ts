@@ -4,7 +4,7 @@ import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-re
 /** The reason that a step failed. */
 export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
-/** The state of an order's step, derived from its journal. */
+/** How far a step has got on this host, derived from its on-disk journal. */
 export type StepState =
   | { readonly at: 'empty' }
   | { readonly at: 'received' }
@@ -27,11 +27,11 @@ export type StepState =
   | { readonly at: 'ended'; readonly end: FinalRecord; readonly acknowledged: boolean }
 
 /**
- * The notes taken before a step's first change (never retaken), and the number of times that apply was
- * started.
+ * `notes` is what a step recorded about the host before its first change, and stays the same on retries.
+ * `times` counts how often the step's apply phase was started.
  */
 export type ApplyAttempts = { readonly notes: Json; readonly times: number }
-/** The journal record that ends an order. */
+/** The last journal record of a step, which says that it succeeded, failed or was refused. */
 export type FinalRecord = Extract<JournalRecord, { type: 'DONE' | 'FAILED' | 'REFUSED' }>
 
 /**
@@ -48,7 +48,7 @@ export type StepPhase =
   | { readonly verb: 'give-up'; readonly failure: StepFailure; readonly undone: UndoOutcome }
   | { readonly verb: 'stop'; readonly end: FinalRecord }
 
-/** If apply is started this many times within one order attempt, the step is rolled back instead of retried. */
+/** A step whose apply phase was started and interrupted this many times is rolled back instead of retried. */
 export const MAX_APPLY_ATTEMPTS = 5
 
 const applyAttemptsOf = (state: StepState): ApplyAttempts | null => {
@@ -151,7 +151,10 @@ type InProgressState = Extract<StepState, { at: 'checked' | 'applying' | 'applie
 const isInProgress = (state: StepState): state is InProgressState =>
   ['checked', 'applying', 'applied'].includes(state.at)
 
-/** Returns the next phase when this process wrote the last journal record itself. */
+/**
+ * Returns the next phase of a step that has not been interrupted, so its last journal record still matches
+ * the host.
+ */
 const followingPhase = (state: InProgressState): StepPhase => {
   if (state.at === 'checked') return afterCheck(state)
   return state.at === 'applying'

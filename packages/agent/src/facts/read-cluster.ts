@@ -6,13 +6,19 @@ import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import { parseVoterConditions } from '../core/parse/kubernetes/voter-conditions.ts'
 import { createAddManagedLabels } from './read-managed-labels.ts'
 
-/** Without includeObject=None, each Table row carries several kB of Node metadata. */
+/**
+ * Sets includeObject=None, because otherwise each row of the Table response carries several kB of Node
+ * metadata.
+ */
 const NODES_PATH = '/api/v1/nodes?includeObject=None'
-/** Full objects of the etcd servers only, because a Table doesn't include conditions. */
+/**
+ * Lists the etcd servers as full Node objects, because the compact Table format omits the EtcdIsVoter
+ * condition.
+ */
 const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%3Dtrue'
 /**
- * The Nodes that Drover has drained, which a Table doesn't show. Queried periodically, and on every poll
- * while any Node is cordoned.
+ * Lists the Nodes that Drover has drained, by label, because the main Node list has no labels. Queried
+ * periodically, and on every poll while any Node is cordoned.
  */
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=${encodeURIComponent(DRAINED_LABEL)}`
 /** Matches the interval at which k3s updates the EtcdIsVoter condition. */

@@ -7,8 +7,8 @@ import type { ClusterReading, ReadCluster } from './read-cluster.ts'
 export type HostReading = { readonly facts: ReportedFacts; readonly cluster: ClusterReading | null }
 
 /**
- * Dependencies for reading host facts. `readers` overrides the default readers, for example with the resident
- * agent's stateful ones.
+ * Dependencies for reading host facts. `readers` overrides the default readers, for example with the stateful
+ * ones of the long-running agent service.
  */
 export type ReadFactsOptions = {
   readonly host: HostReader
@@ -21,8 +21,8 @@ export type ReadFactsOptions = {
 export type ReadFacts = (refresh: boolean) => Promise<HostReading>
 
 /**
- * How long a fact is cached, because most reads spawn a process. The etcd member and the CA are never cached,
- * because joins depend on them.
+ * How long each reading of host state is cached, because most readings spawn a process. The etcd member and
+ * the cluster CA are never cached, because joining servers depend on them.
  */
 const DEFAULT_CACHE_MS = 1_000
 const CACHE_MS_BY_FACT: Partial<Record<OwnFactName, number>> = {

@@ -8,7 +8,7 @@ import type { HostReader } from '../host/host.ts'
 /** Reads the state of this host's firewall. */
 export type ReadFirewall = () => Promise<FirewallFact>
 
-/** The firewall fact of a host with no rules. */
+/** The firewall report of a host that has no Drover rules. */
 const EMPTY_FACT: FirewallFact = { ...NO_FIREWALL, outside: true }
 
 /** The observed firewall state and the backend that reported it. */
@@ -28,8 +28,8 @@ export type ReadFirewallOptions = {
 const SSH_PORTS_CACHE_MS = 300_000
 
 /**
- * Creates a reader of open SSH sessions. It returns none on error, which is safe because the firewall trial
- * step does its own check.
+ * Creates a reader of open SSH sessions, which returns none on error. That is safe, because the step that
+ * applies new firewall rules checks the sessions itself.
  */
 const createSshSessionReader = ({
   host,
@@ -53,8 +53,8 @@ const OTHER_FIREWALL_CACHE_MS = { settled: 300_000, inTheWay: 15_000 } as const
 type OtherFirewall = Pick<FirewallFact, 'inCharge' | 'frontEnd' | 'replaced'>
 
 /**
- * Returns how long the cached result stays valid. While a step disables a front end, the `replaced` marker
- * appears before the front end is off, so nothing is cached.
+ * Returns how long the cached result of detecting other firewalls stays valid. It is 0 while a step is
+ * disabling ufw or firewalld, because the step records it as `replaced` before it is really off.
  */
 const cacheDurationMs = (
   cached: OtherFirewall,
@@ -69,8 +69,8 @@ const cacheDurationMs = (
 }
 
 /**
- * Creates a reader that detects other active firewalls and keeps the last result on error. The firewall trial
- * step does its own check and doesn't rely on this.
+ * Creates a reader that detects other active firewalls and keeps its last result on error. A stale result is
+ * safe, because the step that applies new firewall rules checks for itself.
  */
 const createOtherFirewallReader = ({
   host,
@@ -121,14 +121,15 @@ const describeError = (error: unknown): string => {
 }
 
 /**
- * Creates a caching reader of the firewall fact, to be called every few seconds. It never throws. A read
- * error is reported in the fact, so that it isn't mistaken for "no firewall" and doesn't block other facts.
+ * Creates a caching reader of the host's firewall state, to be called every few seconds. It returns read
+ * errors in the result instead of throwing, so that they aren't mistaken for "no firewall" and don't block
+ * the rest of the host's report.
  */
 export const createReadFirewall = (tools: ReadFirewallOptions): ReadFirewall => {
   const { host, repairs, observe = () => observeFirewall(host) } = tools
   const [sessions, readOthers] = [createSshSessionReader(tools), createOtherFirewallReader(tools)]
   const read = async (): Promise<FirewallFact> => {
-    const observed = await observe() // Observing must come first, because it also repairs the rules.
+    const observed = await observe() // Detect other firewalls only after `observe()`, because that call also repairs Drover's rules.
     const others = await readOthers((observed?.state.active ?? null) !== null)
     if (observed === null)
       return {

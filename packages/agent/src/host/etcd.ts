@@ -13,18 +13,21 @@ export type EtcdSnapshotRequest = { readonly to: AbsolutePath; readonly onBytes:
 
 /** Read-only queries to this host's etcd member. They return null if it doesn't respond within 2 s. */
 export type EtcdReader = {
-  /** Returns the member's status, whether it is a voter or a learner. */
+  /** Returns the etcd member's status. Both voters and learners answer this query. */
   readonly status: () => Promise<EtcdStatus | null>
   /** Returns this member's view of the member list. Learners don't serve it. */
   readonly members: () => Promise<readonly EtcdListMember[] | null>
   /** Returns true if the member reports itself healthy, and false if it doesn't or is unreachable. */
   readonly isHealthy: () => Promise<boolean>
   /**
-   * Counts the keys with a prefix at a revision (0 for the latest). Also returns null if that revision was
-   * compacted.
+   * Counts the keys with a prefix at a revision (0 for the latest). Returns null if etcd doesn't respond or
+   * that revision was compacted.
    */
   readonly count: (prefix: string, revision: number) => Promise<number | null>
-  /** Returns the revision at which a key was created. Also returns null if the key doesn't exist. */
+  /**
+   * Returns the revision at which a key was created. Returns null if etcd doesn't respond or the key doesn't
+   * exist.
+   */
   readonly createRevision: (key: string) => Promise<number | null>
   /**
    * Counts Kubernetes objects, waiting up to 5 s. A `linearizable` read succeeds only once this member has
@@ -72,15 +75,15 @@ const gatewayRequest = (path: string, wanted: object, timeoutMs = TIMEOUT_MS): L
 })
 
 /**
- * Builds the request that promotes or removes an etcd member. It changes state, so only a host writer may
- * send it.
+ * Builds the request that promotes or removes an etcd member. It changes state, so it must not be sent
+ * through the read-only host interface.
  */
 export const etcdMemberRequest = (action: 'promote' | 'remove', id: string): LoopbackRequest =>
   gatewayRequest(`/v3/cluster/member/${action}`, { ID: id })
 
 /**
- * The request for an etcd snapshot, which is streamed as lines. Only a host writer may send it, because the
- * result goes to a file.
+ * The request for an etcd snapshot, which is streamed as lines. The result is written to a file, so it must
+ * not be sent through the read-only host interface.
  */
 export const ETCD_SNAPSHOT_REQUEST: LoopbackRequest = gatewayRequest('/v3/maintenance/snapshot', {})
 

@@ -27,11 +27,11 @@ export type FirewallReader = {
    * about 50 ms.
    */
   readonly inCharge: () => Promise<OtherFirewallInfo | null>
-  /** Returns the front end (ufw or firewalld) that Drover disabled, or null. */
+  /** Returns the host's own firewall (ufw or firewalld) that Drover disabled, or null. */
   readonly replaced: () => Promise<FrontEndName | null>
   /**
-   * Returns `lacking` if a front end blocks traffic that these rules allow, or `surplus` if it has Drover
-   * rules that are no longer needed.
+   * Compares ufw's or firewalld's rules with these rulesets. Returns `lacking` if it blocks traffic that they
+   * allow, or `surplus` if it has Drover rules that are no longer needed.
    */
   readonly compare: (rulesets: readonly Ruleset[]) => Promise<'lacking' | 'surplus' | null>
 }
@@ -43,26 +43,29 @@ export type FirewallReader = {
 export type FirewallWriter = FirewallReader & {
   /** Applies rules for a trial period. The host rolls them back automatically unless they are committed. */
   readonly stage: (wanted: StageRequest) => Promise<void>
-  /** Makes the staged or active rules permanent, first on disk and then in the kernel. */
+  /** Makes the rules on trial, or the active rules, permanent: first on disk and then in the kernel. */
   readonly commit: (ruleset: Ruleset) => Promise<void>
-  /** Updates the member addresses of the active rules, on disk first. */
+  /** Updates the cluster member addresses in the active rules, first on disk and then in the kernel. */
   readonly setMembers: (members: FirewallMembers) => Promise<void>
   /**
-   * Loads the saved rules, or removes all rules if none are saved. This ends a trial but leaves its rollback
-   * timer running.
+   * Loads the saved rules, or removes all rules if none are saved. Rules on trial are discarded, but their
+   * rollback timer keeps running.
    */
   readonly restore: () => Promise<void>
   /** Stops the trial's rollback timer, if there is one. */
   readonly disarm: () => Promise<void>
-  /** Adds front end rules that allow the active and staged traffic, without removing any. */
+  /**
+   * Adds rules to ufw or firewalld that allow the same traffic as Drover's active rules and those on trial.
+   * Removes none.
+   */
   readonly open: () => Promise<void>
-  /** Like `open`, but also removes Drover's front end rules that are no longer needed. */
+  /** Like `open`, but also removes the rules that Drover added to ufw or firewalld and no longer needs. */
   readonly align: () => Promise<void>
-  /** Enables or disables a front end. */
+  /** Enables or disables ufw or firewalld. */
   readonly turn: (name: FrontEndName, to: 'on' | 'off') => Promise<void>
   /**
-   * Removes all of Drover's firewall setup and re-enables the front end that it replaced. Returns what was
-   * removed.
+   * Removes all of Drover's firewall setup, and re-enables ufw or firewalld if Drover disabled it. Returns
+   * what was removed.
    */
   readonly remove: () => Promise<readonly string[]>
 }
@@ -93,8 +96,8 @@ const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
 }
 
 /**
- * Builds a host's firewall on top of its other subsystems. Front ends are opened before the rules that need
- * them are applied, and closed afterwards.
+ * Builds a host's firewall API on top of its file, unit and program access. Traffic is allowed in ufw or
+ * firewalld before Drover's rules need it, and unneeded rules are removed from there only afterwards.
  */
 export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
   const align = async (): Promise<void> => syncFrontEnds(host, await currentRulesets(host))

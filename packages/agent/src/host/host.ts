@@ -8,8 +8,8 @@ export type HostReader = BaseHostReader & { readonly firewall: FirewallReader }
 export type HostWriter = BaseHostWriter & { readonly firewall: FirewallWriter }
 
 /**
- * Builds a host from its subsystems. The firewall is layered on them, so that a mutation hook sees each
- * individual change that it makes.
+ * Builds a host object from its subsystems (files, units and so on). The firewall makes its changes through
+ * them, so that code that intercepts changes sees each one.
  */
 export const createHostFromSubsystems = (subsystems: BaseHostWriter): HostWriter => ({
   ...subsystems,

@@ -22,8 +22,8 @@ type Call = (...args: readonly unknown[]) => Promise<unknown>
 type TargetOf = (...args: readonly unknown[]) => string
 
 /**
- * Returns a host whose mutations all go through `interceptor`. Used for the VETO check before each change,
- * and for fault injection and counting in tests.
+ * Returns a host whose mutations all go through `interceptor`. Used to check for /etc/drover/VETO before each
+ * change, and in tests to inject faults and count changes.
  */
 export const interceptMutations = (host: HostWriter, interceptor: MutationInterceptor): HostWriter => {
   const wrapSubsystem = (subsystem: string, calls: object, changes: object): object =>

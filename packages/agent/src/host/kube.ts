@@ -58,7 +58,10 @@ export type SupervisorCall = {
 export type KubeWriter = KubeReader & {
   /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
   readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>
-  /** Asks k3s to change cluster-wide data in the datastore. Returns null on timeout. */
+  /**
+   * Asks the k3s server to change the cluster-wide token or Secrets encryption config. Returns null on
+   * timeout.
+   */
   readonly changeShared: (change: SupervisorCall) => Promise<LoopbackResponse | null>
 }
 
@@ -84,7 +87,10 @@ const AS_KUBELET = {
   timeoutMs: 5000,
 } as const
 
-/** Builds the HTTP request for a k3s supervisor call. Only a host writer may send it. */
+/**
+ * Builds the HTTP request for a call to k3s's supervisor API. It can change state, so it must not be sent
+ * through the read-only host interface.
+ */
 export const buildSupervisorRequest = ({ path, body, token }: SupervisorCall): LoopbackRequest => ({
   url: `https://127.0.0.1:6443${path}`,
   ca: AS_ADMIN.ca,
@@ -93,7 +99,7 @@ export const buildSupervisorRequest = ({ path, body, token }: SupervisorCall): L
   ...(body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) }),
 })
 
-/** Enough for several hundred pods with their metadata. */
+/** The size limit of an API response, enough for several hundred pods with their metadata. */
 const MAX_LIST_BYTES = 4_194_304
 
 const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: 2000 } as const

@@ -3,9 +3,9 @@ declare const interfaces: unique symbol
 type Args<Call> = Call extends (...args: infer A) => unknown ? A : never
 
 /**
- * Describes one subsystem of a host, such as files or units. The type carries its reader interface (missing
- * things are null, not errors) and its writer interface. The value maps each mutating method to a function
- * that names the method's target.
+ * Describes one subsystem of a host, such as files or systemd units. The type parameters are its read-only
+ * interface, which returns null for missing things, and its read-write interface. The value maps each
+ * mutating method to a function that returns what a call changes, such as a path.
  */
 export type HostSubsystem<Reader, Writer extends Reader> = {
   readonly [Change in Exclude<keyof Writer, keyof Reader>]: (...args: Args<Writer[Change]>) => string

@@ -6,7 +6,7 @@ import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { readText } from './read-text.ts'
 
-/** The local API server responds either immediately or not at all. */
+/** A short timeout is enough, because the local API server responds either immediately or not at all. */
 const TIMEOUT_MS = 2_000
 
 /**
@@ -27,7 +27,10 @@ const fetchServedCertificate = (port: number): Promise<X509Certificate | null> =
     socket.on('secureConnect', () => end(socket.getPeerX509Certificate() ?? null))
   })
 
-/** The unit determines the role, because a former server still has stale certificate files. */
+/**
+ * Determines the k3s role from the systemd units rather than the certificate files, because a former server
+ * still has stale ones.
+ */
 const roleOf = async ({ host }: CollectorContext): Promise<Role | null> => {
   const [isServer, isAgent] = await Promise.all(
     (['server', 'agent'] as const).map((role) => host.files.has(absolutePath(k3sUnitFileOf(role)))),

@@ -32,7 +32,10 @@ export const nearestExistingPath = async (path: string): Promise<ExistingPath> =
   return path === '/' ? { path, device: 0 } : nearestExistingPath(dirname(path))
 }
 
-/** Measures in Drover's own folder if that is on the same disk, and next to k3s's data otherwise. */
+/**
+ * Returns the fsync p99 of k3s's data disk in microseconds, from the cache if possible. It measures in
+ * Drover's own folder if that is on the same disk, and next to k3s's data otherwise.
+ */
 const measureFsync = async (tools: CollectorContext, location: ExistingPath): Promise<number | null> => {
   const own = await nearestExistingPath(tools.state)
   const result = `${tools.state}/fsync-probe.json`

@@ -36,7 +36,10 @@ const diskOf = (
   model: (layout?.name ?? device.model).slice(0, 128),
 })
 
-/** A virtio disk reports itself as rotational, and the real medium can't be seen from the guest. */
+/**
+ * Returns a disk's type, or `virtual` for a virtio or Xen disk. A virtio disk reports itself as rotational,
+ * and the guest can't see the real medium.
+ */
 const typeOf = (
   device: Systeminformation.BlockDevicesData,
   layout: Systeminformation.DiskLayoutData | undefined,

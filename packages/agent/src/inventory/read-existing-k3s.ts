@@ -38,7 +38,10 @@ const readSettings = async ({ host, data }: CollectorContext, role: Role): Promi
   return name === null ? null : readRunningSettings(host, role, name)
 }
 
-/** The last certificate in the CA file is the root, which stays the same when the intermediates are renewed. */
+/**
+ * Returns the fingerprint of the cluster's root CA, which is the last certificate in the CA file. It stays
+ * the same when the intermediates are renewed.
+ */
 const rootCaFingerprint = async (data: string): Promise<string | null> => {
   const text = (await readText(`${data}/agent/server-ca.crt`)) ?? ''
   const [last] = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)?.slice(-1) ?? []
@@ -121,6 +124,7 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
     managers: await readManagers(tools, role),
     ...(role === 'server' ? await readServer(tools, settings) : {}),
   }
-  // If it has more flags than the schema allows, omit it rather than failing the entire inventory.
+  // Return null if the result exceeds the schema's limits, such as with too many flags, rather than failing
+  // the entire inventory.
   return ExistingK3sSchema.safeParse(found).success ? found : null
 }

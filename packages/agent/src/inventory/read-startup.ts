@@ -17,7 +17,10 @@ type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides
 
 const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
 
-/** Compares the files that start k3s with its running settings and with Drover's unit. */
+/**
+ * Reports what would change if Drover took over an existing k3s: configured settings that it isn't running
+ * with yet, settings that Drover's unit would lose, and those that would override Drover's config.
+ */
 export const readStartupDifferences = async (
   files: FileSource,
   role: Role,

@@ -7,8 +7,8 @@ import { readText } from './read-text.ts'
 const K3S_CGROUP_PATTERN = /\/(?:k3s|k3s-agent)\.service|\/kubepods/
 
 /**
- * The Drover agent listens on k3s's ports for a few seconds to answer probes, and releases them before any
- * step.
+ * The Drover agent's cgroup. Its sockets aren't port conflicts: it listens on k3s's ports for a few seconds
+ * to answer network probes, and releases them before any step.
  */
 const AGENT_CGROUP_PATTERN = /\/drover-agent\.service/
 

@@ -10,8 +10,8 @@ export type FirewallAllowance = { readonly from: string } & (
 )
 
 /**
- * A firewall front end takes about 250 ms per rule. Above this many sources it gets aggregated networks, and
- * only Drover's table lists the individual addresses.
+ * ufw and firewalld take about 250 ms to add each rule. With more source addresses than this, they are given
+ * a few covering networks instead, and only Drover's nftables table lists each address.
  */
 const MAX_SOURCES = 12
 

@@ -26,7 +26,10 @@ import {
 
 const armedSet = nftSet(ARMED_SET, { type: 'nf_proto', flags: ['timeout'] })
 
-/** The nft expression that jumps to a rule generation until the elements of the `armed` set time out. */
+/**
+ * Returns the nft expression that sends packets to the firewall rules on trial. It stops matching when the
+ * elements of the `armed` set time out, which ends the trial.
+ */
 export const trialGotoExpr = (id: string) => [
   nftMatch(nftMeta('nfproto'), `@${ARMED_SET}`),
   nftGoto(generationChainName(id)),
@@ -35,15 +38,19 @@ export const trialGotoExpr = (id: string) => [
 /** Commands that delete Drover's nftables table, whether or not it exists. */
 export const dropTableCommands: readonly NftCommand[] = [nftAdd(NFT_TABLE), nftDelete(NFT_TABLE)]
 
-/** The first half of staging a ruleset: creates the new rule generation without sending traffic to it. */
+/**
+ * Returns the commands that create the chain and sets for a new version of the firewall rules, without
+ * sending traffic to them yet.
+ */
 export const prepareGenerationCommands = (ruleset: Ruleset): readonly NftCommand[] => [
   nftAdd(NFT_TABLE),
   ...createGenerationCommands(canonicalRuleset(ruleset)),
 ]
 
 /**
- * The second half of staging, in the same transaction: sends new connections through the new generation for
- * `windowMs`. The kernel then falls back to the previous generation, or to no filtering if there is none.
+ * Returns the commands that send new connections through the new firewall rules for `windowMs`. The kernel
+ * then falls back to the previous rules, or to no filtering if there were none. Run these in the same
+ * transaction as the commands that create the new rules.
  */
 export const startTrialCommands = (
   rules: string,
@@ -75,7 +82,7 @@ const dropGeneration = (id: string): readonly NftCommand[] => [
   ...MEMBER_SETS.map(({ prefix }) => nftDelete(nftSet(prefix + id))),
 ]
 
-/** Makes a rule generation permanent and deletes the others. */
+/** Returns the commands that make one version of the firewall rules permanent and delete the `others`. */
 export const commitGenerationCommands = (rules: string, others: readonly string[]): readonly NftCommand[] => [
   nftFlush(nftChain(BASE_CHAIN.name)),
   nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(generationIdOf(rules)))])),
@@ -100,8 +107,8 @@ export const replaceTableCommands = (ruleset: Ruleset): readonly NftCommand[] =>
 }
 
 /**
- * Returns the set element changes that turn the current members into the desired ones, or nothing if they are
- * equal. Both inputs must be canonical.
+ * Returns the commands that update the nftables sets of cluster member addresses from `from` to `to`, or none
+ * if those are equal. Both inputs must be in canonical form.
  */
 export const updateMembersCommands = (
   rules: string,

@@ -10,7 +10,7 @@ export type FirewalldPolicy = keyof typeof FIREWALLD_POLICIES
 const accept = (policy: FirewalldPolicy, address: string, conditions: readonly string[]): string =>
   `${policy} rule family="ipv${address.includes(':') ? '6' : '4'}" ${conditions.join(' ')} accept`
 
-/** Returns the firewalld rich rules for an allowance, each prefixed with its policy name. */
+/** Returns the firewalld rich rules that allow the given traffic, each prefixed with its policy name. */
 export const firewalldRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const { from } = allowance
   const source = `source address="${from}"`

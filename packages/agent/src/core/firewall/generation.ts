@@ -30,10 +30,13 @@ import {
  * digest.
  */
 export const generationIdOf = (rules: string): string => rules.slice(0, 12)
-/** Returns the name of the nftables chain that holds a generation's rules. */
+/** Returns the name of the nftables chain for one version (generation) of the firewall rules. */
 export const generationChainName = (id: string): string => `gen_${id}`
 
-/** The nftables sets that hold a generation's member addresses, by role and address family. */
+/**
+ * The nftables sets of cluster member addresses, by role and address family. Each version of the firewall
+ * rules has its own sets.
+ */
 export const MEMBER_SETS = [
   { prefix: 'node4_', list: 'nodes', family: 4, type: 'ipv4_addr' },
   { prefix: 'node6_', list: 'nodes', family: 6, type: 'ipv6_addr' },
@@ -126,8 +129,8 @@ const adminOnlyPorts = ({ admit }: FirewallRules, proto: AllowRule['proto']): re
 }
 
 /**
- * Blocks pods from admin-only ports. This needs its own rules, because pods reach their host without crossing
- * a guarded interface.
+ * Returns the rules that block pods from admin-only ports. Pods reach their own host through interfaces that
+ * the other rules don't filter, so they need separate rules.
  */
 const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
   (['tcp', 'udp'] as const).flatMap((proto) => {
@@ -150,8 +153,8 @@ const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
   })
 
 /**
- * The rules that every generation starts with. They accept replies, traffic on unguarded interfaces,
- * essential network protocols, and rate-limited pings.
+ * The rules at the start of every version of the firewall. They accept replies, traffic on interfaces that
+ * Drover doesn't filter, essential network protocols, and rate-limited pings.
  */
 const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
   [nftMatch({ ct: { key: 'state' } }, ['established', 'related'], 'in'), NFT_ACCEPT],
@@ -165,7 +168,10 @@ const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
   [nftMatch(nftPayload('icmpv6', 'type'), 'echo-request'), PING_RATE_LIMIT, NFT_ACCEPT],
 ]
 
-/** Returns a generation's rules in order, ending with a drop. The ruleset must be canonical. */
+/**
+ * Returns the nftables rules for a ruleset, in order and ending with a drop. The ruleset must be in canonical
+ * form.
+ */
 export const generationRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] => [
   ...baseRules(ruleset),
   ...FAMILIES.flatMap((family) => {
@@ -195,8 +201,8 @@ export const generationRules = (ruleset: FirewallRules, id: string): readonly Nf
 ]
 
 /**
- * Creates or rebuilds a generation's chain and sets without sending traffic to them. The ruleset must be
- * canonical.
+ * Returns the commands that create or rebuild the nftables chain and sets for a ruleset, without sending
+ * traffic to them. The ruleset must be in canonical form.
  */
 export const createGenerationCommands = (ruleset: Ruleset): readonly NftCommand[] => {
   const id = generationIdOf(rulesDigest(ruleset))

@@ -21,7 +21,10 @@ export const BASE_CHAIN = {
   prio: -110,
   policy: 'accept',
 } as const
-/** The name of the set whose elements time out. Staged rules apply only while the set has elements. */
+/**
+ * The name of the nftables set that acts as the timer of a firewall trial. The rules on trial apply only
+ * until the set's elements time out.
+ */
 export const ARMED_SET = 'armed'
 
 export const nftAdd = (object: Json): NftCommand => ({ add: object })

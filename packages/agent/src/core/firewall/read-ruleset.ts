@@ -75,7 +75,9 @@ const guardedOf = (rules: readonly NftExpr[]): readonly string[] => {
   return operandStrings(jsonField(first, 'match', 'right'))
 }
 
-/** Returns the interfaces that the rules for cluster members exclude. */
+/**
+ * Returns the public interfaces, on which the firewall doesn't trust the source addresses of cluster members.
+ */
 const outsideOf = (rules: readonly NftExpr[]): readonly string[] => {
   const forMembers = rules.find((expr) =>
     expr.some((part) => /^@(?:node|srv)/.test(operandStrings(jsonField(part, 'match', 'right')).join(' '))),
@@ -102,8 +104,8 @@ const membersOf = (table: NftTable, id: string): FirewallMembers => {
 }
 
 /**
- * Reconstructs the ruleset behind a generation from its nft rules. Returns null unless that ruleset would
- * generate exactly the same rules.
+ * Reconstructs a ruleset from the nftables rules of the version `id`. Returns null unless the result would
+ * generate exactly those rules again.
  */
 export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null => {
   const rules = table.rules.get(generationChainName(id)) ?? []

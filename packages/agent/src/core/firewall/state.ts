@@ -7,8 +7,8 @@ import { reconstructRuleset } from './read-ruleset.ts'
 import type { NftTable } from './table.ts'
 
 /**
- * A rule generation that is loaded in the kernel. `ruleset` is null if the rules were modified outside
- * Drover.
+ * One version (generation) of the firewall rules that is loaded in the kernel. `ruleset` is null if the rules
+ * were modified outside Drover.
  */
 export type LoadedGeneration = { readonly digests: RulesetDigests; readonly ruleset: Ruleset | null }
 
@@ -16,13 +16,13 @@ export type LoadedGeneration = { readonly digests: RulesetDigests; readonly rule
 export type FirewallState = {
   readonly active: LoadedGeneration | null
   /**
-   * The generation on trial. Null once the kernel timer has expired, although its rules may still be in the
-   * table.
+   * The new rules that are being tested before they are kept. Null once the trial's kernel timer has expired,
+   * although the rules may still be in the table.
    */
   readonly staged: LoadedGeneration | null
-  /** True if an expired trial left its rules in the table. */
+  /** True if a firewall trial has timed out and its unused rules are still in the table. */
   readonly expired: boolean
-  /** The IDs of all generations in the table, whether in use or not. */
+  /** The IDs of all versions of the rules in the table, whether in use or not. */
   readonly generations: readonly string[]
 }
 
@@ -69,8 +69,8 @@ const dispatchOf = (rules: readonly NftExpr[]): Dispatch => {
 }
 
 /**
- * Determines which rule generations are active and staged. Anything unexpected counts as modified outside
- * Drover.
+ * Reads from Drover's nftables table which firewall rules are active and which are on trial. Anything
+ * unexpected counts as modified outside Drover.
  */
 export const firewallStateOf = (table: NftTable): FirewallState => {
   const generations = [...table.chains.keys()]

@@ -1,7 +1,7 @@
 import type { FirewallAllowance } from './allowances.ts'
 
 const COMMENT = 'drover'
-/** The comment in hex, which is how ufw stores it. */
+/** The rule comment "drover" in hex, which is how ufw stores it. */
 const STORED_COMMENT = 'comment=64726f766572'
 /** A ufw rule takes at most 15 ports, and a range counts as two. */
 const PORTS_PER_RULE = 7
@@ -9,15 +9,15 @@ const PORTS_PER_RULE = 7
 const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
 
 /**
- * Returns the ufw rules for an allowance, in the format of ufw's rules file: action, protocol, ports,
- * destination, source port, source, direction.
+ * Returns the ufw rules that allow the given traffic, in the format of ufw's rules file: action, protocol,
+ * ports, destination, source port, source, direction.
  */
 export const ufwRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const { from } = allowance
   const all = `any any ${anywhere(from)} any ${from} in`
   if (allowance.kind === 'pods')
     return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
-  // ufw only supports the VRRP protocol from version 0.36.2.
+  // Allow all traffic from the VRRP peer, because ufw before version 0.36.2 can't match the VRRP protocol.
   if (allowance.kind === 'vrrp') return [`allow ${all}`]
   const ports = allowance.ports.map((one) => String(one).replace('-', ':'))
   return ports

@@ -20,8 +20,8 @@ export const K3S_MODULES: Readonly<Record<string, string>> = {
 }
 
 /**
- * The contents of /proc/modules, modules.builtin and modules.dep (null if unreadable), and the module
- * indicator paths that exist.
+ * The contents of /proc/modules, modules.builtin and modules.dep (null if unreadable), and which of the /sys
+ * and /proc paths that reveal a module exist.
  */
 export type ModuleSources = {
   readonly loaded: string | null

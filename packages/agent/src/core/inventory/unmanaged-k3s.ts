@@ -16,8 +16,8 @@ export const K3S_INSTALL_INDICATORS: readonly string[] = [
 ]
 
 /**
- * Returns the paths that indicate a k3s installation that Drover doesn't manage. Empty if Drover's own marker
- * is present.
+ * Returns the existing paths that indicate a k3s installation that Drover doesn't manage. Empty if Drover
+ * manages this host's k3s.
  */
 export const findUnmanagedK3sFiles = (present: ReadonlySet<string>, isManaged: boolean): readonly string[] =>
   isManaged ? [] : K3S_INSTALL_INDICATORS.filter((path) => present.has(path))

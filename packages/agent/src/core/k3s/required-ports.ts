@@ -11,7 +11,7 @@ const runsEtcd = (role: Role, keys: readonly string[]): boolean =>
   role === 'server' && (keys.includes('cluster-init') || keys.includes('server'))
 
 /**
- * Returns the ports that a k3s role needs, given its config keys. Ports that the config overrides are
+ * Returns the default ports that a k3s role needs, given its config keys. Ports that the config overrides are
  * omitted.
  */
 export const requiredK3sPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {

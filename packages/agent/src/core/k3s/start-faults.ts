@@ -42,7 +42,7 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
   },
   { code: 'k3s.start', pattern: /Node password rejected/, minOccurrences: 3 },
   { code: 'k3s.port', pattern: /(?:level=fatal|panic).*address already in use/, minOccurrences: 1 },
-  // Faults of a joining server.
+  // Errors that occur while a k3s server joins an existing cluster.
   {
     code: 'k3s.node-name',
     pattern: /duplicate node name found/,
@@ -80,7 +80,8 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
     pattern: /level=fatal.*(?:yaml:|flag provided but not defined|no default routes found)/,
     minOccurrences: 1,
   },
-  // A k3s component exited and took k3s down, often after READY and with exit code 0.
+  // A k3s component exited and took k3s down. This often happens after k3s told systemd that it is ready, and
+  // with exit code 0.
   {
     code: 'k3s.start',
     pattern: /failed to validate kubelet (?:configuration|flags)|invalid kernel flag/,

@@ -5,7 +5,8 @@ import { lastLogMessage } from './start-faults.ts'
  * and the hundreds of other startup lines are ignored.
  */
 const STAGES: readonly (readonly [RegExp, string])[] = [
-  // These waits of a joining server resolve automatically, within five minutes if another learner is stuck.
+  // A joining server logs the following while it waits for etcd. The waits end without help: within five
+  // minutes, even if another etcd learner is stuck.
   [/too many learner members/, 'another server is joining, and etcd takes only one learner at a time'],
   [/unhealthy cluster/, 'etcd accepts no new member until all voters have been connected for a while'],
   [/^Waiting for other members to finish joining/, 'other servers have to finish joining first'],
@@ -14,7 +15,7 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
     /^Failed to (?:test etcd connection|check local etcd status).*(?:connection refused|handshake failed)/,
     "its etcd isn't responding yet; when it joins, it first has to hear from the others on TCP 2380",
   ],
-  // A k3s agent retries every 2 s.
+  // A k3s agent logs this every 2 s while it retries its connection to the server.
   [
     /^(?:Failed to validate connection to cluster|Waiting to retrieve agent configuration)/,
     "the server it joins through isn't answering it yet",

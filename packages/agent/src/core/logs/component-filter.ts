@@ -9,8 +9,9 @@ import type { JournalEntry } from './journal-entry.ts'
 export type LogFilter = (entry: JournalEntry) => readonly LogLine[]
 
 /**
- * Creates a filter for one component's log lines. Continuation lines are buffered until their first line
- * arrives, and gaps in the journal are always reported.
+ * Creates a filter that picks one Kubernetes component's lines out of the k3s log. Entries arrive newest
+ * first, so continuation lines are buffered until the line that starts their message arrives. Notices that
+ * journald dropped messages always pass.
  */
 export const createComponentFilter = (component: LogComponent): LogFilter => {
   let pending: readonly JournalEntry[] = []

@@ -40,7 +40,8 @@ const FILES: readonly (readonly [component: LogComponent, names: string])[] = [
      writers finisher lease deleted_kinds corrupt_obj* get delete patch response transformer envelope
      handler cache timeout status`,
   ],
-  // kube-proxy, flannel and the network policy controller can't be selected separately, so they count as k3s.
+  // Logs can't be filtered by kube-proxy, flannel or the network policy controller, so their source files
+  // count as k3s.
   [
     'k3s',
     `proxier server_linux ipset supported service_health proxy_health endpointslicecache servicechangetracker bounded_frequency*

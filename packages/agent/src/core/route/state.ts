@@ -11,7 +11,7 @@ export const isDummyDefaultRoute = (route: ProcRoute): boolean =>
 const isRealDefaultRoute = (route: ProcRoute): boolean =>
   isDefault(route) && route.iface !== FALLBACK_ROUTE.link
 
-/** Computes the host's `route` fact: whether its default route is real, Drover's or missing. */
+/** Returns whether the host has a real default route, only Drover's dummy one, or none. */
 export const defaultRouteState = (routes: readonly ProcRoute[]): HostFacts['route'] => {
   if (routes.some(isRealDefaultRoute)) return 'real'
   return routes.some(isDummyDefaultRoute) ? 'ours' : 'none'

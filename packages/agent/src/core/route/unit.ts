@@ -14,9 +14,10 @@ const serviceRoute = ({ services, iface }: DesiredServiceRoute): string =>
   `${services} dev ${iface} metric ${String(FALLBACK_ROUTE.metric)}`
 
 /**
- * Renders the unit that creates the dummy default route at boot, without the agent or a shell. It runs before
- * k3s but after the network is up, so that a real default route is detected. It uses a dummy interface, or a
- * bridge without ports if the kernel lacks one, plus a service route that keeps the node IP as source.
+ * Renders the systemd unit that creates the dummy default route at boot, without the Drover agent or a shell.
+ * It runs before k3s but after the network is up, so that it can skip hosts with a real default route. The
+ * route uses a dummy interface, or an empty bridge if the kernel lacks those. A second route, to the service
+ * CIDR, keeps the node IP as the source of service traffic.
  */
 export const renderRouteUnit = (wanted: DesiredServiceRoute): string => `${DROVER_FILE_HEADER}
 [Unit]

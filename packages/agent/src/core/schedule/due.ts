@@ -16,15 +16,15 @@ import { jobJitterMs } from './jitter.ts'
 export type DueJobsInput = {
   readonly schedules: readonly Schedule[]
   /**
-   * When the schedules were installed, in ms on the coordinator's clock. Earlier planned times aren't caught
-   * up.
+   * When the schedules were installed, in ms on the coordinator's clock. Jobs that would have been due before
+   * then never run.
    */
   readonly since: Time
   readonly fired: Readonly<Record<string, Time>>
   readonly now: Time
   /** The host's ID, which seeds its jitter. */
   readonly host: string
-  /** Returns the wall clock of a time zone, or null if the zone is unknown. */
+  /** Returns the local-time converter for a time zone, or null if the zone is unknown. */
   readonly clockOf: (timeZone: string) => WallClock | null
 }
 
@@ -90,12 +90,12 @@ const evaluateSchedule = (schedule: Schedule, input: DueJobsInput): ScheduleDeci
   const { since, now } = input
   const timetable = timetableOf(schedule, input)
   if (timetable === null) return NEVER
-  // A clock far behind the schedule's install time hasn't been set yet, as on a freshly booted board without
-  // a clock battery.
+  // Run nothing while the host's clock is more than a day before the schedule was installed. Such a clock
+  // hasn't been set yet, as on a freshly booted board without a clock battery.
   if (now < since - DAY_MS) return { ...NEVER, nextAt: since }
   const base = Math.max(since, input.fired[schedule.name] ?? 0)
-  // The clock was far ahead at the last run. Restart from now, because earlier planned times may already have
-  // run.
+  // The last run is dated more than a day in the future, so the clock was wrong then. Resume the schedule
+  // from now, without catching up, because earlier jobs may already have run.
   if (base > now + DAY_MS) return { fire: null, pass: now, nextAt: nextRunTime(timetable, now) }
   const { fire, waiting } = latestDueTime(timetable, base, now)
   return { fire, pass: null, nextAt: waiting ?? nextRunTime(timetable, Math.max(base, now)) }

@@ -20,7 +20,9 @@ import type { JournalRecord } from '../journal-record.ts'
 /** The journal record written before a scheduled job starts. */
 export type ScheduledJobRecord = Extract<JournalRecord, { type: 'FIRED' }>
 
-/** The only step kinds that a host may run on its own schedule. A signed order can be of any kind. */
+/**
+ * The only step kinds that a host may run on its own schedule, without a signed order from the coordinator.
+ */
 const JOB_STEP_KINDS = {
   sched: 'snapshot.take',
   prune: 'snapshot.delete',
@@ -55,8 +57,8 @@ const paramsOf = (
 }
 
 /**
- * Creates the order ID and journal record for a scheduled job. `host` is this host, `datastore` its current
- * datastore, and `at` the time of arrival in ms.
+ * Creates the ID and first journal record of a scheduled job. `host` is this host, `datastore` its current
+ * datastore, and `at` the time at which the job is recorded, in ms.
  */
 export const createJobRecord = (
   job: ScheduledJob,
@@ -79,8 +81,8 @@ export const createJobRecord = (
 }
 
 /**
- * Builds the order for a scheduled job's journal record. Returns null if the ID doesn't match the step kind
- * or the params are invalid.
+ * Builds a step order from a scheduled job's journal record, so that the job runs like a step sent by the
+ * coordinator. Returns null if the ID doesn't match the step kind or the params are invalid.
  */
 export const orderFromJobRecord = (
   id: OrderId,

@@ -25,9 +25,9 @@ const beyondRetention = (
 }
 
 /**
- * The snapshots to remove after a schedule has taken one. Only the schedule's own are counted or removed.
- * Snapshots dated in the future were taken before the clock was set back, so they never push out others; each
- * new snapshot replaces one of them instead.
+ * Returns the jobs that delete a schedule's surplus snapshots after it has taken a new one. Other snapshots
+ * are neither counted nor deleted. Snapshots dated in the future (the clock was set back since) never
+ * displace others; instead, one of them is deleted each time while there is a surplus.
  */
 export const selectPruneJobs = (
   snapshots: readonly SnapshotFact[],

@@ -18,7 +18,7 @@ export const newestFirst = <S extends Pick<Snapshot, 'at' | 'name'>>(all: readon
   all.toSorted((a, b) => b.at - a.at || (a.name < b.name ? 1 : -1))
 
 /**
- * Returns a cluster's good snapshots, newest first. A good snapshot is consistent and can be decrypted with
+ * Returns a cluster's restorable snapshots, newest first: those that are consistent and can be decrypted with
  * the host's token.
  */
 export const goodSnapshotsOf = (all: readonly SnapshotFact[], cluster: string): readonly SnapshotFact[] =>

@@ -29,7 +29,10 @@ const DAY_MS = 86_400_000
 const isAutomaticSnapshot = (name: string): boolean =>
   /^(?:before|restored)-/.test(name) && parseScheduledJobId(`sched-${name}`) === null
 
-/** Entries dated in the future don't count toward `keep`. */
+/**
+ * Returns the entries that are older than `days` and not among the newest `keep`. Entries dated in the future
+ * are ignored.
+ */
 const expiredNames = (all: readonly RollbackCopy[], { keep, days, now }: CleanupInput): readonly string[] =>
   newestFirst(all.filter(({ at }) => at <= now))
     .slice(keep)

@@ -7,8 +7,8 @@ const TLS = `${K3S_LAYOUT.data}/server/tls`
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
 
 /**
- * Checks only the local API server and excludes etcd, because a server without quorum still serves reads. k3s
- * requires a client certificate for its health endpoints.
+ * keepalived's health check of the local API server. It excludes etcd, because a server without quorum still
+ * serves reads. It sends a client certificate, because k3s requires one for its health endpoints.
  */
 const HEALTH_CHECK_COMMAND = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
@@ -29,9 +29,9 @@ const priorityOf = ({ self, peers }: VipConfig): number =>
   250 - 16 * peers.filter((ip) => valueOf(ip) < valueOf(self)).length
 
 /**
- * Renders the keepalived config. A server keeps the virtual IP while its API responds, without preemption by
- * a higher priority. The check has no weight, so failing it always releases the IP. Peers detect a dead
- * server after 3 to 4 s.
+ * Renders the keepalived config. A server keeps the virtual IP while its API responds, even if a server with
+ * a higher priority returns. The health check has no `weight`, so a failure always releases the IP. Peers
+ * detect a dead server after 3 to 4 s.
  */
 export const renderKeepalivedConfig = (vip: VipConfig): string => `${DROVER_FILE_HEADER}
 global_defs {

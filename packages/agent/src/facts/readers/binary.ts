@@ -2,8 +2,8 @@ import { latestBinaryPath, readInstalledMarker } from '../../host/read/k3s-marke
 import type { FactReader } from './reader.ts'
 
 /**
- * Reports the k3s binary from the install marker, but only while the file's size and modification time still
- * match. The binary is never hashed here.
+ * Reports the k3s binary's version and hash as recorded at install time, without hashing it again. Returns
+ * null if the file's size or modification time has changed since.
  */
 export const readBinary: FactReader<'binary'> = async (host) => {
   const [marker, file] = await Promise.all([

@@ -1,6 +1,9 @@
 import { createReadFirewall } from '../read-firewall.ts'
 import type { FactReader } from './reader.ts'
 
-/** Reads the firewall state once. The resident agent uses its own reader, which also counts rule repairs. */
+/**
+ * Reads the firewall state once. The long-running agent service uses another reader, which also counts how
+ * often it repaired the rules.
+ */
 export const readFirewall: FactReader<'firewall'> = (host) =>
   createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()

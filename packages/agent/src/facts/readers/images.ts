@@ -1,6 +1,6 @@
 import { readInstalledMarker } from '../../host/read/k3s-markers.ts'
 import type { FactReader } from './reader.ts'
 
-/** Reads the image archives listed in the marker that the `binary.install` step writes. */
+/** Returns the container image archives that the `binary.install` step recorded in k3s-installed.json. */
 export const readImages: FactReader<'images'> = async (host) =>
   (await readInstalledMarker(host))?.images ?? {}

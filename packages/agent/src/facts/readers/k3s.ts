@@ -34,8 +34,8 @@ const readState = async (host: HostReader, role: Role, unit: UnitState): Promise
   (await isK3sUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
 
 /**
- * The datastore counts as SQLite until the migration to etcd is complete. After an interrupted migration, the
- * data may exist only in the rollback copy.
+ * Returns a server's datastore type. It counts as SQLite until a migration to etcd is complete, even if an
+ * interrupted migration left only the rollback copy of the SQLite file.
  */
 const readDatastoreKind = async (
   host: HostReader,
@@ -51,8 +51,8 @@ const readDatastoreKind = async (
 }
 
 /**
- * Returns the version and certificate generation that k3s was started with and, on a k3s agent, the revision
- * of its server-provided settings.
+ * Returns what k3s was last started with: its version, its number of certificate rotations and, on a k3s
+ * agent, the revision of the settings inherited from the servers.
  */
 const startedWith = (
   role: Role,
@@ -66,7 +66,10 @@ const startedWith = (
 const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
   state === 'failed' || (state === 'starting' && restarts > 0)
 
-/** Reads the state of the Drover-managed k3s. Returns null without a claim or a unit file. */
+/**
+ * Reads the state of the Drover-managed k3s. Returns null if the host belongs to no cluster or has no k3s
+ * unit file.
+ */
 export const readK3s: FactReader<'k3s'> = async (host) => {
   const [claim, role] = await Promise.all([readClaim(host), readRole(host)])
   if (claim === null || role === null) return null
@@ -81,7 +84,8 @@ export const readK3s: FactReader<'k3s'> = async (host) => {
   const lastFatal = hasExited(observed, unit) ? await readFatal(host, role) : null
   return {
     role,
-    // With files newer than the datastore, k3s restarts forever and won't come up until an order fixes them.
+    // Report k3s as failed if it has files newer than the datastore, because it restarts forever until a step
+    // fixes them.
     state: isNewerFilesError(lastFatal) ? 'failed' : observed,
     wasActive: await host.files.has(HOST_PATHS.wasActive),
     current: isK3sStartCurrent(started, { binary, ...settings, invocation: unit.invocation }),

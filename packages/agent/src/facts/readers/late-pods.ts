@@ -25,8 +25,8 @@ export const readLatePods: FactReader<'latePods'> = async (host) => {
 }
 
 /**
- * Creates the resident agent's reader of pods that didn't recover from an upgrade. It polls during the watch
- * window, and afterwards only until those pods are ready again.
+ * Creates a reader of the pods that didn't become ready again after a k3s upgrade. It polls for 15 minutes
+ * after the upgrade, and after that only until those pods are ready.
  */
 export const watchLatePods = (now: () => number): FactReader<'latePods'> => {
   let isLate = false

@@ -88,8 +88,9 @@ const failedReleaseMessage = (name: string): string =>
   `helm has failed half-way (helm history says why); first run kubectl delete secrets -A -l owner=helm,name=${name},status=failed and then apply a corrected spec`
 
 /**
- * After helm fails partway, the job's next attempt succeeds because it finds an unexpected revision. Only
- * helm's release Secrets show the failure, and only their names are fetched.
+ * Returns an error message if the chart's latest Helm release failed, or null. The install job can't show
+ * this, because its retry succeeds after a partial failure, so this lists the names of Helm's release
+ * Secrets.
  */
 const releaseFailureReason = async (api: Api, name: string): Promise<string | null> => {
   const newest = async (status: string): Promise<number> => {
@@ -107,7 +108,8 @@ const chartNotInstalledReason = async (api: Api, target: string): Promise<string
   const jobs = await api.rows(`/apis/batch/v1/namespaces/${namespace}/jobs?includeObject=None`)
   const job = jobs.find((one) => one('Name') === `helm-install-${name}`) ?? ((): string => '')
   if (job('Completions') === '1/1') return releaseFailureReason(api, name)
-  // The selector contains the job's UID. Each change to the chart creates a new job with the same name.
+  // Cache errors by the job's selector, which contains its UID. The name won't do, because each change to the
+  // chart creates a new job with the same name.
   const id = job('Selector')
   const message = (await readHelmError(api, namespace, `helm-install-${name}`)) ?? api.helmErrors.get(id)
   if (message !== undefined) {
@@ -138,7 +140,10 @@ const firstReason = async (
 const notReadyReason = async (api: Api, { charts, pods }: ManifestWatch): Promise<string | null> =>
   (await firstReason(api, charts, chartNotInstalledReason)) ?? firstReason(api, pods, podsNotReadyReason)
 
-/** Returns why the resources of an emptied manifest still exist, or null if they are gone. */
+/**
+ * Drover removes an add-on by emptying its manifest. Returns why the add-on's resources still exist, or null
+ * if they are gone.
+ */
 const notRemovedReason = async (api: Api, name: string): Promise<string | null> => {
   const charts = await api.rows(
     `/apis/helm.cattle.io/v1/namespaces/${SYSTEM_NAMESPACE}/helmcharts?includeObject=None`,
@@ -198,8 +203,8 @@ export const readManifests = async (
 }
 
 /**
- * Creates the resident agent's manifest reader, which remembers helm's errors after k3s has given up on a
- * job.
+ * Creates a manifest status reader that remembers helm's errors, so that they are still reported after k3s
+ * has given up on the install job.
  */
 export const watchManifests = (): FactReader<'manifests'> => {
   const helmErrors: HelmErrorCache = new Map()

@@ -1,4 +1,7 @@
 import type { FactReader } from './reader.ts'
 
-/** Always true: any agent that reports this fact can update Node labels. */
+/**
+ * Tells the coordinator that this Drover agent can update Node labels. Always true, because agents that can't
+ * don't send the field.
+ */
 export const readRelabels: FactReader<'relabels'> = async () => true

@@ -2,7 +2,7 @@ import type { FirewallMembers, Ruleset } from '@drover/protocol'
 import type { FirewallState } from '../../core/firewall/state.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 
-/** A ruleset to put on trial, and how long it applies without a commit. */
+/** Firewall rules to try out, and how long they apply before they are rolled back unless committed. */
 export type StageRequest = { readonly ruleset: Ruleset; readonly windowMs: number }
 
 /**
@@ -10,7 +10,10 @@ export type StageRequest = { readonly ruleset: Ruleset; readonly windowMs: numbe
  * is idempotent.
  */
 export type FirewallBackend = {
-  /** Reported verbatim. The coordinator doesn't need to recognize it. */
+  /**
+   * The backend's name, which is reported to the coordinator as is. The coordinator doesn't need to recognize
+   * it.
+   */
   readonly name: string
   /** Returns true if the host has the tools that this backend needs. */
   readonly isAvailable: (host: BaseHostReader) => Promise<boolean>
@@ -18,15 +21,15 @@ export type FirewallBackend = {
   readonly read: (host: BaseHostReader) => Promise<FirewallState>
   /** Reads the ruleset saved for the next boot, or returns null. */
   readonly readSaved: (host: BaseHostReader) => Promise<Ruleset | null>
-  /** Arms both rollback timers (systemd's and the kernel's), then applies the rules. */
+  /** Starts both rollback timers (systemd's and the kernel's), then applies the rules on trial. */
   readonly stage: (host: BaseHostWriter, wanted: StageRequest) => Promise<void>
-  /** Makes the staged or active rules permanent, first on disk and then in the kernel. */
+  /** Makes the rules on trial, or the active rules, permanent: first on disk and then in the kernel. */
   readonly commit: (host: BaseHostWriter, ruleset: Ruleset) => Promise<void>
-  /** Updates the member addresses of the active rules, on disk first. */
+  /** Updates the cluster member addresses in the active rules, first on disk and then in the kernel. */
   readonly setMembers: (host: BaseHostWriter, members: FirewallMembers) => Promise<void>
   /**
-   * Loads the saved rules, or removes all rules if none are saved. This ends a trial but leaves its rollback
-   * timer running.
+   * Loads the saved rules, or removes all rules if none are saved. Rules on trial are discarded, but their
+   * rollback timer keeps running.
    */
   readonly restore: (host: BaseHostWriter) => Promise<void>
   /** Removes all of Drover's rules and files, and returns what was removed. */

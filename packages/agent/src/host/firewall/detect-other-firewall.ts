@@ -11,12 +11,12 @@ import type { ReadOnlyTool } from '../tools.ts'
 import { enabledFrontEnds } from './sync-front-ends.ts'
 
 /**
- * Another firewall that filters inbound traffic. `frontEnd` is set if it is a single supported front end, in
- * which Drover can open ports.
+ * Another firewall that filters inbound traffic. `frontEnd` is set if ufw or firewalld is the only such
+ * firewall, so that Drover can open ports in it.
  */
 export type OtherFirewallInfo = { readonly evidence: string; readonly frontEnd: FrontEndName | null }
 
-/** Returns true if a table name or rule listing belongs to an enabled front end. */
+/** Returns true if a table name or rule listing belongs to an enabled ufw or firewalld. */
 type BelongsToFrontEnd = (text: string) => boolean
 
 const LEGACY = [

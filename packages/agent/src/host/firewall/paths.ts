@@ -9,6 +9,9 @@ export const FIREWALL_PATHS = {
   unitFile: absolutePath(FIREWALL_LAYOUT.unitFile),
   state: absolutePath(FIREWALL_LAYOUT.state),
   revert: absolutePath(FIREWALL_LAYOUT.revert),
-  /** A temporary file for passing a transaction to nft, which can't read it from a socket. */
+  /**
+   * A temporary file for passing a transaction to nft. Standard input won't do, because it is a socket here
+   * and nft can't read from one.
+   */
   transaction: absolutePath('/run/drover/firewall-transaction.json'),
 } as const

@@ -15,7 +15,10 @@ export const enabledFrontEnds = async (
   return all.flatMap(({ why, ...one }) => (why === null ? [] : [{ ...one, why }]))
 }
 
-/** Compares each enabled front end with the exact rules it needs to allow these rulesets' traffic. */
+/**
+ * For ufw and firewalld, if enabled, returns the rules to add and to remove so that they allow exactly these
+ * rulesets' traffic.
+ */
 export const compareFrontEnds = async (
   host: BaseHostReader,
   rulesets: readonly Ruleset[],
@@ -28,15 +31,15 @@ export const compareFrontEnds = async (
   )
 
 /**
- * Adds the missing rules to each front end. Allowing more traffic can't lock anyone out, so no trial is
- * needed.
+ * Adds the missing rules to ufw or firewalld. Allowing more traffic can't lock anyone out, so this needs no
+ * rollback timer.
  */
 export const openFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
     if (lacking.length > 0) await frontEnd.add(host, lacking)
 }
 
-/** Adds the missing rules to each front end, and removes Drover's rules that are no longer needed. */
+/** Adds the missing rules to ufw or firewalld, and removes Drover's rules that are no longer needed. */
 export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
     if (lacking.length > 0) await frontEnd.add(host, lacking)
@@ -51,8 +54,8 @@ export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<FrontE
 }
 
 /**
- * Enables or disables a front end. A marker file exists for as long as Drover may be the reason that it is
- * off.
+ * Enables or disables ufw or firewalld. A file records its name from before Drover disables it until after
+ * Drover has enabled it again, so that a crash can't lose that fact.
  */
 export const setFrontEndState = async (
   host: BaseHostWriter,
@@ -64,7 +67,7 @@ export const setFrontEndState = async (
   if (to === 'on') await host.files.remove(FIREWALL_PATHS.replaced)
 }
 
-/** Removes all of Drover's rules and files from every front end. */
+/** Removes all of Drover's rules and files from ufw and firewalld. */
 export const cleanUpFrontEnds = async (host: BaseHostWriter): Promise<void> => {
   await syncFrontEnds(host, [])
   for (const frontEnd of Object.values(FIREWALL_FRONT_ENDS)) await frontEnd.cleanUp(host)

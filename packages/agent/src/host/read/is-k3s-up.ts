@@ -6,9 +6,9 @@ import { absolutePath } from '../path.ts'
 const FLANNEL = absolutePath('/run/flannel/subnet.env')
 
 /**
- * Returns true if a host's k3s is up. A k3s agent's unit can stay `activating` for five minutes while its
- * Node is Ready, because the network policy controller waits for a Ready heartbeat newer than its own start
- * (seen with v1.36.2). So an agent also counts as up once its kubelet is healthy and flannel has a subnet.
+ * Returns true if a host's k3s is up. A k3s agent also counts as up once its kubelet is healthy and flannel
+ * has a subnet, because its unit can stay `activating` for five minutes while the Node is Ready. (In v1.36.2,
+ * the network policy controller waits for a Ready heartbeat newer than its own start.)
  */
 export const isK3sUp = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> => {
   if (unit.active === 'active') return true

@@ -45,7 +45,10 @@ export const HOST_PATHS = {
   state: absolutePath(DROVER_LAYOUT.state),
 } as const
 
-/** Reads the host's cluster claim. Returns `damaged` if the file exists but can't be parsed. */
+/**
+ * Reads the host's record of which cluster it belongs to (claim.json). Returns `damaged` if the file exists
+ * but can't be parsed.
+ */
 export const readClaimFile = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
   const text = await host.files.text(HOST_PATHS.claim)
   return text === null ? null : (parseClaim(text) ?? 'damaged')
@@ -58,7 +61,7 @@ export const readInstalledMarker = async (host: HostReader): Promise<InstalledMa
 export const readStartedMarker = async (host: HostReader): Promise<StartedMarker | null> =>
   parseStartedMarker((await host.files.text(HOST_PATHS.started)) ?? '')
 
-/** Reads which generation of each cluster token and key this host has. */
+/** Reads which version of each rotatable cluster token and key this host has. */
 export const readCredentialsMarker = async (host: HostReader): Promise<CredentialsMarker> =>
   parseCredentialsMarker((await host.files.text(HOST_PATHS.held)) ?? '')
 
@@ -97,15 +100,16 @@ const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | 
 }
 
 /**
- * Returns one SHA-256 over the Drover-written files whose change needs a k3s restart: the drop-in, tokens,
- * keys and unit. It excludes the claim, labels, taints, join server and CA.
+ * Returns one SHA-256 over the Drover-written files whose change needs a k3s restart: the config drop-in,
+ * tokens, keys and unit. It ignores the cluster membership record, labels, taints, the server to join and the
+ * CA hash.
  */
 export const settingsDigest = async (host: HostReader, role: Role): Promise<string> =>
   (await settingsDigests(host, role)).settings
 
 /**
- * Returns the settings digest, plus the digests that older Drover agents computed over more inputs. This
- * keeps an agent upgrade from restarting k3s.
+ * Returns the digest of k3s's settings, plus the same digest in the formats of older Drover agents. Accepting
+ * those too keeps an upgrade of the Drover agent from restarting k3s.
  */
 export const settingsDigests = async (
   host: HostReader,
@@ -134,8 +138,8 @@ export const settingsDigests = async (
       ].join(''),
     ),
   )
-  // The oldest digest formats predate credential rotation, so they only apply to hosts without a credentials
-  // marker.
+  // The two oldest digest formats don't cover rotated credentials, so only accept them on hosts that have no
+  // record of credential versions.
   const before = held === null ? [sha256(linesWithoutClaim.join('')), sha256(lines.join(''))] : []
   return { settings, earlier: [withLabels, ...before] }
 }

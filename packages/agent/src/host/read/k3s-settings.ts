@@ -18,13 +18,15 @@ import { type AbsolutePath, absolutePath } from '../path.ts'
 
 /** Returns a FileSource that follows symlinks, as k3s and systemd do. */
 export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource => {
-  // Paths come from users' unit files, so they may be relative or URLs.
+  // Resolves only plain absolute paths. Paths come from users' unit files, so they may also be relative or
+  // URLs.
   const resolve = async (path: string): Promise<AbsolutePath | null> =>
     /^(?:\/(?!\.\.?(?:\/|$))[^/\0]+)+$/.test(path) ? files.realPath(absolutePath(path)) : null
   return {
     text: async (path) => {
       const real = await resolve(path)
-      // A masked drop-in is a link to /dev/null, and k3s skips folders.
+      // Treat anything but a regular file as empty: a masked drop-in is a link to /dev/null, and k3s skips
+      // folders.
       if (real === null || (await files.stat(real))?.kind !== 'file') return ''
       return (await files.text(real)) ?? ''
     },
@@ -47,8 +49,8 @@ export const readRunningSettings = async (
 }
 
 /**
- * Returns a view of the files as they were before adoption. The `before-drover` folder holds the replaced
- * ones by name.
+ * Returns a view of the k3s files as they were before Drover took over this k3s. Files that Drover replaced
+ * are read from the `before-drover` folder.
  */
 const originalFiles = (files: FileSource, role: Role): FileSource => {
   const replaced: readonly string[] = [

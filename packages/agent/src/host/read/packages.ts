@@ -23,7 +23,7 @@ export const hasAddonPrograms = async ({ tools }: HostReader, set: PackageSet): 
 export const isPreparedForAddon = async (host: HostReader, set: PackageSet): Promise<boolean> =>
   (await host.files.has(absolutePath(packagesMarkerPath(set)))) && hasAddonPrograms(host, set)
 
-/** Reads the `installable` fact: the add-on package sets that Drover can install and the host still needs. */
+/** Returns the sets of OS packages for add-ons that the host still lacks and that Drover can install. */
 export const readInstallable = async (host: HostReader): Promise<readonly PackageSet[]> => {
   const sets = (await readPackageManager(host)) === null ? [] : (Object.keys(PACKAGE_SETS) as PackageSet[])
   const prepared = await Promise.all(sets.map((set) => isPreparedForAddon(host, set)))

@@ -6,7 +6,10 @@ import { type AbsolutePath, joinPath } from '../path.ts'
 const FILES = [['state.db'], ['state.db-wal'], ['state.db-shm'], ['etcd', 'member', 'snap', 'db']] as const
 const WAL = ['etcd', 'member', 'wal'] as const
 
-/** Returns the folder that holds the datastore as it was before the restore to this incarnation. */
+/**
+ * Returns the folder that holds the datastore as it was before a restore. `incarnation` is the cluster's
+ * restore counter after that restore.
+ */
 export const rollbackCopyPath = (incarnation: number): AbsolutePath =>
   joinPath(K3S_SERVER_FOLDER, `db.before-${String(incarnation)}`)
 
@@ -36,8 +39,9 @@ const readRollbackCopy = async (
 }
 
 /**
- * Lists the rollback copies left by restores up to `incarnation`. Each is dated by k3s's last write, because
- * a rename leaves no timestamp. A copy with a later incarnation belongs to a restore in progress.
+ * Lists the old datastore folders that restores kept for rollback. Those numbered above `incarnation`, the
+ * cluster's restore counter, belong to a restore in progress and are skipped. Each is dated by k3s's last
+ * write to it, because a rename leaves no timestamp.
  */
 export const readRollbackCopies = async (
   host: HostReader,

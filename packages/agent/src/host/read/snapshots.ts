@@ -63,8 +63,8 @@ export const readSnapshot = async (host: HostReader, name: string): Promise<Snap
 }
 
 /**
- * True where the data file has the recorded size and no known damage. A checksum for every report is too
- * slow.
+ * Returns true if a snapshot's data file has the recorded size and isn't marked as damaged. The checksum
+ * isn't verified, because that is too slow for every host report.
  */
 const hasData = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
   (await host.files.stat(snapshotFile(snapshot)))?.bytes === snapshot.bytes &&
@@ -95,8 +95,8 @@ const readFacts = async (
 }
 
 /**
- * Lists all snapshots on this host for retention, newest first. A snapshot without valid data counts as
- * degraded, so it displaces no other and is deleted when it expires.
+ * Lists all snapshots on this host, newest first, to decide which to delete. One without valid data is graded
+ * as degraded, so that it doesn't count toward the number to keep but still expires.
  */
 export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFact[]> =>
   readFacts(host, async (name) => {

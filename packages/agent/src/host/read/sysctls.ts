@@ -13,8 +13,8 @@ import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
 /**
- * An unreadable entry sets nothing. Examples are a folder, or a symlink to /dev/null that masks files of the
- * same name.
+ * Reads a file, treating an unreadable one as empty. In sysctl.d, that may be a folder, or a symlink to
+ * /dev/null that masks files of the same name.
  */
 const textOf = (host: HostReader, path: string): Promise<string> =>
   host.files.text(absolutePath(path)).then(

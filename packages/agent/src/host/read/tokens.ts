@@ -30,7 +30,10 @@ export const readPinnedCaHash = async (host: HostReader, role: Role): Promise<st
   return others.every((ca) => ca === first) ? first : null
 }
 
-/** k3s writes this file at each start with the hash of the CA that it serves, so Drover needn't compute it. */
+/**
+ * k3s's own token file, which it writes at each start. It contains the hash of the cluster's CA, so Drover
+ * needn't compute that.
+ */
 const K3S_SERVER_TOKEN = absolutePath(`${K3S_LAYOUT.data}/server/token`)
 
 const K3S_AGENT_TOKEN = absolutePath(`${K3S_LAYOUT.data}/server/agent-token`)

@@ -13,7 +13,10 @@ import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { isUnitStopped } from '../units.ts'
 
-/** The virtual IP's file paths. The marker records the settings that keepalived was configured with. */
+/**
+ * The paths of the virtual IP's files. `mark` is the file that records the settings that keepalived was
+ * configured with.
+ */
 export const VIP_PATHS = {
   unitFile: absolutePath(VIP_SETTINGS.unitFile),
   config: absolutePath(VIP_SETTINGS.config),
@@ -59,8 +62,8 @@ const hasAddress = async (host: HostReader, address: string): Promise<boolean> =
 }
 
 /**
- * Reads the `vip` fact: the applied settings, whether this host holds the virtual IP, and any missing
- * packages.
+ * Reads the virtual IP's state on this host: the applied settings, whether the host holds the address, and
+ * any missing packages.
  */
 export const readVip = async (host: HostReader): Promise<ReportedFacts['vip']> => {
   const [vip, lacks] = [await readVipMarker(host), await missingVipTools(host)]

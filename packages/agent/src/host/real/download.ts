@@ -57,7 +57,8 @@ const sendPinnedRequest = async (
     ...(authorization === undefined ? {} : { authorization }),
   }
   return new Promise((resolve, reject) => {
-    // With `agent: false` Node would open a plain connection of its own beside the pinned one.
+    // Send the request over the TLS socket whose key was just verified. Don't set `agent: false`, because
+    // Node would then open an unverified connection of its own.
     const sent = httpRequest(
       url.href.replace(/^https:/, 'http:'),
       { headers, timeout: STALL_MS, signal, createConnection: () => socket },

@@ -6,7 +6,10 @@ const MAX_OUTPUT_BYTES = 262_144
 /** How long to wait for a killed program to exit. */
 const GIVE_UP_MS = 5_000
 const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
-/** k3s's bundled iptables is a script that finds its binary through PATH. */
+/**
+ * Adds k3s's tools folder to PATH for its bundled programs, because its iptables is a script that finds the
+ * real binary through PATH.
+ */
 const envOf = (file: string): Readonly<Record<string, string>> =>
   file.startsWith(K3S_TOOLS_FOLDER) ? { ...ENV, PATH: `${ENV.PATH}:${K3S_TOOLS_FOLDER}` } : ENV
 
@@ -100,7 +103,8 @@ export const runProgram = (run: ProgramInvocation): Promise<RunResult> =>
       end(null)
     })
     child.on('close', (code) => end(code))
-    // On a busy host the second may pass before the pipes are read, so allow one more event loop iteration.
+    // Resolve one second after the program exits, even if a grandchild keeps its pipes open. On a busy host
+    // that second may pass before the output is read, so wait one more event loop iteration.
     child.on('exit', (code) => setTimeout(() => setImmediate(end, code), 1000).unref())
     child.stdin.on('error', () => undefined)
     child.stdin.end(run.stdin ?? '')

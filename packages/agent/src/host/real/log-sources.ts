@@ -6,7 +6,10 @@ import type { LogSources } from '../log-sources.ts'
 import type { HostReader } from '../host.ts'
 import { toolPath } from './exec.ts'
 
-/** The requester waits 10 s, so stop earlier and return the lines found so far. */
+/**
+ * The time limit for reading a log. Whoever asked for it waits only 10 s, so stop earlier and return the
+ * lines found so far.
+ */
 const TIMEOUT_MS = 7_000
 
 /** Creates access to this machine's logs. */
@@ -49,7 +52,10 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
 /** Longer lines are truncated. */
 const MAX_LINE_LENGTH = 1_048_576
 
-/** Avoids node:readline, which would stay in the resident agent's memory. */
+/**
+ * Splits a stream into lines. It avoids node:readline, because that module would stay in the long-running
+ * agent's memory.
+ */
 async function* linesOf(output: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new TextDecoder()
   let rest = ''

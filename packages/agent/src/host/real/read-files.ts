@@ -7,12 +7,19 @@ import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
 import { nullIfMissing } from './errno.ts'
 
-/** Kept small because even small files are hashed every few seconds. */
+/**
+ * The read buffer size for hashing. It is small because it is allocated for every file, and small files are
+ * hashed every few seconds.
+ */
 const HASH_BUFFER_BYTES = 65_536
-/** Files in /proc and /sys report a size of zero, and are usually small. */
+/**
+ * The initial buffer size for files that report a size of zero, as those in /proc and /sys do. They are
+ * usually small.
+ */
 const UNSIZED_BUFFER_BYTES = 4_096
 
-// Avoids node:fs/promises, which would add 0.8 MB to the resident agent's memory.
+// These wrap node:fs by hand, because importing node:fs/promises would add 0.8 MB to the long-running agent's
+// memory.
 const close = promisify(fs.close)
 const fstat = promisify(fs.fstat)
 const lstat = promisify(fs.lstat)
@@ -55,8 +62,8 @@ const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Arra
 }
 
 /**
- * Avoids fs.readFile, which allocates 64 kB for each file of unknown size. About a dozen such files are read
- * at a time.
+ * Reads an open file to its end into a growing buffer. fs.readFile would allocate 64 kB for each file of
+ * unknown size, and about a dozen such files are read at a time.
  */
 const readToEnd = async (
   file: number,
@@ -78,7 +85,10 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
   return more
 }
 
-/** Reuses one buffer, because a stream's chunks of a large file are garbage-collected late. */
+/**
+ * Returns a file's SHA-256, reading through one reused buffer. A stream would use more memory on a large
+ * file, because its chunks are garbage-collected late.
+ */
 const hashOf = async (path: string): Promise<string> => {
   const hash = createHash('sha256')
   const file = await open(path, 'r')

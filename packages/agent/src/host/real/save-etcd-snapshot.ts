@@ -14,7 +14,7 @@ import { ipv6FallbackUrl, readCertificates } from './loopback.ts'
 
 /** The snapshot fails if etcd sends nothing for this long. */
 const IDLE_TIMEOUT_MS = 60_000
-/** etcd sends chunks of 32 KiB. */
+/** The limit for one line of the snapshot stream, well above the 32 KiB chunks that etcd sends. */
 const MAX_LINE_BYTES = 1_048_576
 const NEWLINE = 10
 /** An etcd snapshot consists of whole pages followed by their SHA-256. */

@@ -19,7 +19,10 @@ import { connectPinned } from './pinned-tls.ts'
 /** The number of consecutive attempts allowed without any progress. */
 const MAX_ATTEMPTS_WITHOUT_PROGRESS = 3
 const IDLE_TIMEOUT_MS = 60_000
-/** The coordinator decrypts and verifies the entire backup before it responds. */
+/**
+ * How long to wait for the response after the last byte is sent. It is long because the coordinator first
+ * decrypts and verifies the entire backup.
+ */
 const VERIFY_TIMEOUT_MS = 900_000
 const MAX_RESPONSE_BYTES = 65_536
 

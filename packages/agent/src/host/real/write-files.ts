@@ -65,8 +65,8 @@ const copyWithMetadata = async (from: string, to: string): Promise<void> => {
 }
 
 /**
- * Copies by reading and writing, because copyFile preserves the owner, who could then keep the new file open
- * indefinitely.
+ * Copies a file by reading and writing. copyFile would give the copy the source's owner, who could then open
+ * it and keep access indefinitely.
  */
 const copyBytes = async (from: string, to: string): Promise<void> => {
   const file = await open(to, 'wx', 0o600)
@@ -101,7 +101,7 @@ const removeRecursively = async (path: string, device: number): Promise<void> =>
   await rmdir(path)
 }
 
-/** Includes EROFS, which the kernel returns for a read-only /usr. */
+/** The rmdir errors that mean "leave the folder in place". The kernel returns EROFS for a read-only /usr. */
 const IGNORED_RMDIR_CODES: ReadonlySet<string> = new Set([
   'ENOTEMPTY',
   'EEXIST',

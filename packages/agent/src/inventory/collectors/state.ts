@@ -15,7 +15,10 @@ import { readText } from '../read-text.ts'
 import { findSocketOwners } from '../socket-owners.ts'
 import { readHostTraits } from '../traits/index.ts'
 
-/** Reading an existing k3s hashes its binary in a low-priority process, which is slow on a busy host. */
+/**
+ * The time limit for inspecting an unmanaged k3s. It is long because hashing the binary in a low-priority
+ * process is slow on a busy host.
+ */
 const EXISTING_K3S_TIMEOUT_MS = 20_000
 
 const MARKER_FILES = [DROVER_LAYOUT.installed, DROVER_LAYOUT.claim]
@@ -24,8 +27,9 @@ const MARKER_FILES = [DROVER_LAYOUT.installed, DROVER_LAYOUT.claim]
 export const collectHostState = async (tools: CollectorContext): Promise<HostStateSection> => {
   const markersBefore = await existingPaths(MARKER_FILES)
   const traces = await existingPaths(K3S_INSTALL_INDICATORS)
-  // A step may be running. It writes markers before installing and deletes them after uninstalling, so a
-  // marker in either check counts.
+  // Check for Drover's install records both before and after looking for k3s's files, because an install or
+  // uninstall may be running. Records are written before k3s is installed and deleted after it is removed, so
+  // one check will see them.
   const isManaged = markersBefore.size > 0 || (await existingPaths(MARKER_FILES)).size > 0
   const unmanaged = findUnmanagedK3sFiles(traces, isManaged)
   const found =
@@ -82,9 +86,9 @@ const readPorts = (tools: CollectorContext, isManaged: boolean): Promise<readonl
 const FLANNEL = '/sys/class/net/flannel.1'
 
 /**
- * Containers and flannel's interface outlive a stop, so a unit that was ever started counts as running.
- * systemd forgets a stopped and disabled unit, so also check the interface, which keeps its UDP port bound in
- * the kernel.
+ * Returns true if Drover's k3s may still hold ports. Containers outlive a stop, so a unit that was ever
+ * started counts. flannel's interface counts too, because it keeps its UDP port bound even after systemd has
+ * forgotten a stopped and disabled unit.
  */
 const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
   if ((await existingPaths([FLANNEL])).size > 0) return true

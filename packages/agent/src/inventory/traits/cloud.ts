@@ -4,8 +4,8 @@ import type { CollectorContext } from '../collector.ts'
 const DMI_FIELDS = ['sys_vendor', 'product_name', 'chassis_asset_tag']
 
 /**
- * DMI values of clouds that route by their own address tables and ignore ARP. Only the asset tag
- * distinguishes Azure from on-premises Hyper-V.
+ * The DMI values that identify clouds whose networks ignore ARP. Azure is matched by its asset tag, because
+ * nothing else distinguishes it from on-premises Hyper-V.
  */
 const CLOUDS: Readonly<Record<string, readonly string[]>> = {
   'Amazon EC2': ['Amazon EC2'],

@@ -17,7 +17,10 @@ import { readPinnedTemplates } from './templates.ts'
 import { readVolumeTools } from './volume-tools.ts'
 import { readLocalPathVolumes } from './volumes.ts'
 
-/** Reads one host trait. The trait is omitted if this returns null or throws. */
+/**
+ * Reads one optional detail (trait) of a host's inventory, such as its swap size. The detail is omitted if
+ * this returns null or throws.
+ */
 export type TraitReader<K extends keyof HostTraits> = (
   tools: CollectorContext,
 ) => Promise<NonNullable<HostTraits[K]> | null>
@@ -50,7 +53,10 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   longhornVolumes: readLonghornVolumes,
 }
 
-/** Reads all host traits, omitting any that take longer than a few seconds. */
+/**
+ * Reads all optional details (traits) of the host's inventory, omitting any that take longer than a few
+ * seconds.
+ */
 export const readHostTraits = async (tools: CollectorContext): Promise<HostTraits> => {
   const read = await Promise.all(
     Object.entries<(tools: CollectorContext) => Promise<unknown>>(READERS).map(

@@ -19,7 +19,10 @@ const PACKAGED = [
   'traefik.yaml',
 ]
 
-/** k3s writes them in quick succession, but a slow disk may take this long. */
+/**
+ * k3s writes all its bundled manifests within this time, even on a slow disk. One whose modification time is
+ * further from the rest counts as edited.
+ */
 const WRITE_WINDOW_MS = 10_000
 
 const modifiedTimeOf = async (path: string): Promise<number | null> =>

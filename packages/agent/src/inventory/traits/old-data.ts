@@ -7,7 +7,10 @@ import { readText } from '../read-text.ts'
 
 type OldData = NonNullable<HostTraits['oldData']>
 
-/** Each k3s release unpacks into its own folder, and k3s never deletes them. */
+/**
+ * Matches the name of a folder that a k3s release unpacked into. Each release has its own, and k3s never
+ * deletes them.
+ */
 const RELEASE = /^[0-9a-f]{64}$/
 const MAX_RELEASES = 8
 

@@ -3,7 +3,7 @@ import type { CollectorContext } from '../collector.ts'
 import { readText } from '../read-text.ts'
 
 const NAMES = ['config.toml.tmpl', 'config-v3.toml.tmpl']
-/** Each k3s release unpacks into its own folder. */
+/** Matches a path inside the folder that one specific k3s release unpacked into. */
 const RELEASE_PATH_PATTERN = /\/data\/[0-9a-f]{64}\//
 
 /**

@@ -3,7 +3,10 @@ import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import type { CollectorContext } from '../collector.ts'
 
-/** k3s's local-path provisioner names a volume's folder after its UID, namespace and claim. */
+/**
+ * Matches the folder of a local-path volume, which is named after its UID, namespace and
+ * PersistentVolumeClaim.
+ */
 const VOLUME_FOLDER_PATTERN = /^pvc-[0-9a-f-]{36}_([^_]+)_(.+)$/
 const MAX_NAMES = 32
 

@@ -28,7 +28,7 @@ export type K3sConfigInput = {
    * server.
    */
   readonly ca?: string | undefined
-  /** The generation of each cluster token and key that the host gets. Defaults to the first. */
+  /** Which version of each rotatable cluster token and key the host gets. Defaults to the first version. */
   readonly held?: CredentialGenerations | undefined
   /** Hashes of previous server tokens; see `CredentialsMarker`. */
   readonly earlier?: readonly string[]
@@ -36,8 +36,8 @@ export type K3sConfigInput = {
 }
 
 /**
- * Returns all k3s files for a role in write order. The claim comes last, because its presence means that the
- * other files are in place.
+ * Returns all k3s files for a role in write order. The cluster membership record (claim.json) comes last,
+ * because its presence means that the other files are in place.
  */
 export const desiredK3sFiles = ({
   role,

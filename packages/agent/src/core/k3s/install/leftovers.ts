@@ -54,7 +54,10 @@ export const K3S_FILES = [
   K3S_LAYOUT.binary,
 ] as const
 
-/** Drover's marker files for k3s. The claim isn't listed, because it is deleted last. */
+/**
+ * The files in which Drover records the state of k3s on this host. The cluster membership record (claim.json)
+ * isn't listed, because uninstall deletes it last.
+ */
 export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.schedules,
   DROVER_LAYOUT.fired,

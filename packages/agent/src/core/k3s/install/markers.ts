@@ -51,9 +51,9 @@ const CredentialsMarkerSchema = z.strictObject({
   earlier: z.array(z.string().regex(/^[0-9a-f]{12}$/)).max(64),
 })
 /**
- * Records which generation of each cluster token and key this host has (/var/lib/drover/k3s-held.json).
- * `earlier` holds the first 12 hex digits of the SHA-256 of previous server tokens, which older snapshots
- * need.
+ * Records which version of each rotatable cluster token and key this host has
+ * (/var/lib/drover/k3s-held.json). `earlier` identifies previous server tokens, which older snapshots need,
+ * by the first 12 hex digits of their SHA-256.
  */
 export type CredentialsMarker = Readonly<z.infer<typeof CredentialsMarkerSchema>>
 
@@ -71,7 +71,7 @@ const sortByKind = (held: CredentialGenerations): CredentialGenerations =>
 export const renderCredentialsMarker = ({ held, earlier }: CredentialsMarker): string =>
   `${JSON.stringify({ held: sortByKind(held), earlier })}\n`
 
-/** Parses claim.json. Returns null if it is invalid. */
+/** Parses claim.json, the host's record of which cluster it belongs to. Returns null if it is invalid. */
 export const parseClaim = (text: string): Claim | null => parseJsonAs(ClaimSchema, text)
 /** Parses k3s-installed.json. Returns null if it is corrupt. */
 export const parseInstalledMarker = (text: string): InstalledMarker | null =>
@@ -79,7 +79,10 @@ export const parseInstalledMarker = (text: string): InstalledMarker | null =>
 /** Parses k3s-started.json. Returns null if it is corrupt. */
 export const parseStartedMarker = (text: string): StartedMarker | null =>
   parseJsonAs(StartedMarkerSchema, text)
-/** Serializes a marker file as one line of JSON. */
+/**
+ * Serializes one of the host's state files (cluster membership, k3s install or k3s start) as one line of
+ * JSON.
+ */
 export const renderMarker = (marker: Claim | InstalledMarker | StartedMarker): string =>
   `${JSON.stringify(marker)}\n`
 

@@ -3,8 +3,8 @@ import { DROVER_LAYOUT, K3S_LAYOUT, type Role, k3sUnitOf } from '@drover/protoco
 const TOUCH_WAS_ACTIVE = `/bin/sh -c 'touch ${DROVER_LAYOUT.wasActive}'`
 
 /**
- * Converts a k3s unit to the text that the first Drover release wrote. The differences don't affect how k3s
- * runs, so they must not trigger a restart.
+ * Converts a k3s unit to the text that the first Drover release wrote, for comparison. The two forms run k3s
+ * the same way, so the difference must not trigger a restart.
  */
 export const toOriginalUnitFormat = (unit: string): string =>
   unit.replace(TOUCH_WAS_ACTIVE, `/usr/bin/touch ${DROVER_LAYOUT.wasActive}`)

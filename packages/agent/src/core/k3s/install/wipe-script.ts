@@ -7,7 +7,8 @@ const toShellPattern = (path: string): string => path.replace(K3S_LAYOUT.data, '
 
 const table = Object.entries(K3S_FOLDER_CONTENTS)
   .flatMap(([folder, names]) => [
-    // In a shell `case` pattern, `*` also matches slashes.
+    // In a shell `case` pattern `*` also matches slashes, so add an empty branch first to keep subfolders
+    // from matching.
     ...(folder.includes('*') ? [`        ${toShellPattern(folder)}/*) ;;`] : []),
     `        ${toShellPattern(folder)}) echo '${names}' ;;`,
   ])

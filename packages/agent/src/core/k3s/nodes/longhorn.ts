@@ -12,7 +12,7 @@ export const LonghornReplicaSchema = z.object({
 })
 export type LonghornReplica = z.infer<typeof LonghornReplicaSchema>
 
-/** The fields of a `volumes.longhorn.io` object that name its claim. */
+/** The fields of a `volumes.longhorn.io` object that name its PersistentVolumeClaim. */
 export const LonghornVolumeSchema = z.object({
   metadata: z.object({ name: z.string() }),
   status: z

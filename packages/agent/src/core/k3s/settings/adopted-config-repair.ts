@@ -4,9 +4,10 @@ import { FLAG_KINDS } from './flag-table.ts'
 import { type K3sFlag, isComponentArg, normalizeK3sFlags } from './flags.ts'
 
 /*
- * Drover 0.1.0 read `--kubelet-arg=--max-pods=77` as two flags. It wrote `kubelet-arg: "true"` and a stray
- * key `max-pods` to 60-adopted.yaml, and k3s exits at its next start. It also kept `with-node-id` beside a
- * node name that has the ID already, and gave dual-stack servers one address.
+ * Repairs mistakes that Drover 0.1.0 made in 60-adopted.yaml when it took over a running k3s. It read
+ * `--kubelet-arg=--max-pods=77` as two flags and wrote `kubelet-arg: "true"` plus a stray `max-pods` key,
+ * which makes k3s exit at its next start. It also kept `with-node-id` although the node name already had the
+ * ID, and gave dual-stack servers only one address.
  */
 
 /** The errors that Drover 0.1.0 left in 60-adopted.yaml. */
@@ -37,7 +38,10 @@ export const mayBeDamagedConfig = (adopted: string): boolean =>
 
 const argName = (arg: string): string => arg.replace(/^-+/, '').replace(/=.*/s, '')
 
-/** Each `true` replaced an original argument that began with dashes. Entries edited since adoption are kept. */
+/**
+ * Restores the values of a flag such as `kubelet-arg`. Each bogus `true` stands for an original argument that
+ * began with dashes, and is replaced by it. Values edited since adoption are kept.
+ */
 const restoredArgs = (values: readonly string[], original: readonly string[]): readonly string[] => {
   const intact = values.filter((value) => value !== 'true')
   const split = original.filter((arg) => arg.startsWith('-')).map((arg) => arg.replace(/^--?/, ''))
@@ -49,8 +53,9 @@ const restoredArgs = (values: readonly string[], original: readonly string[]): r
 }
 
 /**
- * A stray key may also be a real k3s flag, such as `bind-address`. It is reset to its original value, or
- * removed if it had none.
+ * Returns fixes for top-level keys that were wrongly split off a flag such as `kubelet-arg`. Such a key may
+ * also be a real k3s flag, such as `bind-address`, so it is reset to its original value, or removed if it had
+ * none.
  */
 const strayFixes = (
   entries: readonly ConfigEntry[],

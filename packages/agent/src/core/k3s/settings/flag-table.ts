@@ -1,4 +1,7 @@
-/** `switch`: takes no value unless it is written `--name=value`. `list`: each use adds a value. */
+/**
+ * How a k3s flag takes values. A `switch` takes none unless it is written `--name=value`, and each use of a
+ * `list` flag adds one.
+ */
 export type FlagKind = 'switch' | 'list' | 'value'
 
 const NAMES: Readonly<Record<FlagKind, string>> = {
@@ -70,7 +73,10 @@ export const SECRET_FLAGS: ReadonlySet<string> = new Set([
   'vpn-auth',
 ])
 
-/** The flag that each environment variable sets where neither the command nor a config file does. */
+/**
+ * Maps each K3S_ environment variable to the flag that it sets. The command line and config files take
+ * precedence.
+ */
 export const FLAG_VARIABLES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     K3S_AGENT_TOKEN: 'agent-token',
@@ -104,8 +110,8 @@ export const FLAG_VARIABLES: ReadonlyMap<string, string> = new Map(
 )
 
 /**
- * The flags that `k3s agent` accepts from environment variables. It lacks the others, and exits on unknown
- * keys.
+ * The flags that `k3s agent` accepts from environment variables. The other variables set server-only flags,
+ * and a k3s agent exits if its config has those.
  */
 export const AGENT_VARIABLE_FLAGS: ReadonlySet<string> = new Set([
   'config',

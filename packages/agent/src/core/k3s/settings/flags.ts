@@ -37,8 +37,8 @@ const commandValue: ValueReader = (name, next) => {
 }
 
 /**
- * The node-args annotation splits every `--name=value` in two, including switches and values that look like
- * flags. For example, `--kubelet-arg --max-pods=77` appears as three words.
+ * Reads a flag's value from the `k3s.io/node-args` annotation. k3s splits every `--name=value` in two there,
+ * even inside a value, so this rejoins them: `--kubelet-arg --max-pods=77` appears as three words.
  */
 const annotatedValue: ValueReader = (name, next, afterNext) => {
   if (next === undefined) return commandValue(name, next, afterNext)

@@ -57,8 +57,8 @@ const addressesOf = ({
 }
 
 /**
- * Strips the trailing arguments that k3s ignores. `--debug true --x` and `--debug=true --x` look the same in
- * the annotation, but in the first, `true` ends flag parsing.
+ * Strips the trailing arguments that k3s ignores, which the node-args annotation alone can't reveal. For
+ * example, `--debug true --x` and `--debug=true --x` look the same there, but k3s ignores `--x` in the first.
  */
 const withoutIgnoredArgs = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
   const tail = toAnnotatedArgs(ignored)

@@ -2,8 +2,8 @@ import type { FileFlags } from './config-file.ts'
 import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
 
 /**
- * Returns the configured settings that the running k3s doesn't use: those edited since it started, unknown to
- * it, or after a stray argument (`ignored`).
+ * Returns the names of configured settings that the running k3s doesn't use. They were edited since it
+ * started, are unknown to it, or are among the trailing command-line arguments that it skips (`ignored`).
  */
 export const unappliedSettings = (
   running: K3sSettings,

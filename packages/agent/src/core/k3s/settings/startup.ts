@@ -9,7 +9,10 @@ import {
 import { type FileFlags, mergeK3sConfigFiles } from './config-file.ts'
 import { type Environment, parseK3sCommand, withEnvironmentFlags } from './flags.ts'
 
-/** Read access to a host's current, original or planned files. A missing file or folder reads as empty. */
+/**
+ * Read access to a set of files: those now on the host, its originals, or those that Drover would write. A
+ * missing file or folder reads as empty.
+ */
 export type FileSource = {
   readonly text: (path: string) => Promise<string>
   /** Returns a folder's entry names, sorted. */
@@ -99,7 +102,10 @@ export const isConfigDropIn = (name: string): boolean => /\.ya?ml$/i.test(name)
 export const k3sArgumentsOf = ({ command: { words } }: K3sService): readonly string[] =>
   words[0]?.endsWith('/k3s') === true ? words.slice(1) : []
 
-/** The flags that k3s reads when this service starts it: config files, then the command, then variables. */
+/**
+ * Returns the flags that k3s would get from this systemd service: those in its config files, then on its
+ * command line, then in environment variables.
+ */
 export const readStartFlags = async (files: FileSource, service: K3sService): Promise<FileFlags> => {
   const { flags } = parseK3sCommand(k3sArgumentsOf(service))
   const named = [service.env['K3S_CONFIG_FILE'], flags.find(([name]) => name === 'config')?.[1]]

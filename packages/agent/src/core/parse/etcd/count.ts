@@ -5,7 +5,10 @@ import { parseJsonAs } from '../json.ts'
 /** The number of keys in etcd at a given revision. */
 export type EtcdCount = { readonly count: number; readonly revision: number }
 
-/** etcd's gRPC gateway omits zero values. */
+/**
+ * The response to an etcd key count request. `count` defaults to 0, because etcd's gRPC gateway omits zero
+ * values.
+ */
 const CountSchema = z.lazy(() =>
   z.object({ header: z.object({ revision: EtcdNumberSchema }), count: EtcdNumberSchema }),
 )

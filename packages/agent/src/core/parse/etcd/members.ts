@@ -7,7 +7,10 @@ import { truncateText } from '../truncate-text.ts'
 /** An entry in etcd's member list. IDs are decimal strings, and `name` is empty until the member has started. */
 export type EtcdListMember = NonNullable<EtcdFact['members']>[number]
 
-/** etcd's gRPC gateway omits zero, false and empty values. */
+/**
+ * etcd's member list response. Fields have defaults, because etcd's gRPC gateway omits zero, false and empty
+ * values.
+ */
 const ListSchema = z.lazy(() =>
   z.object({
     members: z.array(
@@ -23,7 +26,7 @@ const ListSchema = z.lazy(() =>
 
 const MAX_TEXT_LENGTH = 300
 
-/** Members choose their own names, so the length must be limited. */
+/** Truncates an etcd member's name or URL, which the member chooses and which may be of any length. */
 const truncate = (text: string): string => truncateText(text, MAX_TEXT_LENGTH)
 
 /**

@@ -4,7 +4,7 @@ import { parseJsonAs } from '../json.ts'
 
 const number = () => EtcdIdSchema.transform(Number).pipe(z.int())
 
-/** etcd's gRPC gateway omits zero and empty values. */
+/** etcd's range response. Fields have defaults, because etcd's gRPC gateway omits zero and empty values. */
 const RangeSchema = z.lazy(() =>
   z.object({ count: number().default(0), kvs: z.array(z.object({ create_revision: number() })).default([]) }),
 )

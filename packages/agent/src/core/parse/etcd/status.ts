@@ -4,8 +4,8 @@ import { parseJsonAs } from '../json.ts'
 
 /**
  * An etcd member's database size in bytes: in use, on disk, and its quota (null if etcd is too old to report
- * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. It is empty if any
- * other error is also reported.
+ * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. `full` is empty if etcd
+ * also reports any other error.
  */
 export type EtcdSpace = {
   readonly used: number
@@ -27,7 +27,10 @@ export type EtcdStatus = {
   readonly space: EtcdSpace
 }
 
-/** etcd's gRPC gateway omits zero, false and empty values. */
+/**
+ * etcd's status response. Fields have defaults, because etcd's gRPC gateway omits zero, false and empty
+ * values.
+ */
 const StatusSchema = z.lazy(() =>
   z.object({
     header: z.object({ member_id: EtcdIdSchema, revision: EtcdNumberSchema }),

@@ -12,7 +12,10 @@ const EventsSchema = z.object({
   ),
 })
 
-/** k3s emits this event at the start of each attempt, before the outcome is known. */
+/**
+ * k3s emits this event when it starts to apply a manifest. It is ignored, because it says nothing about the
+ * outcome.
+ */
 const APPLY_STARTED_REASON = 'ApplyingManifest'
 const PREFIX = /^\w+ manifest at "[^"]*" failed: /
 

@@ -33,7 +33,10 @@ export const parseNodeList = (text: string): readonly ObservedNode[] | null => {
   return list.success ? validSorted(list.data.items.map(nodeFromObject)) : null
 }
 
-/** Kubelets set these values themselves, and a lone surrogate would get the entire report rejected. */
+/**
+ * Truncates and sanitizes a value that a kubelet chose, because a lone UTF-16 surrogate would make the
+ * coordinator reject the whole Node report.
+ */
 const truncate = (text: string): string => truncateText(text, 64)
 
 const validSorted = (nodes: readonly ObservedNode[]): ObservedNode[] =>

@@ -24,7 +24,10 @@ type Container = z.infer<typeof ContainerSchema>
 /** Container states that every pod passes through during a normal start. */
 const NORMAL_STARTUP_REASONS: readonly string[] = ['', 'ContainerCreating', 'PodInitializing', 'Completed']
 
-/** The message may be a log excerpt, whose last lines give the cause. */
+/**
+ * Returns the last three lines of a container's status message, which may be a log excerpt that ends with the
+ * cause.
+ */
 const tail = (text: string): string =>
   text
     .split('\n')

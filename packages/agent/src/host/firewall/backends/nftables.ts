@@ -32,8 +32,8 @@ const LIST = ['-j', 'list', 'table', ...FIREWALL_LAYOUT.table.split(' ')] as con
 const COUNTS = /"(?:packets|bytes)": ?\d+/g
 
 /**
- * The agent polls every few seconds and usually gets the same text. Parsing it again each time would
- * permanently grow its memory use.
+ * Caches the last parsed nft output. The agent polls every few seconds and usually gets the same text, and
+ * parsing it each time would permanently grow its memory use.
  */
 const PARSE_CACHE = {
   kernel: new WeakMap<BaseHostReader, Parsed>(),
@@ -113,7 +113,10 @@ const enableAtBoot = async (host: BaseHostWriter): Promise<void> => {
   if (!unit.enabled) await host.units.enable(FIREWALL_LAYOUT.unit)
 }
 
-/** systemd only propagates restarts of nftables.service to Drover's unit while that unit is active. */
+/**
+ * Starts Drover's firewall unit if needed, because systemd only propagates restarts of nftables.service to it
+ * while it is active.
+ */
 const ensureUnitActive = async (host: BaseHostWriter): Promise<void> => {
   if ((await host.units.state(FIREWALL_LAYOUT.unit)).active !== 'active')
     await host.units.start(FIREWALL_LAYOUT.unit)
@@ -134,7 +137,10 @@ const commit = async (host: BaseHostWriter, ruleset: Ruleset): Promise<void> => 
   await ensureUnitActive(host)
 }
 
-/** Connections from removed members stay open until their conntrack entries are deleted. */
+/**
+ * Deletes the conntrack entries of removed cluster members, because their open connections would otherwise
+ * keep working.
+ */
 const dropConnections = async (host: BaseHostWriter, removed: readonly string[]): Promise<void> => {
   if (removed.length === 0 || !(await host.tools.has('conntrack'))) return
   for (const address of removed)

@@ -12,8 +12,8 @@ import { isUnitRunning } from '../../units.ts'
 
 const NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
 /**
- * Runs after zone rules, so that an admin's denials and bans win, but before a zone rejects the remaining
- * traffic.
+ * The priority of Drover's firewalld policies. They run after zone rules, so that an admin's denials and bans
+ * win, but before a zone rejects the remaining traffic.
  */
 const PRIORITY = 100
 
@@ -26,7 +26,10 @@ const run = (host: BaseHostWriter, ...args: readonly string[]): Promise<string> 
 const readOurs = async (host: BaseHostReader, policy: FirewalldPolicy): Promise<readonly string[]> =>
   parseFirewalldPolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
 
-/** Using separate policies leaves the zone files untouched. firewalld needs a reload to pick up a new policy. */
+/**
+ * Creates Drover's own firewalld policies, so that the zone files stay untouched. Reloads firewalld if it
+ * hasn't picked them up yet.
+ */
 const createPolicies = async (host: BaseHostWriter): Promise<void> => {
   for (const policy of NAMES) {
     if ((await readOurs(host, policy)).length > 0) continue
@@ -41,8 +44,8 @@ const createPolicies = async (host: BaseHostWriter): Promise<void> => {
 }
 
 /**
- * Avoids a reload, which would flush k3s's rules. The permanent config is changed last, because it signals
- * completion.
+ * Changes the runtime and permanent rules separately, because a firewalld reload would flush k3s's rules. The
+ * permanent ones come last, because Drover reads them to tell whether the change is complete.
  */
 const change = async (
   host: BaseHostWriter,
@@ -79,7 +82,7 @@ export const firewalld: FirewallFrontEnd = {
     await change(host, 'add', rules)
   },
   remove: (host, rules) => change(host, 'remove', rules),
-  // The empty policies in firewalld's memory disappear at its next reload.
+  // Deletes Drover's policy files. The empty policies stay in firewalld's memory until its next reload.
   cleanUp: async (host) => {
     for (const policy of NAMES)
       for (const suffix of ['', '.old']) await host.files.remove(fileOf(policy, suffix))
