@@ -12,7 +12,7 @@ describe('parseAgentSettings', () => {
     })
   })
 
-  it('defaults to the official k3s release URL', () => {
+  it('parseAgentSettings defaults to the official k3s release URL when none is set', () => {
     expect(parseAgentSettings('{}')).toEqual({
       releaseBase: DEFAULT_RELEASE_URL,
       coordinators: [],
@@ -21,7 +21,7 @@ describe('parseAgentSettings', () => {
   })
 
   it.each(['', 'null', '{"urls":["ftp://x"]}', '{"releaseBase":"file:///etc"}'])(
-    'rejects the invalid settings %j',
+    'parseAgentSettings returns null for the invalid settings %j',
     (text) => {
       expect(parseAgentSettings(text)).toBeNull()
     },

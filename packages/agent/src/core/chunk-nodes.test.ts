@@ -32,7 +32,7 @@ it('returns one empty chunk for an empty node list', () => {
   expect(chunkNodes([])).toEqual([[]])
 })
 
-it('limits the nodes per chunk, and returns null when too many chunks are needed', () => {
+it('chunkNodes limits the nodes per chunk, and returns null if it would need too many chunks', () => {
   const limits = { ...NODES_LIMITS, parts: 2, perPart: 3 } as unknown as typeof NODES_LIMITS
   expect(chunkNodes(many(6, String), limits)?.map((chunk) => chunk.length)).toEqual([3, 3])
   expect(chunkNodes(many(7, String), limits)).toBeNull()

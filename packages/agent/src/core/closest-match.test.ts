@@ -8,6 +8,6 @@ it.each([
   ['pinn', 'pin'],
   ['certificate', null],
   ['', null],
-])('for the typo %j suggests %j', (word, expected) => {
+])('the closest match for the mistyped setting name %j is %j', (word, expected) => {
   expect(findClosestMatch(word, ['urls', 'pin', 'key', 'releaseBase'])).toBe(expected)
 })

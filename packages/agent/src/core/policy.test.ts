@@ -14,11 +14,11 @@ describe('parseHostPolicy', () => {
     ['a step that does not exist', { version: 1, deny_types: ['k3s.strat'] }],
     ['a step that does not exist among the allowed', { version: 1, allow_types: ['k3s.strat'] }],
     ['a class that does not exist', { version: 1, classes: { destructive: 'deny' } }],
-  ])('marks the policy as broken when given %s', (_name, value) => {
+  ])('parseHostPolicy marks the policy file as broken when given %s', (_name, value) => {
     expect(parseHostPolicy(value).is).toBe('broken')
   })
 
-  it('names the unknown step in the error', () => {
+  it('the error for a policy file with an unknown step kind names that kind', () => {
     expect(parseHostPolicy({ version: 1, deny_types: ['k3s.strat'] })).toEqual({
       is: 'broken',
       why: 'there is no step called k3s.strat',
@@ -37,7 +37,7 @@ describe('evaluatePolicy', () => {
     ['its class', { version: 1, classes: { disrupt: 'deny' } }],
     ["a consent level that isn't supported", { version: 1, classes: { disrupt: 'confirm' } }],
     ['a value that does not exist', { version: 1, classes: { disrupt: 'alow' } }],
-  ])('denies a step because of %s', (_name, policy) => {
+  ])("the host's policy denies the k3s.start step because of %s", (_name, policy) => {
     expect(evaluatePolicy({ ...start, file: parseHostPolicy(policy) })?.code).toBe('order.policy')
   })
 
@@ -54,7 +54,7 @@ describe('evaluatePolicy', () => {
     ).toBeNull()
   })
 
-  it('allows only read-only steps while the VETO file exists', () => {
+  it('only read-only steps may run while the file /etc/drover/VETO exists', () => {
     expect(evaluatePolicy({ ...start, veto: true, file: NONE })?.code).toBe('order.veto')
     expect(evaluatePolicy({ ...read, veto: true, file: NONE })).toBeNull()
   })

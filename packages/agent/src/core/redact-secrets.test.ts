@@ -54,7 +54,7 @@ describe('redactSecrets', () => {
       'msg="Adding secrets-encryption key:  [{aescbckey-2026-12-20T19:00:00Z [secret]}]"',
     ],
     ['the token of a service account', 'got eyJhbGciOiJSUzI1.eyJpc3MiOiJr.c2lnbmF0 x', 'got [secret] x'],
-  ])('masks %s', (_name, text, masked) => {
+  ])('redactSecrets masks %s', (_name, text, masked) => {
     expect(redactSecrets(text, [])).toBe(masked)
   })
 
@@ -63,7 +63,7 @@ describe('redactSecrets', () => {
   })
 
   it.each(['a', '-', 'a:', '://', '-eyJ', 'x.', 'token=', 'A1b2+/'])(
-    'finishes redacting a 500 kB line of repeated %j',
+    "redactSecrets doesn't hang on a 500 kB line of repeated %j",
     (part) => {
       const text = part.repeat(500_000 / part.length)
       expect(redactSecrets(`${text} password=hunter2`, [])).toMatch(/ password=\[secret\]$/)

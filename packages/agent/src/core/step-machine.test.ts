@@ -99,21 +99,21 @@ const CASES: Readonly<Record<string, Case>> = {
 
 describe('nextStepPhase', () => {
   it.each(Object.entries(CASES))(
-    'picks the next phase for the journal state: %s',
+    'nextStepPhase picks the right phase, with and without a restart, for the journal "%s"',
     (_name, { records, fresh, resumed }) => {
       expect(nextStepPhase(stepStateOf(records), false)).toEqual(fresh)
       expect(nextStepPhase(stepStateOf(records), true)).toEqual(resumed)
     },
   )
 
-  it('stops after a final record, whether or not it was acknowledged', () => {
+  it('a step stops once its journal has a final record, whether or not that was acknowledged', () => {
     const end: JournalRecord = { type: 'REFUSED', code: 'order.veto', message: 'm' }
     expect(nextStepPhase(stepStateOf([RECEIVED, end]), true)).toEqual({ verb: 'stop', end })
     expect(stepStateOf([RECEIVED, end, { type: 'ACKED' }])).toEqual({ at: 'ended', end, acknowledged: true })
     expect(stepStateOf([RECEIVED, { type: 'ACKED' }])).toEqual({ at: 'received' })
   })
 
-  it('rolls back after too many interrupted apply attempts', () => {
+  it('a step is rolled back after its apply phase was interrupted too many times', () => {
     const often = Array.from({ length: MAX_APPLY_ATTEMPTS }, () => [applying('n'), needed]).flat()
     expect(nextStepPhase(stepStateOf([RECEIVED, needed, ...often]), false)).toMatchObject({
       verb: 'undo',
@@ -122,7 +122,7 @@ describe('nextStepPhase', () => {
     })
   })
 
-  it('fails the step with a default code when an older blocked record has none', () => {
+  it('a blocked step fails with step.tool if its journal record has no error code', () => {
     const old: JournalRecord = { type: 'CHECKED', outcome: 'blocked', said: 'no' }
     expect(nextStepPhase(stepStateOf([RECEIVED, old]), false)).toMatchObject({
       verb: 'give-up',

@@ -79,7 +79,7 @@ describe('createReadCluster', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('authenticates with the admin certificate and reuses one connection', async () => {
+  it("API server polls authenticate with k3s's admin certificate and reuse one connection", async () => {
     const readCluster = createReadCluster({ url, tls: folder })
     const first = await readCluster()
     expect(first).toEqual({
@@ -121,7 +121,7 @@ describe('createReadCluster', () => {
     expect(await readCluster()).toEqual({ ready: true, nodes: null })
   })
 
-  it('pages through managed Node labels and caches them until a forced refresh', async () => {
+  it('the Node labels that Drover set are read page by page and cached until a forced refresh', async () => {
     const page = (name: string, tier: string, more: string): string =>
       JSON.stringify({
         metadata: { continue: more },
@@ -144,7 +144,7 @@ describe('createReadCluster', () => {
     expect(await given(true)).toEqual([['tier=api'], [], []])
   })
 
-  it('omits managed labels until they have been read successfully once', async () => {
+  it('the Node list omits the labels that Drover set until they have been read successfully once', async () => {
     handlers[GIVEN_PATH] = ok('no list')
     expect((await read())?.nodes?.[0]).not.toHaveProperty('given')
   })
@@ -169,7 +169,7 @@ describe('createReadCluster', () => {
     expect(await read()).toEqual({ ready: true, nodes: null })
   })
 
-  it('returns null when the API server times out', async () => {
+  it('polling the API server returns null when /readyz times out', async () => {
     handlers['/readyz'] = () => undefined
     expect(await read()).toBeNull()
   })

@@ -97,7 +97,7 @@ describe('readFacts', () => {
     expect(apiCalls).toBe(0)
   })
 
-  it('trusts the install marker only while the k3s binary is unchanged', async () => {
+  it('the recorded k3s version is reported only while the k3s binary is unchanged on disk', async () => {
     install()
     expect((await read()).facts).toMatchObject({
       binary: { version: 'v1.36.2+k3s1', sha256: SHA },
@@ -130,7 +130,7 @@ describe('readFacts', () => {
     ['active', 'active'],
     ['reloading', 'active'],
     ['failed', 'failed'],
-  ] as const)('reports the systemd unit state %s as %s', async (active, state) => {
+  ] as const)('the systemd unit state %s is reported as the k3s state %s', async (active, state) => {
     configure('agent')
     unit = { ...stopped, active, restarts: 3 }
     expect((await read()).facts.k3s).toEqual({
@@ -147,7 +147,7 @@ describe('readFacts', () => {
     expect(apiCalls).toBe(0)
   })
 
-  it('reports k3s as current while its binary and settings match the last start', async () => {
+  it('k3s is reported as up to date while its binary and settings match those of its last start', async () => {
     install()
     configure('server')
     put(DROVER_LAYOUT.wasActive, '')
@@ -267,7 +267,7 @@ describe('readFacts', () => {
     expect((await read()).facts.sysctls.before).toEqual({})
   })
 
-  it('keeps k3s current when only the claim file changes', async () => {
+  it('k3s is still reported as up to date when only the cluster membership file changes', async () => {
     install()
     configure('server')
     unit = { ...stopped, active: 'active', invocation: 'second' }
@@ -285,7 +285,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s).toMatchObject({ current: true, incarnation: 3 })
   })
 
-  it('lists up to 64 complete snapshots, newest first, and flags those that the token decrypts', async () => {
+  it('a host reports its 64 newest complete snapshots, and which of them its token decrypts', async () => {
     const meta = (name: string, more: object): void => {
       put(`${DROVER_LAYOUT.snapshots}/${name}/state.db`, 'x'.repeat(4096))
       put(
@@ -324,7 +324,7 @@ describe('readFacts', () => {
     expect([many.length, many[0]?.name, many[1]?.name]).toEqual([64, 'second', 'first'])
   })
 
-  it('reports an unreadable firewall as such and still returns the other facts', async () => {
+  it("a failure to read the firewall is reported, and the rest of the host's state is still read", async () => {
     install()
     const busy = async (): Promise<never> => Promise.reject(new Error('nft: Device or resource busy'))
     const { facts } = await readFacts({
@@ -337,7 +337,7 @@ describe('readFacts', () => {
     })
   })
 
-  it('treats a corrupt claim file as missing', async () => {
+  it('a corrupt cluster membership file (claim.json) is treated as missing', async () => {
     configure('server')
     put(DROVER_LAYOUT.claim, '{"cluster":"home"')
     expect((await read()).facts).toMatchObject({ claim: null, k3s: null })

@@ -16,7 +16,7 @@ const fresh = (): string => {
 }
 const CLOSED = [{ chain: { family: 'inet', table: 'mine', name: 'in', hook: 'input', policy: 'drop' } }]
 
-test('reports the staged firewall rules, the backend and the repair count', async () => {
+test('the firewall report has the rules on trial, the backend and how often rules were repaired', async () => {
   const root = fresh()
   const read = createReadFirewall({ host: fakeHostAt(root), repairs: () => 3, monotonic: () => 0 })
   await nftablesBackend.stage(fakeHostAt(root), { ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
@@ -63,7 +63,7 @@ const broken = (root: string): HostReader => {
   return withHostOverrides(host, { tools: { read } })
 }
 
-test('reports a read failure as unreadable rather than as no firewall', async () => {
+test('a firewall that nft fails to list is reported as unreadable rather than as absent', async () => {
   const root = fresh()
   const read = (host: HostReader) => createReadFirewall({ host, repairs: () => 2, monotonic: () => 0 })()
   expect(await read(broken(root))).toMatchObject({

@@ -20,7 +20,7 @@ const watched = (isVetoed = false) => {
   return { changes, host }
 }
 
-test('intercepts mutations with their name and target, but not reads', async () => {
+test('the interceptor sees each change to the host with its method name and target, but no reads', async () => {
   const { changes, host } = watched()
   const path = absolutePath('/etc/drover/file')
   await host.files.write(path, 'text', 0o600)
@@ -29,7 +29,7 @@ test('intercepts mutations with their name and target, but not reads', async () 
   expect(changes).toEqual(['files.write /etc/drover/file', 'etcd.promote 7'])
 })
 
-test('intercepts the mutations that the firewall makes', async () => {
+test('the interceptor also sees the changes made while applying firewall rules', async () => {
   const { changes, host } = watched()
   await host.firewall.stage({ ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
   expect(changes).toContain('tools.change nft')

@@ -3,7 +3,7 @@ import { absolutePath, joinPath, parentFolderOf } from './path.ts'
 
 describe('absolutePath', () => {
   it.each(['', 'etc', './etc', '/etc/../shadow', '/etc//x', '/etc/', '/etc/./x', '/a\0b'])(
-    'rejects the path %j',
+    'absolutePath throws for the relative or unnormalized path %j',
     (text) => {
       expect(() => absolutePath(text)).toThrow(RangeError)
     },

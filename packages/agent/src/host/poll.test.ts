@@ -7,7 +7,7 @@ describe('poll', () => {
     ['`until` accepts the result', { until: (count: number) => count === 3 }, 3],
     ['the retries run out', { until: (count: number) => count === 9, retries: 2 }, 2],
     ['the signal is aborted', { signal: AbortSignal.abort() }, 0],
-  ])('returns the last result without another pause when %s', async (_, options, last) => {
+  ])('poll stops at once and returns the last result when %s', async (_, options, last) => {
     const pauses: number[] = []
     const host = { pause: async (ms: number) => void pauses.push(ms) }
     expect(await poll(host, { intervalMs: 50, ...options }, async (count) => count)).toBe(last)

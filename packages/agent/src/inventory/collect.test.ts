@@ -39,7 +39,7 @@ describe('collectInventory on this machine', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('collects every section, each valid against its schema', async () => {
+  it('collectInventory collects every inventory section of this machine without errors', async () => {
     const { sections, failed } = await collectInventory([], tools)
     expect(failed).toEqual({})
     expect(sections.hardware).toMatchObject({
@@ -103,7 +103,7 @@ describe('collectInventory on this machine', () => {
 })
 
 describe('fsync probe', () => {
-  it('throws on an unwritable folder, and ignores a corrupt cached result', async () => {
+  it('the fsync probe throws on a missing folder, and a corrupt cached result is ignored', async () => {
     await expect(probeFsync('/nonexistent')).rejects.toThrow(/ENOENT/)
     expect(await readFsyncResult('/etc/hostname', { device: 1, now: 1 })).toBeNull()
   })
@@ -157,13 +157,13 @@ describe('inventory child process', () => {
       )
     })
 
-  it('prints the inventory as one line of JSON', async () => {
+  it("the agent's `inventory` command prints the inventory as one line of JSON", async () => {
     const { code, stdout } = await run('inventory', 'network')
     expect([code, stdout.split('\n').length]).toEqual([0, 2])
     expect(JSON.parse(stdout)).toMatchObject({ sections: { network: {} }, failed: {} })
   })
 
-  it('handles --help, --version, unknown commands and invalid arguments', async () => {
+  it("the agent's command line answers --help and --version, and exits non-zero on bad arguments", async () => {
     expect(await run('inventory', 'weather')).toMatchObject({
       code: 2,
       stderr: 'drover-agent: there is no section called "weather"\n',

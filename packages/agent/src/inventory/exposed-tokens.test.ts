@@ -25,14 +25,14 @@ it.each([
   ],
   ['by its short name', 'ExecStart=/usr/local/bin/k3s agent --server https://10.0.0.11:6443 -t secret\n'],
   ['in its environment', 'Environment="K3S_TOKEN=secret"\n'],
-])('finds a token %s only while the unit is world-readable', async (_where, text) => {
+])('a k3s token %s is reported as exposed only while the unit file is world-readable', async (_where, text) => {
   write('k3s.service', 0o644, text)
   expect(await found()).toEqual([at('k3s.service')])
   write('k3s.service', 0o640, text)
   expect(await found()).toEqual([])
 })
 
-it('finds a token in a config file, unless its folder is closed to other users', async () => {
+it("a token in a k3s config file is reported as exposed unless other users can't enter its folder", async () => {
   write('settings/config.yaml', 0o644, 'token-file: /etc/k3s-token\ntls-san: [k3s.example]\n')
   write('settings/config.yaml.d/10-join.yaml', 0o644, 'token: secret\n')
   expect(await found()).toEqual([at('settings/config.yaml.d/10-join.yaml')])

@@ -64,7 +64,7 @@ describe('readK3sCertificates', () => {
     })
   })
 
-  it('flags a served certificate that was signed by a different CA', async () => {
+  it("the API server's certificate is flagged when the cluster's current CA didn't sign it", async () => {
     put('server/tls/server-ca.crt', (await newAuthority('k3s-server-ca')).certificate)
     expect(await readK3sCertificates(toolsOf(['k3s']), portOf())).toMatchObject({
       served: expiryOf(leaf),
@@ -83,7 +83,7 @@ describe('readK3sCertificates', () => {
     },
   )
 
-  it('skips a half-written certificate file and an unreachable port', async () => {
+  it('readK3sCertificates skips a half-written certificate file and an unreachable API port', async () => {
     put('server/tls/client-admin.crt', leaf.slice(0, 200))
     const certificates = await readK3sCertificates(toolsOf(['k3s']), CLOSED_PORT)
     expect(certificates.served).toBeNull()

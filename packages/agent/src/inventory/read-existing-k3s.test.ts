@@ -58,7 +58,7 @@ describe('reading an unmanaged k3s', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it("reports a server's flags, datastore, Nodes and other managing tools", async () => {
+  it('an unmanaged k3s server is reported with its flags, datastore, Nodes and managing tools', async () => {
     put('server/db/etcd/member/wal', '')
     const responses = {
       'kubelet 6443 /api/v1/nodes/one': NODE,
@@ -89,13 +89,13 @@ describe('reading an unmanaged k3s', () => {
     })
   })
 
-  it("reads an agent node's settings through its local API port", async () => {
+  it("an unmanaged k3s agent's settings are read through its local API port 6444", async () => {
     const existing = await readExistingK3s(toolsOf('k3s-agent', { 'kubelet 6444 /api/v1/nodes/one': NODE }))
     expect(existing).toMatchObject({ role: 'agent', node: 'one', managers: [] })
     expect(existing).not.toHaveProperty('datastore')
   })
 
-  it('reports upgrade controller plans only from a server', async () => {
+  it('system-upgrade-controller plans are reported only by a host that runs a k3s server', async () => {
     const responses = { 'admin 6443 /apis/upgrade.cattle.io/v1/plans': PLANS }
     const plan = 'plan system-upgrade/server-plan of the system upgrade controller'
     expect(await readOtherK3sManagers(toolsOf('k3s', responses))).toEqual([plan])

@@ -6,7 +6,7 @@ const API: ListeningSocket = { proto: 'tcp', port: 6443, inode: '1' }
 const SSH: ListeningSocket = { proto: 'tcp', port: 22, inode: '2' }
 
 describe('readPortConflicts', () => {
-  it("reports a k3s port that stays open while Drover's k3s isn't running", async () => {
+  it("a k3s port that stays open while Drover's k3s isn't running is reported as a conflict", async () => {
     expect(
       await readPortConflicts({
         sockets: async () => [API, SSH],
@@ -16,7 +16,7 @@ describe('readPortConflicts', () => {
     ).toEqual(['tcp/6443'])
   })
 
-  it('ignores the port of a k3s that exited between two queries', async () => {
+  it("a port isn't reported as a conflict if k3s exits and closes it during the check", async () => {
     let open = [API]
     const exitsMeanwhile = async (): Promise<boolean> => {
       open = []
@@ -31,7 +31,7 @@ describe('readPortConflicts', () => {
     ).toEqual([])
   })
 
-  it("doesn't look up owners when no k3s port is open", async () => {
+  it("readPortConflicts doesn't look up owning processes when no k3s port is open", async () => {
     const never = async (): Promise<never> => {
       throw new Error('nothing is to be asked')
     }

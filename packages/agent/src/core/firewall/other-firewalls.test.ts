@@ -24,7 +24,7 @@ test.each([
   [[{ match: {} }, { drop: null }], false],
   [[{ xt: null }, { drop: null }], false],
   [[{ accept: null }], false],
-])('nft rule %j drops all traffic: %s', (expr, wanted) => {
+])('for the nft rule %j, chainDropsAll returns %s', (expr, wanted) => {
   expect(chainDropsAll(listed({ rule: { expr } }))).toBe(wanted)
 })
 
@@ -34,7 +34,7 @@ test.each([
   ['-A INPUT -s 10.0.0.0/8 -j DROP', false],
   ['-A KUBE-FIREWALL -j DROP', false],
   [':FORWARD DROP [0:0]', false],
-])('iptables line %s blocks all inbound traffic: %s', (line, wanted) => {
+])('the iptables line %s is detected as dropping all inbound traffic: %s', (line, wanted) => {
   expect(findIptablesDropAll(`*filter\n${line}\nCOMMIT\n`)).toBe(wanted ? line : null)
 })
 

@@ -68,7 +68,7 @@ describe('reading the nftables table', () => {
       expect(read(text).active?.digests).toEqual(rulesetDigests(shared))
   })
 
-  it('reads back the interfaces excluded from the rules for members', () => {
+  it('the public interfaces of a ruleset can be read back from its nftables rules', () => {
     for (const outside of [['eth1'], ['eth1', 'eth2']]) {
       const withOutside: Ruleset = { ...RULES, outside, vrrp: true }
       expect(rulesetDigests(withOutside).rules).not.toBe(rulesetDigests({ ...RULES, vrrp: true }).rules)
@@ -87,19 +87,19 @@ describe('reading the nftables table', () => {
     ['another generation', /"goto"/, ['gen_', 'gen_f']],
     ['another hook', /"hook"/, ['-110', '-90']],
     ['another policy', /"hook"/, ['"policy":"accept"', '"policy":"drop"']],
-  ])('detects %s as a change made outside Drover', (_what, find, [from = '', to = '']) => {
+  ])("an nftables table with %s no longer matches the digests of Drover's ruleset", (_what, find, [from = '', to = '']) => {
     const state = read(changed(find, (text) => text.replace(from, to)))
     expect(state.active?.digests).not.toEqual(rulesetDigests(RULES))
   })
 
-  it('reflects a removed member address in the digests', () => {
+  it("removing a node address from the nftables set changes the ruleset's digests to match", () => {
     const less = read(
       changed(/"node4_/, (text) => text.replace('"10.0.0.77",', '').replace(',"10.0.0.77"', '')),
     )
     expect(less.active?.digests).toEqual(rulesetDigests({ ...RULES, nodes: ['10.0.0.11'] }))
   })
 
-  it('reports no active rules when the table is missing or only prepared', () => {
+  it('no rules are active when the nftables table is missing or its new chain gets no traffic yet', () => {
     expect(read('{"nftables":[]}')).toEqual(NO_TABLE)
     expect(read(renderNftTransaction(prepareGenerationCommands(RULES)))).toMatchObject({
       active: null,
@@ -108,7 +108,7 @@ describe('reading the nftables table', () => {
     })
   })
 
-  it('distinguishes a running firewall trial from an expired one', () => {
+  it('rules on trial are reported as staged while their timer runs, and as expired afterwards', () => {
     const staged = [
       ...prepareGenerationCommands(RULES),
       ...startTrialCommands(rulesetDigests(RULES).rules, null, 2_500),
@@ -128,13 +128,13 @@ describe('reading the nftables table', () => {
 })
 
 describe('updating the nftables table', () => {
-  it('commits one rule generation and deletes the listed others', () => {
+  it("committing one version of the firewall rules deletes the other versions' chains and sets", () => {
     const text = JSON.stringify(commitGenerationCommands(rulesetDigests(RULES).rules, ['abcdefabcdef']))
     expect(text).toContain('gen_abcdefabcdef')
     expect(text.match(/"delete"/g)).toHaveLength(5)
   })
 
-  it('adds and removes only the member addresses that changed', () => {
+  it('a cluster membership change adds and removes only the changed addresses in the nftables sets', () => {
     const to = { nodes: ['10.0.0.11', 'fd00::9'], servers: ['10.0.0.11'] }
     const text = JSON.stringify(updateMembersCommands(rulesetDigests(RULES).rules, RULES, to))
     expect(text).toMatch(/add.*node6_.*fd00::9/)

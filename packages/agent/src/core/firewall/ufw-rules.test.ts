@@ -11,7 +11,7 @@ it('splits a long port list across several ufw rules', () => {
   ])
 })
 
-it('allows pod traffic to the host and forwarding in both directions', () => {
+it('the ufw rules for pods allow traffic to the host and forwarding in both directions', () => {
   expect(commands({ kind: 'pods', from: '10.42.0.0/15' })).toEqual([
     'allow from 10.42.0.0/15 to 0.0.0.0/0 comment drover',
     'route allow from 10.42.0.0/15 to 0.0.0.0/0 comment drover',
@@ -24,7 +24,7 @@ it('allows pod traffic to the host and forwarding in both directions', () => {
   ])
 })
 
-it("separates Drover's ufw rules from an administrator's, regardless of their action", () => {
+it("parseUfwRules separates Drover's rules from an administrator's allow, limit or deny rules", () => {
   const text = `*filter
 ### tuple ### limit tcp 22 0.0.0.0/0 any 10.0.0.2 in comment=6d696e65
 -A ufw-user-input -p tcp --dport 22 -s 10.0.0.2 -j ufw-user-limit-accept

@@ -33,7 +33,7 @@ const route = (dev: string, more: Partial<IpRoute> = {}): IpRoute => ({
 })
 
 describe('chooseDefaultRoute', () => {
-  it("picks the main table's lowest-metric route and lists the routes it skipped", () => {
+  it("chooseDefaultRoute picks the main table's lowest-metric route and lists those it skipped", () => {
     const links = parseIpAddr(fixture('ubuntu-24.04-bond/ip-addr.json'))
     const routes = parseIpRoute(fixture('ubuntu-24.04-bond/ip-4-route.json'), 4)
     expect(chooseDefaultRoute(links, routes, { dev: 'wg0', table: '51820' })).toEqual({
@@ -59,7 +59,7 @@ describe('chooseDefaultRoute', () => {
     ['cni0', { kind: 'bridge' }],
     ['br-0a1b2c3d4e5f', { kind: 'bridge' }],
     ['vethabc', { kind: 'veth', master: 'cni0' }],
-  ])('never picks the tunnel, loopback or container interface %s automatically', (name, more) => {
+  ])('a default route on the tunnel, loopback or container interface %s is never chosen', (name, more) => {
     expect(chooseDefaultRoute([link(name, more)], [route(name)], null)).toBeNull()
     expect(
       chooseDefaultRoute(
@@ -76,11 +76,11 @@ describe('chooseDefaultRoute', () => {
     ['eth0.5', { kind: 'vlan' }],
     ['host0', { kind: 'veth' }],
     ['wlan0', {}],
-  ])('accepts a default route on %s', (name, more) => {
+  ])('a default route on the ordinary interface %s is chosen', (name, more) => {
     expect(chooseDefaultRoute([link(name, more)], [route(name)], null)?.iface).toBe(name)
   })
 
-  it('prefers IPv4 regardless of metric, and falls back to IPv6', () => {
+  it('an IPv4 default route is preferred regardless of metric, and IPv6 is the fallback', () => {
     const six = route('eth1', { family: 6, via: 'fe80::1', metric: 1 })
     const links = [
       link('eth0'),
@@ -90,7 +90,7 @@ describe('chooseDefaultRoute', () => {
     expect(chooseDefaultRoute(links, [six], null)).toMatchObject({ iface: 'eth1', source: '2001:db8::5' })
   })
 
-  it('notes when the chosen route is the first of several equal-cost paths', () => {
+  it('the description of the chosen route says when it is the first of several equal-cost paths', () => {
     expect(
       chooseDefaultRoute([link('eth0')], [route('eth0', { hops: 2 })], { dev: 'eth0', table: null })
         ?.evidence,
@@ -103,7 +103,7 @@ describe('chooseDefaultRoute', () => {
     ['a single dead route', [route('eth0', { alive: false })]],
     ['one of a link that is gone', [route('eth9')]],
     ['one without a link', [route('eth0', { dev: null })]],
-  ])('returns null when the default routes are: %s', (_, routes) => {
+  ])('chooseDefaultRoute returns null when the host has no usable default route (%s)', (_, routes) => {
     expect(chooseDefaultRoute([link('eth0')], routes, null)).toBeNull()
   })
 })

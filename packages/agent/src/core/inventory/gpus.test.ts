@@ -34,12 +34,12 @@ it.each([
     [],
   ],
   ['a Jetson', [], 'nvidia,p3450-0000\0nvidia,jetson-nano\0nvidia,tegra210', ['nvidia']],
-])('detects the GPU vendors of %s', (...[, devices, compatible, vendors]) => {
+])('gpuVendors lists only the vendors of compute-capable GPUs (%s)', (...[, devices, compatible, vendors]) => {
   const pci = devices.map(([kind = '', vendor = '']) => ({ class: kind, vendor }))
   expect(gpuVendors(pci, compatible)).toEqual(vendors)
 })
 
-it('reads the same page size as getconf', () => {
+it('parsePageSizeKb finds the same memory page size in /proc/self/auxv as `getconf PAGESIZE`', () => {
   const bytes = Number(execFileSync('getconf', ['PAGESIZE'], { encoding: 'utf8' }))
   expect(parsePageSizeKb(readFileSync('/proc/self/auxv'))).toBe(bytes / 1024)
   expect(parsePageSizeKb(new Uint8Array(20))).toBeNull()

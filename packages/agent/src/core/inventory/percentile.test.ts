@@ -6,6 +6,6 @@ it.each([
   [[7.2], 0.99, 8],
   [Array.from({ length: 200 }, (_, index) => index + 1), 0.99, 198],
   [[30, 10, 20], 0.5, 20],
-])('the percentile of %j at %d is %j', (samples, share, expected) => {
+])('for the samples %j and the fraction %d, the percentile is %j', (samples, share, expected) => {
   expect(percentile(samples, share)).toBe(expected)
 })

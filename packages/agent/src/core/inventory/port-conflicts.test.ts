@@ -23,7 +23,7 @@ describe('findPortConflicts', () => {
     expect(findPortConflicts(sockets, owners, false)).toEqual(['tcp/10250', 'tcp/6443 (nginx)', 'udp/8472'])
   })
 
-  it("ignores ports of Drover's k3s, and unknown owners while that k3s runs", () => {
+  it("a port held by Drover's k3s, or by an unknown process while that k3s runs, is no conflict", () => {
     const owners = new Map([
       ['1', { name: 'k3s-server', ours: true }],
       ['3', { name: 'haproxy', ours: false }],

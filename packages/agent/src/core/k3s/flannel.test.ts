@@ -9,7 +9,7 @@ describe('flannel', () => {
     ['{"Backend":{"Type":"toString"}}', null],
     ['{"Backend":', null],
     ['', null],
-  ])('net-conf.json %s has the backend %s', (text, backend) =>
+  ])('parseFlannelBackend reads the net-conf.json %s as the backend %s', (text, backend) =>
     expect(parseFlannelBackend(text)).toBe(backend),
   )
 
@@ -29,7 +29,7 @@ describe('flannel', () => {
     [both, 'nothing', false],
     ['FLANNEL_SUBNET=10.42.1.1/24\n', '10.42.2.0/24', false],
     ['FLANNEL_NETWORK=10.42.0.0/0\n', '10.42.2.0/24', false],
-  ])('given subnet.env %j, %s is a pod subnet: %s', (text, part, is) =>
+  ])("given flannel's subnet.env %j, the check whether %s is a node's pod subnet returns %s", (text, part, is) =>
     expect(isStrictSubnetOf(parseFlannelPodCidrs(text), part)).toBe(is),
   )
 })

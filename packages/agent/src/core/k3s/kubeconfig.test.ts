@@ -30,7 +30,7 @@ describe('parseAdminKubeconfig', () => {
     ).not.toBeNull()
   })
 
-  it.each(['0.0.0.0', '10.0.0.11', '[::]'])('accepts the bind-address %s and does not pass it on', (host) => {
+  it.each(['0.0.0.0', '10.0.0.11', '[::]'])('parseAdminKubeconfig accepts the server address %s and returns only the credentials', (host) => {
     expect(parseAdminKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
       ca: 'Y2E=',
       cert: 'Y2VydA==',
@@ -58,13 +58,13 @@ describe('parseAdminKubeconfig', () => {
     ['carriage returns', TEXT.replaceAll('\n', '\r\n')],
     ['nothing', ''],
     ['half of it', TEXT.slice(0, 200)],
-  ])('rejects a kubeconfig with %s', (_name, text) => {
+  ])('parseAdminKubeconfig rejects a k3s.yaml with %s', (_name, text) => {
     expect(parseAdminKubeconfig(text)).toBeNull()
   })
 })
 
 describe('renderKubeconfig', () => {
-  it('sets the given cluster name and server URL', () => {
+  it('a rendered kubeconfig has the given cluster name and server URL', () => {
     const text = renderKubeconfig(
       { ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' },
       'https://10.0.0.11:6443',

@@ -13,7 +13,7 @@ it.each([
   expect(requiredK3sPorts(role, keys)).toContain(10250)
 })
 
-it('omits default ports that the config overrides', () => {
+it('a default port is not required when the k3s config sets another port in its place', () => {
   expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
   expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
 })

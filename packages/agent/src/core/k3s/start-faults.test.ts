@@ -81,7 +81,7 @@ describe('findStartFault', () => {
       'E1121 15:11:38.147452    1921 kubelet.go:1649] "Failed to start ContainerManager" err="invalid kernel flag: kernel/panic, expected value: 10, actual value: 0"',
     ],
     ['k3s.port', line('fatal', 'starting kubernetes: listen tcp :6443: bind: address already in use')],
-  ] as const)('reports %s after a single unambiguous log line', (code, fatal) => {
+  ] as const)('the k3s startup failure %s is detected from a single unambiguous log line', (code, fatal) => {
     expect(findStartFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
   })
 
@@ -119,12 +119,12 @@ describe('findStartFault', () => {
       ),
     ],
     ['k3s.start', line('fatal', 'starting kubernetes: something new')],
-  ] as const)('reports %s only after an ambiguous log line repeats', (code, vague) => {
+  ] as const)('the k3s startup failure %s is detected from an ambiguous log line only once it repeats', (code, vague) => {
     expect(findStartFault([vague, ...NOISE, vague])).toBeNull()
     expect(findStartFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
   })
 
-  it('reports a component shutdown only after it happened twice', () => {
+  it('a k3s component exiting counts as a startup failure only after it is logged twice', () => {
     const ended = line('error', String.raw`Shutdown request received: \"flannel exited: no such device\"`)
     expect(findStartFault([...NOISE, ended])).toBeNull()
     expect(findStartFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
@@ -134,7 +134,7 @@ describe('findStartFault', () => {
     expect(lastLogMessage([ended])).toBe('Shutdown request received: "flannel exited: no such device"')
   })
 
-  it('reports no fault while k3s is only waiting', () => {
+  it("log lines of a k3s that is only waiting don't count as a startup failure", () => {
     expect(
       findStartFault([
         ...NOISE,
@@ -152,7 +152,7 @@ describe('findStartFault', () => {
     ).toBeNull()
   })
 
-  it('names the settings that differ between servers', () => {
+  it('a k3s configuration mismatch error names the settings that differ between servers', () => {
     const warned = ['disable-helm-controller', 'ClusterIPRange.IP.slice[13]', 'disable-helm-controller'].map(
       (flag) => line('warning', `critical configuration mismatched: ${flag}`),
     )
@@ -165,7 +165,7 @@ describe('findStartFault', () => {
     )
   })
 
-  it('reports a failed etcd join only after it happened twice', () => {
+  it('a failed etcd join counts as a startup failure only after it is logged twice', () => {
     const failed = line(
       'error',
       String.raw`Shutdown request received: \"etcd cluster join failed: rpc error: code = Unavailable\"`,

@@ -44,11 +44,11 @@ describe('k3s startup progress', () => {
     ['Starting etcd for new cluster, cluster-reset=false', 'starting etcd'],
     ['ETCD server is now running', 'waiting for its API server'],
     ['Importing images from /var/lib/rancher/k3s/agent/images/a.tar.zst', 'importing images'],
-  ])('describes the stage for the log line: %s', (text, words) => {
+  ])('the k3s startup stage is recognised from the log line: %s', (text, words) => {
     expect(describeStartProgress([line('Adding member two'), line(text), ...NOISE])).toBe(words)
   })
 
-  it('reports no stage for uninformative log lines', () => {
+  it('routine k3s log lines add no startup stage to the progress message', () => {
     expect(describeStartProgress(NOISE)).toBe('')
     expect(withStartProgress('k3s is starting', NOISE)).toBe('k3s is starting')
     expect(withStartProgress('k3s is starting', [line('Adding member two')])).toBe(

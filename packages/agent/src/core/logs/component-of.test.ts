@@ -55,7 +55,7 @@ const named = (writer: JournalWriter, text: string): string =>
   logComponentsOf({ at: 0, writer, text })?.join(' ') ?? 'none'
 
 describe('logComponentsOf', () => {
-  it.each([...SERVER, ...OTHERS])('attributes a line to %s: %s', (component, text) => {
+  it.each([...SERVER, ...OTHERS])('logComponentsOf names the component(s) "%s" for the k3s server log line: %s', (component, text) => {
     expect(named('server', text)).toBe(component)
   })
 

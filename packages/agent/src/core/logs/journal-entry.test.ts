@@ -17,7 +17,7 @@ describe('parseJournalEntry', () => {
     ['agent', { _SYSTEMD_UNIT: 'k3s-agent.service', SYSLOG_IDENTIFIER: 'k3s' }],
     ['systemd', { _SYSTEMD_UNIT: 'init.scope', SYSLOG_IDENTIFIER: 'systemd' }],
     ['journal', { _SYSTEMD_UNIT: 'systemd-journald.service', SYSLOG_IDENTIFIER: 'systemd-journald' }],
-  ])('identifies the writer %s', (writer, fields) => {
+  ])("parseJournalEntry recognises \"%s\" as an entry's writer from its unit and syslog identifier", (writer, fields) => {
     expect(parseJournalEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
   })
 
@@ -29,7 +29,7 @@ describe('parseJournalEntry', () => {
   })
 
   it.each(['', 'no JSON', '7', 'null', entry({}), '{"MESSAGE":"without a time"}'])(
-    'returns null for the invalid entry %j',
+    'parseJournalEntry returns null for the invalid journalctl line %j',
     (line) => {
       expect(parseJournalEntry(line)).toBeNull()
     },

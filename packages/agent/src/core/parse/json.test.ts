@@ -4,7 +4,7 @@ import { parseJsonAs, parseJson } from './json.ts'
 
 const schema = z.object({ a: z.int() })
 
-it('returns JSON that matches the schema, and null otherwise', () => {
+it('parseJsonAs returns the value for JSON that matches the schema, and null otherwise', () => {
   expect(parseJsonAs(schema, '{"a":1}')).toEqual({ a: 1 })
   expect(['', '{', 'null', '[]', '{"a":"1"}'].map((text) => parseJsonAs(schema, text))).toEqual([
     null,

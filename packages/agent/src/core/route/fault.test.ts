@@ -22,7 +22,7 @@ describe('findRouteFault', () => {
     ['nothing', [], 'gone'],
     ['the service route gone', [ours], 'service-route-gone'],
     ['the service route on another link', [ours, { ...services, iface: 'eth1' }], 'service-route-gone'],
-  ])("checks Drover's dummy routes with %s", (_name, routes, fault) => {
+  ])("Drover's dummy routes are reported as correct, missing or no longer needed: %s", (_name, routes, fault) => {
     expect(findRouteFault(routes, desired)).toBe(fault)
     expect(findRouteFault(routes, null)).toBeNull()
   })

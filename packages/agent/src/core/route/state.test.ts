@@ -21,7 +21,7 @@ describe('defaultRouteState', () => {
     ['real beside ours, whatever the metrics', [ours, route('eth0', { metric: 4_000_000_000 })], 'real'],
     ['real through a tunnel', [route('wg0')], 'real'],
     ['real where it refuses', [route('*')], 'real'],
-  ])('classifies the default route as %s', (_name, routes, state) =>
+  ])("a host's default route is classified as real, Drover's dummy route or none: %s", (_name, routes, state) =>
     expect(defaultRouteState(routes)).toBe(state),
   )
 })
@@ -38,12 +38,12 @@ describe('findConflictingRoute', () => {
     ['a neighbour', route('eth0', { base: doc, mask: 0xffff_ff80 }), null],
     ['our own link', route(FALLBACK_ROUTE.link, { base: doc + 254, mask: 0xffff_fffe }), null],
     ['a default route', route('eth0'), null],
-  ])('checks for a conflict with a route for %s', (_name, one, message) =>
+  ])("a route conflicts with Drover's dummy interface only if it covers its addresses: %s", (_name, one, message) =>
     expect(findConflictingRoute([lan, one])).toBe(message),
   )
 })
 
-it("recognizes Drover's service route by its metric", () => {
+it("Drover's route to the Kubernetes service CIDR is recognized by its metric", () => {
   const services = route('eth0', { base: 0x0a2b_0000, mask: 0xffff_0000, metric: FALLBACK_ROUTE.metric })
   expect([services, lan, ours].map(isDroverServiceRoute)).toEqual([true, false, false])
   expect(routeCidr(services)).toBe('10.43.0.0/16')

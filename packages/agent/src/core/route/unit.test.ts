@@ -15,14 +15,14 @@ const condition = (table: string): number | null => {
 }
 
 describe('dummy route unit', () => {
-  it("carries Drover's header and parses back to the same service route", () => {
+  it("the dummy route's systemd unit has Drover's header and parses back to its service route", () => {
     expect(hasDroverHeader(text)).toBe(true)
     expect(parseRouteUnit(text)).toEqual(wanted)
     expect(parseRouteUnit(text.replace('# Written by Drover', '# By hand'))).toBeNull()
     expect(parseRouteUnit('')).toBeNull()
   })
 
-  it('starts before k3s and uses no shell', () => {
+  it("the dummy route's systemd unit starts before k3s and uses no shell", () => {
     expect(text).toContain('\nBefore=k3s.service k3s-agent.service\n')
     const programs = text.split('\n').flatMap((line) => /^Exec\w+=-?(\S+)/.exec(line)?.[1] ?? [])
     expect(new Set(programs)).toEqual(new Set(['awk', 'ip']))

@@ -29,7 +29,7 @@ afterEach(() => {
 })
 
 describe('findDueJobs', () => {
-  it('waits for the first planned time after the schedule was installed', () => {
+  it('a new schedule runs no job until its first cron time after it was installed', () => {
     expect(findDueJobs({ ...BASE, since: at('21T12:30') })).toEqual({
       fire: [],
       pass: {},
@@ -64,7 +64,7 @@ describe('findDueJobs', () => {
     expect(findDueJobs({ ...back, now: at('21T18:00') }).fire).toEqual([{ name: 'six', at: at('21T18:00') }])
   })
 
-  it("delays a job by the host's offset but records it under the planned time", () => {
+  it("a job starts later by the host's configured offset, but is recorded under its cron time", () => {
     const later = { ...BASE, schedules: six({ offsetS: 600 }), fired: { six: at('21T06:00') } }
     expect(findDueJobs({ ...later, now: at('21T12:09') })).toEqual({
       fire: [],
@@ -78,7 +78,7 @@ describe('findDueJobs', () => {
     })
   })
 
-  it('restarts the schedule from now when the clock was days ahead at the last run', () => {
+  it('a schedule resumes from now when its last run is dated days in the future', () => {
     const ahead = { ...BASE, fired: { six: Date.parse('2038-01-19T00:00:00Z') } }
     expect(findDueJobs(ahead)).toEqual({ fire: [], pass: { six: BASE.now }, nextAt: at('21T18:00') })
     expect(findDueJobs({ ...ahead, fired: { six: BASE.now }, now: at('21T18:00') }).fire).toEqual([
@@ -86,11 +86,11 @@ describe('findDueJobs', () => {
     ])
   })
 
-  it("runs no job while the host's clock isn't set", () => {
+  it("no scheduled job runs while the host's clock still shows 1970", () => {
     expect(findDueJobs({ ...BASE, now: 86_400_000 })).toEqual({ fire: [], pass: {}, nextAt: BASE.since })
   })
 
-  it('applies jitter, and runs a missed job while the next one is still delayed', () => {
+  it('jobs still run, each after its own jitter, when the jitter exceeds the cron interval', () => {
     const schedules = six({ cron: '* * * * *', jitterS: 300 })
     const answers = Array.from({ length: 600 }, (_, second) =>
       findDueJobs({

@@ -11,7 +11,7 @@ const pruned = (all: readonly SnapshotFact[], keep: number): readonly string[] =
   )
 
 describe('selectPruneJobs', () => {
-  it('prunes snapshots older than the newest good ones to keep', () => {
+  it('pruning deletes the snapshots older than the newest `keep` restorable ones', () => {
     const all = ['six-20261121t0600z', 'six-20261120t0000z', 'six-20261121t0000z', 'six-20261121t1200z'].map(
       (name) => snapshot(name),
     )
@@ -20,7 +20,7 @@ describe('selectPruneJobs', () => {
     expect(pruned(all, 1)).toHaveLength(3)
   })
 
-  it('counts only good snapshots toward the retention limit', () => {
+  it("only restorable snapshots count toward a schedule's retention limit", () => {
     const all = [
       snapshot('six-20261120t0000z'),
       snapshot('six-20261120t0600z', false),
@@ -38,7 +38,7 @@ describe('selectPruneJobs', () => {
     ).toEqual([])
   })
 
-  it('never lets snapshots dated in the future push out others, and removes them one at a time', () => {
+  it('snapshots dated in the future are pruned one at a time and never displace other snapshots', () => {
     const future = ['six-20261222t0000z', 'six-20261222t0600z', 'six-20261222t1200z'].map((name) =>
       snapshot(name),
     )
@@ -47,7 +47,7 @@ describe('selectPruneJobs', () => {
     expect(pruned(all, 5)).toEqual([])
   })
 
-  it('keeps snapshots dated in the future while no other snapshot is good', () => {
+  it("snapshots dated in the future aren't pruned while no other snapshot is restorable", () => {
     const all = [
       snapshot('six-20261222t0000z'),
       snapshot('six-20261222t0600z'),

@@ -15,7 +15,7 @@ const pauseAfter = (attempts: number): number => {
 }
 
 describe('decideJobRetry', () => {
-  it('retries after 1, 5 and 15 minutes, then hourly, for twelve attempts in total', () => {
+  it('a failed job is retried after 1, 5 and 15 minutes, then hourly, up to twelve attempts', () => {
     expect(Array.from({ length: 6 }, (_, index) => pauseAfter(index + 1))).toEqual([1, 5, 15, 60, 60, 60])
     expect([pauseAfter(MAX_JOB_ATTEMPTS - 1), decide(MAX_JOB_ATTEMPTS, null, AT)]).toEqual([
       60,
@@ -46,11 +46,11 @@ describe('decideJobRetry', () => {
     ['another try', { at: AT, attempts: 1, since: AT - 90 * MINUTE }],
     ['another planned time', { at: AT - 1, attempts: 2, since: AT - 90 * MINUTE }],
     ['a clock that was ahead', { at: AT, attempts: 2, since: AT + 1 }],
-  ])("doesn't reuse the retry timer of %s", (_name, waiting) => {
+  ])("a failed job's retry delay starts anew if the stored timer belongs to %s", (_name, waiting) => {
     expect(decide(2, waiting, AT)).toEqual({ is: 'wait', waiting: { at: AT, attempts: 2, since: AT } })
   })
 
-  it('retries only once when the clock jumps forward', () => {
+  it('a failed job is retried only once, not in a burst, when the clock jumps forward', () => {
     expect(decide(1, { at: AT, attempts: 1, since: AT }, AT * 2)).toEqual({ is: 'due' })
     expect(decide(2, { at: AT, attempts: 1, since: AT }, AT * 2)).toMatchObject({ is: 'wait' })
   })

@@ -20,12 +20,12 @@ const ETCD: Snapshot = {
 }
 
 describe('snapshot meta.json', () => {
-  it('round-trips the original SQLite format unchanged', () => {
+  it("a SQLite snapshot's meta.json in the oldest format is parsed and written back unchanged", () => {
     expect(parseSnapshotMeta(OLD)).toEqual(SQLITE)
     expect(renderSnapshotMeta(SQLITE)).toBe(OLD)
   })
 
-  it('preserves 64-bit etcd member IDs exactly', () => {
+  it("a snapshot's meta.json preserves 64-bit etcd member IDs exactly", () => {
     expect(parseSnapshotMeta(renderSnapshotMeta(ETCD))).toEqual(ETCD)
   })
 

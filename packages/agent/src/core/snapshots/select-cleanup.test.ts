@@ -29,7 +29,7 @@ const ageing = (...days: readonly number[]): SnapshotFact[] =>
   days.map((age) => snapshot(`before-v1.${String(age)}-1`, age))
 
 describe('selectCleanup', () => {
-  it('keeps the three newest snapshots and all from the last week', () => {
+  it('cleanup keeps the three newest automatic snapshots and all from the last week', () => {
     expect(select({ snapshots: ageing(10, 40, 20, 30, 50) }).snapshots).toEqual([
       'before-v1.40-1',
       'before-v1.50-1',
@@ -39,14 +39,14 @@ describe('selectCleanup', () => {
     expect(select({ snapshots: ageing(1, 2, 3, 4, 5, 6, 7) }).snapshots).toEqual([])
   })
 
-  it("doesn't count snapshots dated in the future among the newest", () => {
+  it("snapshots dated in the future don't count among the three newest that cleanup keeps", () => {
     const future = [1, 2, 3].map((number) => snapshot(`restored-${String(number)}`, -30))
     expect(select({ snapshots: [...future, ...ageing(10, 20, 30, 40)] }).snapshots).toEqual([
       'before-v1.40-1',
     ])
   })
 
-  it('applies the same retention rule to rollback copies, counted separately', () => {
+  it('cleanup expires data folders kept by restores like snapshots, but counts them separately', () => {
     const asides = [
       rollbackCopy(2, 90),
       rollbackCopy(3, 60),
@@ -61,7 +61,7 @@ describe('selectCleanup', () => {
     expect(select({ rollbackCopies: [2, 3, 4, 5, 6].map((one) => rollbackCopy(one, 0)) }).folders).toEqual([])
   })
 
-  it("deletes only this cluster's automatic snapshots from before and after changes", () => {
+  it('cleanup deletes only snapshots that Drover took around changes to this cluster', () => {
     const others = [
       'manual-aaaaaaaaaaaaaaaa',
       'snapshot-20261101t0000z',
@@ -83,7 +83,7 @@ describe('selectCleanup', () => {
     ).toEqual([])
   })
 
-  it('never deletes the last good snapshot', () => {
+  it("cleanup never deletes a cluster's last restorable snapshot", () => {
     const bad = { grade: 'degraded' as const }
     const own = [...[1, 2, 3].map((age) => snapshot(`restored-${String(age)}`, age, bad)), ...ageing(20, 30)]
     expect(select({ snapshots: own }).snapshots).toEqual(['before-v1.30-1'])
@@ -97,7 +97,7 @@ describe('selectCleanup', () => {
     ])
   })
 
-  it('deletes no snapshots while the clock is behind', () => {
+  it("cleanup deletes nothing while the host's clock is earlier than all snapshots", () => {
     expect(select({ snapshots: ageing(20, 30, 40), keep: 1, now: NOW - 100 * DAY_MS }).snapshots).toEqual([])
   })
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { laterSysctlFiles, findSysctlOverrides } from './overrides.ts'
 
 describe('laterSysctlFiles', () => {
-  it("lists files that sort after Drover's across all folders, skipping hidden duplicates", () => {
+  it("laterSysctlFiles lists the sysctl.d files that sort after Drover's, each name only once", () => {
     const names = [
       ['10-early.conf', '90-drover.conf', '99-sysctl.conf', '95-notes.txt'],
       ['95-run.conf'],
@@ -18,7 +18,7 @@ describe('laterSysctlFiles', () => {
     ])
   })
 
-  it('always includes /etc/sysctl.conf', () => expect(laterSysctlFiles([])).toEqual(['/etc/sysctl.conf']))
+  it("the files that can override Drover's sysctls always include /etc/sysctl.conf", () => expect(laterSysctlFiles([])).toEqual(['/etc/sysctl.conf']))
 })
 
 describe('findSysctlOverrides', () => {

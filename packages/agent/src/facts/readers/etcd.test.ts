@@ -83,7 +83,7 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
   expect(await seen([`memberID:${OWN} alarm:CORRUPT `])).toEqual([1536, 'unhealthy'])
 })
 
-it("returns null when etcd doesn't respond or sends IDs as rounded numbers", async () => {
+it("no etcd member is reported when etcd doesn't respond or sends its IDs as JSON numbers", async () => {
   const root = await fresh('etcd.promote')
   expect(await readEtcd(fakeHostAt(root, () => null))).toBeNull()
   const rounded = { status: 200, body: `{"header":{"member_id":${OWN}},"leader":"${OWN}","raftIndex":"7"}` }

@@ -66,7 +66,7 @@ describe('pod recovery after a k3s restart', () => {
     expect([await readLatePods(host), api.asked]).toEqual([[], []])
   })
 
-  it('watches pods for 15 minutes after an upgrade, and a failed pod until it recovers', async () => {
+  it('pods are watched for 15 minutes after a k3s upgrade, and a failing one until it recovers', async () => {
     await restartWith(K3S_LAYOUT.nextBinary)
     let now = Date.now()
     const read = watchLatePods(() => now)

@@ -101,7 +101,7 @@ it("reports why k3s hasn't applied a manifest, and whether it was edited", async
   expect(await readStatus('x'.repeat(2_000_000), {})).toMatchObject({ changed: true, applied: false })
 })
 
-it("waits for a chart's install job and then for its pods", async () => {
+it('a Helm chart is reported as ready only once its install job has completed and its pods run', async () => {
   const job = (completions: string): ApiResponses => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: completions }],
@@ -121,7 +121,7 @@ it("waits for a chart's install job and then for its pods", async () => {
   )
 })
 
-it('reports an emptied manifest as ready once its chart and pods are gone', async () => {
+it('an add-on whose manifest was emptied counts as removed once its chart and pods are gone', async () => {
   const empty = applied(EMPTY_MANIFEST)
   expect(await readStatus(EMPTY_MANIFEST, empty)).toMatchObject(ready)
   expect(await readStatus(EMPTY_MANIFEST, { ...empty, '/v1/pods': [{ Name: 'speaker' }] })).toMatchObject(
@@ -134,7 +134,7 @@ it('reports an emptied manifest as ready once its chart and pods are gone', asyn
   )
 })
 
-it("keeps reporting helm's error after the pod is deleted, until a new job starts", async () => {
+it("helm's error is still reported after its pod is deleted, until a new install job starts", async () => {
   const read = watchManifests()
   const job = (Selector: string, Status: string): ApiResponses => ({
     ...applied(CHART),

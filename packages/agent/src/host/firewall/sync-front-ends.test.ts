@@ -37,7 +37,7 @@ beforeEach(() => {
 })
 afterEach(() => removeHostRoot(fixture.root))
 
-it("keeps ufw in sync with the members, and on removal restores it including the admin's overlapping rule", async () => {
+it("ufw's rules follow the cluster's members, and are as before once Drover's firewall is removed", async () => {
   const before = files()
   expect(await fakeHostAt(fixture.root).firewall.inCharge()).toMatchObject({ frontEnd: 'ufw' })
   await stageAndCommit()
@@ -52,7 +52,7 @@ it("keeps ufw in sync with the members, and on removal restores it including the
   expect(files()).toBe(before)
 })
 
-it('removes the ufw rules that were added for a rolled-back trial', async () => {
+it('the ufw rules added for new firewall rules are removed once those are rolled back', async () => {
   const before = files()
   await fakeHostAt(fixture.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
   expect([sources().length, await repairDrift()]).toEqual([2, null])
@@ -60,7 +60,7 @@ it('removes the ufw rules that were added for a rolled-back trial', async () => 
   expect([await repairDrift(), files()]).toEqual(['surplus', before])
 })
 
-it('adds rules to ufw when it is enabled later', async () => {
+it('Drover adds its rules to a ufw that is enabled after the firewall was set up', async () => {
   runSimUfw(fixture.root, ['--force', 'disable'])
   await stageAndCommit()
   expect(sources()).toEqual([])

@@ -26,7 +26,7 @@ test('treats an activating k3s agent as up once the kubelet is healthy and flann
   expect(await isK3sUp(host(true, null), 'agent', unit('activating', 'start'))).toBe(false)
 })
 
-test("doesn't use kubelet health for an activating server or a crash-looping agent", async () => {
+test("a healthy kubelet doesn't make a starting server or a crash-looping agent count as up", async () => {
   expect(await isK3sUp(host(true, 'ok'), 'server', unit('activating', 'start'))).toBe(false)
   expect(await isK3sUp(host(true, 'ok'), 'agent', unit('activating', 'auto-restart'))).toBe(false)
 })

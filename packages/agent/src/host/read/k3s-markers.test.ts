@@ -17,7 +17,7 @@ const digestWith = async (unit: string): Promise<string> => {
   return settingsDigest(createFakeHost({ root }), 'agent')
 }
 
-it("gives the first release's k3s unit the same digest as the current one, avoiding a restart", async () => {
+it("a k3s unit written by Drover's first release has today's digest, so k3s isn't restarted", async () => {
   const now = renderK3sUnit('agent')
   const released = now.replace(
     /^ExecStartPost=.*$/m,

@@ -30,7 +30,7 @@ describe('copyDatabase', () => {
     rmSync(root, { recursive: true })
   })
 
-  it("includes data still in the WAL, and counts only keys whose newest row isn't a deletion", async () => {
+  it('a SQLite copy includes data still in the WAL, and its object count skips deleted keys', async () => {
     for (const name of [
       'compact_rev_key',
       '/bootstrap/0123',
@@ -47,7 +47,7 @@ describe('copyDatabase', () => {
     expect(await copy()).toBe(2)
   })
 
-  it('writes a single self-contained file with mode 0600', async () => {
+  it('a SQLite copy is a single file with mode 0600, without WAL or journal files', async () => {
     put('/registry/a')
     writeFileSync(`${root}${TO}-wal`, 'left by a crash')
     await copy()
@@ -79,7 +79,7 @@ describe('copyDatabase', () => {
     expect(late?.['count']).toBe(counted - 2000)
   })
 
-  it("detects corruption in a table that the count query doesn't read", async () => {
+  it('copyDatabase detects corruption in any table, not only in the one whose rows it counts', async () => {
     put('/registry/a')
     live.exec('CREATE TABLE other (value BLOB)')
     for (let index = 0; index < 50; index += 1)
@@ -114,7 +114,7 @@ describe('copyDatabase', () => {
       },
       'snapshot.damaged',
     ],
-  ])('fails with snapshot.damaged when the database %s', async (_, corrupt, code) => {
+  ])('copyDatabase fails with the error snapshot.damaged when the source file %s', async (_, corrupt, code) => {
     live.exec('PRAGMA wal_checkpoint(TRUNCATE)')
     corrupt()
     await expect(copy()).rejects.toMatchObject({ code })

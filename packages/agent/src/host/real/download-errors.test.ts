@@ -29,7 +29,7 @@ describe('download error statuses', () => {
     expect(isPermanentDownloadError(new Error('cut off'))).toBe(false)
   })
 
-  it('waits for Retry-After or backs off exponentially, for at most ten minutes in total', () => {
+  it('a download waits for a busy server per Retry-After or with backoff, up to ten minutes in all', () => {
     expect(busyRetryDelayMs(statusError(429, 30_000), 0)).toBe(30_000)
     expect([0, 5_000, 10_000, 300_000].map((waited) => busyRetryDelayMs(statusError(503), waited))).toEqual([
       5_000, 5_000, 10_000, 300_000,
@@ -39,7 +39,7 @@ describe('download error statuses', () => {
     expect(busyRetryDelayMs(statusError(500), 0)).toBeNull()
   })
 
-  it('includes the retry delay in the error message', () => {
+  it("a download error's message includes the server's Retry-After delay", () => {
     expect(statusError(429, 3_600_000).message).toBe('mirror.example returned 429, try again in 3600 s')
   })
 })

@@ -42,7 +42,7 @@ const fetch = (url: string, more: { pin?: string; maxBytes?: number } = {}) =>
   )
 
 describe('downloadFile', () => {
-  it('writes the complete file and returns its size and SHA-256', async () => {
+  it('downloadFile writes the complete file and returns its size and SHA-256', async () => {
     const seen: number[] = []
     const url = await serve((_request, response) =>
       response.setHeader('content-length', BODY.length).end(BODY),
@@ -57,7 +57,7 @@ describe('downloadFile', () => {
     expect(seen.at(-1)).toBe(BODY.length)
   })
 
-  it('follows redirects', async () => {
+  it('downloadFile follows an HTTP redirect to the file', async () => {
     const url = await serve((request, response) => {
       if (request.url === '/k3s') response.writeHead(302, { location: '/there' }).end()
       else response.end(BODY)
@@ -80,12 +80,12 @@ describe('downloadFile', () => {
       'sends more than is allowed without announcing it',
       (_request, response) => void response.write(Buffer.alloc(1_500_000)),
     ],
-  ])('fails with binary.origin when the file %s', async (_name, listener) => {
+  ])('a download fails with the error binary.origin and leaves nothing when the file %s', async (_name, listener) => {
     await expect(fetch(await serve(listener))).rejects.toMatchObject({ code: 'binary.origin' })
     expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
-  it('makes at most three attempts when the connection drops', async () => {
+  it('a download is attempted at most three times when the connection drops', async () => {
     let tries = 0
     const url = await serve((_request, response) => {
       tries += 1
@@ -100,7 +100,7 @@ describe('downloadFile', () => {
     expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
-  it("honours Retry-After from a busy server and reports the wait, but doesn't retry a 404", async () => {
+  it("a download honours and reports a busy server's Retry-After, but doesn't retry a 404", async () => {
     const messages: string[] = []
     let tries = 0
     const url = await serve((_request, response) => {
@@ -122,7 +122,7 @@ describe('downloadFile', () => {
     expect(requests).toBe(1)
   })
 
-  it('stops immediately and leaves no file when aborted before the response', async () => {
+  it('a download that is aborted before the response stops immediately and leaves no file', async () => {
     const controller = new AbortController()
     const url = await serve(() => controller.abort())
     const download = { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: () => undefined }
@@ -132,11 +132,11 @@ describe('downloadFile', () => {
     expect(existsSync(`${fixture.root}/file`)).toBe(false)
   })
 
-  it('fails with binary.origin when the connection is refused', async () => {
+  it('a download fails with the error binary.origin when the connection is refused', async () => {
     await expect(fetch('http://127.0.0.1:1/k3s')).rejects.toMatchObject({ code: 'binary.origin' })
   })
 
-  it("sends no request to a server whose key doesn't match the pin", async () => {
+  it("a download sends no request to a server whose TLS key doesn't match the pinned hash", async () => {
     const { key, cert, pin } = await certificatePair()
     let requests = 0
     const server = createHttps({ key, cert }, (_request, response) => {
@@ -150,7 +150,7 @@ describe('downloadFile', () => {
     expect(requests).toBe(1)
   })
 
-  it("uses the host's proxies, also for the coordinator, without leaking their credentials in errors", async () => {
+  it("downloads go through the host's proxy, and errors don't reveal the proxy's credentials", async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     const by = proxy.url.replace('//', '//anna:secret@')
     mkdirSync(`${fixture.root}/etc/drover`, { recursive: true })

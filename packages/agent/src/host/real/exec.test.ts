@@ -10,7 +10,7 @@ const sh = (script: string, timeoutMs = 20_000) =>
   runProgram({ file: '/bin/sh', args: ['-c', script], timeoutMs })
 
 describe('runProgram', () => {
-  it('returns the exit code, stdout and stderr', async () => {
+  it("runProgram returns the program's exit code, stdout and stderr", async () => {
     expect(await sh('echo out; echo err >&2; exit 3')).toEqual({
       code: 3,
       stdout: 'out\n',
@@ -25,7 +25,7 @@ describe('runProgram', () => {
     )
   })
 
-  it('writes the given text to stdin and closes it', async () => {
+  it("runProgram writes the given text to the program's stdin and closes it", async () => {
     expect((await runProgram({ file: '/bin/cat', args: [], stdin: 'text', timeoutMs: 20_000 })).stdout).toBe(
       'text',
     )
@@ -46,7 +46,7 @@ describe('runProgram', () => {
     expect({ code, stdout }).toEqual({ code: 0, stdout: 'started\n' })
   })
 
-  it('keeps the head and the tail of a huge output', async () => {
+  it('runProgram keeps only the start and the end of a huge output', async () => {
     const { stdout } = await sh('head -c 3000000 /dev/zero | tr "\\0" a; echo end')
     expect(stdout.length).toBeLessThan(600_000)
     expect(stdout).toMatch(/bytes left out …\na+end\n$/)
@@ -61,14 +61,14 @@ describe('runProgram', () => {
 })
 
 describe('toolPath', () => {
-  it('searches only the fixed tool folders', () => {
+  it('toolPath finds programs only in /usr/sbin, /usr/bin, /sbin and /bin', () => {
     expect(toolPath('sh')).toMatch(/^\/(?:usr\/)?bin\/sh$/)
     expect(toolPath('no-such-tool')).toBeNull()
     expect(toolPath('node')).not.toBe(process.execPath)
   })
 })
 
-it('reads pending output even when the event loop stalled after the program exited', async () => {
+it('runProgram returns all output even if the event loop stalls after the program exits', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-exec-'))
   onTestFinished(() => (vi.useRealTimers(), rmSync(folder, { recursive: true })))
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

@@ -42,7 +42,7 @@ describe('writing files', () => {
     expect(readdirSync(`${fixture.root}/etc/x`)).toEqual(['file'])
   })
 
-  it('replaces a symlink instead of writing through it', async () => {
+  it('writing a file replaces a symlink at its path instead of writing through it', async () => {
     writeFileSync(`${fixture.root}/target`, 'safe')
     symlinkSync(`${fixture.root}/target`, `${fixture.root}/file`)
     await writer().write(at('/file'), bytes('new'), 0o600)
@@ -50,7 +50,7 @@ describe('writing files', () => {
     expect(lstatSync(`${fixture.root}/file`).isFile()).toBe(true)
   })
 
-  it('replaces a leftover temporary file, even if it is a symlink', async () => {
+  it('writing a file replaces a leftover temporary file without following it if it is a symlink', async () => {
     writeFileSync(`${fixture.root}/target`, 'safe')
     symlinkSync(`${fixture.root}/target`, `${fixture.root}/.file.drover-tmp`)
     await writer().write(at('/file'), bytes('new'), 0o600)
@@ -87,7 +87,7 @@ describe('copies and temporary files', () => {
     expect({ uid, nlink, mode: mode & 0o777 }).toEqual({ uid: process.getuid?.(), nlink: 1, mode: 0o600 })
   })
 
-  it('removes the temporary file after a failure, and a leftover one along with its file', async () => {
+  it('a failed write leaves no temporary file, and removing a file removes its leftover one too', async () => {
     mkdirSync(`${fixture.root}/folder`)
     await expect(writer().write(at('/folder'), bytes('x'), 0o600)).rejects.toThrow('EISDIR')
     await expect(writer().duplicate(at('/missing'), at('/copy'))).rejects.toThrow('ENOENT')
@@ -109,7 +109,7 @@ describe('removing files', () => {
     expect(readFileSync(`${fixture.root}/home/mine`, 'utf8')).toBe('mine')
   })
 
-  it("succeeds when the path to remove doesn't exist", async () => {
+  it("removing a file or folder succeeds when the path doesn't exist", async () => {
     await writer().remove(at('/no/such'))
     await writer().removeTree(at('/no/such'))
     expect(await writer().removeEmpty(at('/no/such'))).toBe(false)
@@ -125,7 +125,7 @@ describe('removing files', () => {
 })
 
 describe('reading files', () => {
-  it('returns null for a missing path', async () => {
+  it('read, stat, list, readLink and sha256 return null for a missing path', async () => {
     const read = reader()
     const nothing = at('/no/such')
     expect([
@@ -138,7 +138,7 @@ describe('reading files', () => {
     expect(await read.freeBytes(nothing)).toBeGreaterThan(0)
   })
 
-  it('inspects a symlink itself instead of following it', async () => {
+  it('stat, readLink and sha256 inspect a symlink itself instead of following it', async () => {
     writeFileSync(`${fixture.root}/file`, 'text', { mode: 0o640 })
     symlinkSync('file', `${fixture.root}/link`)
     expect(await reader().stat(at('/link'))).toMatchObject({ kind: 'link' })
@@ -157,7 +157,7 @@ describe('reading files', () => {
     await expect(reader().read(at('/folder'))).rejects.toThrow("isn't a regular file")
   })
 
-  it('finds programs in /usr/local/bin', async () => {
+  it('`which` finds a program in /usr/local/bin, and returns null for a missing one', async () => {
     mkdirSync(`${fixture.root}/usr/local/bin`, { recursive: true })
     writeFileSync(`${fixture.root}/usr/local/bin/kubectl`, '')
     expect(await createWhich(reader())('kubectl')).toBe('/usr/local/bin/kubectl')

@@ -50,7 +50,7 @@ describe.skipIf(!mayMount)('copyDatabase on a full disk', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it('fails with step.space, and succeeds when there is enough space', () => {
+  it('copying a database fails with step.space on a full disk, and succeeds when there is room', () => {
     expect(copyTo('512k')).toMatchObject({ answer: 'step.space' })
     expect(copyTo('8m')).toEqual({ answer: 300, left: ['state.db'] })
   })

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(fixture.root, { recursive: true }))
 
 describe("streaming a program's output", () => {
-  it('passes lines one at a time until the caller stops', async () => {
+  it("a program's output is passed to a callback line by line until the callback returns false", async () => {
     const lines: string[] = []
     const take = (line: string): boolean => lines.push(line) < 2
     // `systemctl --help` prints many lines and needs neither systemd nor a journal.
@@ -25,14 +25,14 @@ describe("streaming a program's output", () => {
     expect([lines.length, lines[0]]).toEqual([2, expect.stringContaining('systemctl')])
   })
 
-  it("reads to the end and returns the program's stderr", async () => {
+  it("streaming a failing program's output reads to the end and returns its stderr", async () => {
     const read = await sources.lines('systemctl', ['--no-such-flag'], () => true)
     expect(read).toEqual({ end: 'whole', stderr: expect.stringContaining('no-such-flag') as string })
   })
 })
 
 describe('reading the tail of a file', () => {
-  it('starts the tail at a line boundary', async () => {
+  it('the tail of a log file starts at a line boundary', async () => {
     const file = absolutePath(join(fixture.root, 'log'))
     expect(await sources.tail(file, 100)).toBeNull()
     writeFileSync(file, 'one\ntwo\nthree\n')

@@ -55,7 +55,7 @@ describe('createLoopbackClient', () => {
     )
   })
 
-  it('returns the status and the body, truncated to 64 KiB', async () => {
+  it('the loopback client returns the HTTP status and the body, truncated to 64 KiB', async () => {
     const base = `http://127.0.0.1:${String(await listen(createHttp(handler)))}`
     expect(await requestLoopback({ url: `${base}/readyz`, timeoutMs: 5000 })).toEqual({
       status: 200,
@@ -107,7 +107,7 @@ describe('createLoopbackClient', () => {
     expect(await requestLoopback({ url: `${base}/cut`, timeoutMs: 5000 })).toBeNull()
   })
 
-  it('sends a body as POST, and only to loopback', async () => {
+  it('a request with a body is sent as POST, and is refused for a non-loopback address', async () => {
     const base = `http://127.0.0.1:${String(await listen(createHttp(handler)))}`
     expect(await requestLoopback({ url: `${base}/v3`, timeoutMs: 5000, body: '{"ID":"5"}' })).toEqual({
       status: 200,
@@ -118,7 +118,7 @@ describe('createLoopbackClient', () => {
     )
   })
 
-  it('trusts only the given CA', async () => {
+  it("an HTTPS request to loopback succeeds only if the given CA signed the server's certificate", async () => {
     const { key, cert } = await certificatePair()
     const port = await listen(createHttps({ key, cert }, handler))
     const ca = absolutePath(`${fixture.folder}/ca.crt`)

@@ -6,7 +6,7 @@ import { readMounts, readProcesses } from './processes.ts'
 import { createRealHost } from './real-host.ts'
 
 describe('readProcesses', () => {
-  it('lists this process and its child, and kills the child', async () => {
+  it('readProcesses lists a spawned child with its parent, and kernel.kill ends it with SIGKILL', async () => {
     const child = spawn('/bin/sleep', ['1000'])
     const ended = new Promise((resolve) => child.on('exit', (_code, signal) => resolve(signal)))
     const seen = await readProcesses()
@@ -22,20 +22,20 @@ describe('readProcesses', () => {
 })
 
 describe('readMounts', () => {
-  it('includes the root mount', async () => {
+  it("readMounts includes the root file system's mount point", async () => {
     expect(await readMounts()).toContain('/')
   })
 })
 
 describe('createRealHost', () => {
-  it('ends a pause when its signal is aborted', async () => {
+  it("host.pause resolves early when the host's abort signal fires", async () => {
     const end = new AbortController()
     const pause = createRealHost(end.signal).pause(3_600_000)
     end.abort()
     expect(await pause).toBeUndefined()
   })
 
-  it('runs a program with --version and detects installed tools', async () => {
+  it('the real host can run a program with --version and tell that a tool is installed', async () => {
     const { tools } = createRealHost()
     expect((await tools.runVersion(absolutePath(process.execPath))).stdout).toMatch(/^v\d+/)
     expect(await tools.has('umount')).toBe(true)

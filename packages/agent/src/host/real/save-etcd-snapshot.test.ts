@@ -57,7 +57,7 @@ describe('saveEtcdSnapshot', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('falls back to ::1 when 127.0.0.1 refuses the connection, as in an IPv6 cluster', async () => {
+  it('an etcd snapshot is fetched from ::1 when 127.0.0.1 refuses, as in an IPv6 cluster', async () => {
     respondWith((response) => {
       send(response, WITH_CHECKSUM)
       response.end()
@@ -85,7 +85,7 @@ describe('saveEtcdSnapshot', () => {
     expect([progress.at(0), progress.at(-1)]).toEqual([CHUNK, WITH_CHECKSUM.length])
   })
 
-  it('handles lines split across chunks and a checksum split across lines', async () => {
+  it('an etcd snapshot is saved when its lines and checksum arrive split across chunks', async () => {
     respondWith((response) => {
       const text = [
         line(WITH_CHECKSUM.subarray(0, -40)),
@@ -105,7 +105,7 @@ describe('saveEtcdSnapshot', () => {
     ['lacks its seal', PAGES],
     ['is cut off behind a page', WITH_CHECKSUM.subarray(0, 100 * 512)],
     ['is nothing', Buffer.alloc(0)],
-  ])('fails with snapshot.damaged when the snapshot %s', async (_what, bytes) => {
+  ])('saving an etcd snapshot fails with snapshot.damaged when the data %s', async (_what, bytes) => {
     respondWith((response) => {
       send(response, bytes)
       response.end()
@@ -142,7 +142,7 @@ describe('saveEtcdSnapshot', () => {
       (response) => void response.end('x'.repeat(1_200_000)),
       'too long',
     ],
-  ])('fails with etcd.copy when the member %s', async (_what, respond, words) => {
+  ])('saving an etcd snapshot fails with the error etcd.copy when etcd %s', async (_what, respond, words) => {
     respondWith(respond)
     await expect(copy()).rejects.toMatchObject({
       code: 'etcd.copy',
@@ -150,7 +150,7 @@ describe('saveEtcdSnapshot', () => {
     })
   })
 
-  it('stops the snapshot when the step is aborted', async () => {
+  it('saving an etcd snapshot fails with etcd.copy when it is aborted midway', async () => {
     const step = new AbortController()
     respondWith((response) => {
       send(response, WITH_CHECKSUM.subarray(0, CHUNK))
@@ -159,7 +159,7 @@ describe('saveEtcdSnapshot', () => {
     await expect(copy(step.signal)).rejects.toMatchObject({ code: 'etcd.copy' })
   })
 
-  it('fails without connecting when the etcd certificates are missing', async () => {
+  it('saving an etcd snapshot fails without connecting when the etcd certificates are missing', async () => {
     await expect(
       saveEtcdSnapshot(
         { ...snapshotRequest(), ca: absolutePath('/nowhere') },

@@ -35,7 +35,7 @@ describe('parseUnitState', () => {
     'LoadState=loaded\n',
     'ActiveState=\nLoadState=loaded\nSubState=\n',
     'Failed to get properties',
-  ])('throws when the output %j has no unit state', (text) => {
+  ])('parseUnitState throws when the `systemctl show` output %j has no unit state', (text) => {
     expect(() => parseUnitState(text)).toThrow("didn't give the state of the service")
   })
 })

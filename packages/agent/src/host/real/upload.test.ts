@@ -118,7 +118,7 @@ describe('uploadFile', () => {
     expect(await upload()).toEqual({ sent: 0 })
   })
 
-  it('resumes an interrupted upload without resending much', async () => {
+  it('an interrupted backup upload resumes from what the coordinator has, not from the start', async () => {
     const base = await startCuttingProxy(2_000_000, 1)
     const { sent } = await upload({ base })
     expect(storedBackup().equals(sealBackup(fixture.order.sealer, PLAIN))).toBe(true)
@@ -127,13 +127,13 @@ describe('uploadFile', () => {
     expect(sent).toBeLessThan(2 * total - 1_000_000)
   })
 
-  it('fails with copy.unreached when no data gets through', async () => {
+  it('a backup upload fails with the error copy.unreached when no data gets through', async () => {
     await expect(upload({ base: await startCuttingProxy(0, 1000) })).rejects.toMatchObject({
       code: 'copy.unreached',
     })
   })
 
-  it('refuses to upload to a server with the wrong pin or without TLS', async () => {
+  it("a backup isn't uploaded to a server without TLS or whose key doesn't match the pinned hash", async () => {
     await expect(upload({ pin: 'A'.repeat(43) })).rejects.toMatchObject({
       code: 'copy.unreached',
       message: expect.stringContaining("its key doesn't match the pin") as string,
@@ -143,12 +143,12 @@ describe('uploadFile', () => {
     })
   })
 
-  it('throws the error that the coordinator returns', async () => {
+  it("a backup upload with invalid authorization fails with the coordinator's error code", async () => {
     fixture.order = { ...fixture.order, authorization: 'Ticket none' }
     await expect(upload()).rejects.toMatchObject({ code: 'copy.ticket' })
   })
 
-  it('fails when the file was truncated after the upload was ordered', async () => {
+  it('a backup upload fails with snapshot.damaged when the snapshot file has been truncated', async () => {
     truncateSync(`${fixture.root}/state.db`, 2_000_000)
     await expect(upload()).rejects.toMatchObject({ code: 'snapshot.damaged' })
   })

@@ -16,7 +16,7 @@ const write = (name: string, after: number): void => {
   utimesSync(join(folder, name), START + after, START + after)
 }
 
-it('lists bundled manifests whose modification time differs from the rest', async () => {
+it('a bundled k3s manifest counts as edited when its modification time differs from the rest', async () => {
   const tools = { data } as CollectorContext
   expect(await readEditedManifests(tools)).toEqual([])
   mkdirSync(join(folder, 'metrics-server'), { recursive: true })

@@ -15,7 +15,7 @@ const fill = (folder: string): void => {
   writeFileSync(join(data, 'storage', folder, 'file'), 'data')
 }
 
-it('lists non-empty local-path volumes by their claim', async () => {
+it("non-empty local-path volumes are listed by their PersistentVolumeClaim's namespace and name", async () => {
   expect(await readLocalPathVolumes(tools)).toEqual({ count: 0, names: [] })
   fill(`pvc-${UID}_shop_data-db-0`)
   fill('by-hand')
@@ -30,7 +30,7 @@ it('counts all local-path volumes but names only the first 32', async () => {
   expect([count, names.length]).toEqual([42, 32])
 })
 
-it("throws when the storage folder can't be read", async () => {
+it("readLocalPathVolumes throws when the local-path storage folder can't be read", async () => {
   writeFileSync(join(data, 'other'), '')
   await expect(readLocalPathVolumes({ data: join(data, 'other') } as CollectorContext)).rejects.toThrow(
     'ENOTDIR',

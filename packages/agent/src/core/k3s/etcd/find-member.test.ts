@@ -25,7 +25,7 @@ it("finds a Node's etcd member as a named learner, an unstarted learner or a vot
   })
 })
 
-it('matches an IPv6 peer address in any notation', () => {
+it('an etcd member is found by its IPv6 peer address in any notation', () => {
   expect(
     findEtcdMember([member('2', 'two-f4edddc2', '[fd00::12]')], { node: 'two', ip: 'fd00:0:0:0:0:0:0:12' }),
   ).toEqual({ ...LEARNER, peer: 'https://[fd00::12]:2380' })

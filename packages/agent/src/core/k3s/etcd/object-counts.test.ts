@@ -18,7 +18,7 @@ describe('resourceOfKey', () => {
     ['/registry/k3s.cattle.io/addons', null],
     ['/bootstrap/0a1b2c', null],
     ['compact_rev_key', null],
-  ])('derives the resource from the key %s', (key, resource) => expect(resourceOfKey(key)).toBe(resource))
+  ])('resourceOfKey returns the Kubernetes resource, if any, of the etcd key %s', (key, resource) => expect(resourceOfKey(key)).toBe(resource))
 })
 
 it('counts objects by resource, excluding expiring ones', () => {
@@ -33,7 +33,7 @@ it('counts objects by resource, excluding expiring ones', () => {
   expect(countObjects(keys)).toEqual({ configmaps: 2, secrets: 1 })
 })
 
-it('lists only resources that lost objects, with both counts', () => {
+it('describeMissingObjects lists only resources whose count fell, with the old and new count', () => {
   expect(
     describeMissingObjects({ configmaps: 12, secrets: 3, pods: 4 }, { configmaps: 11, secrets: 5 }),
   ).toEqual(['configmaps: 12 before, 11 now', 'pods: 4 before, 0 now'])

@@ -34,7 +34,7 @@ describe('k3sMounts', () => {
   })
 
   it.each(['/var/lib/kubelet/pods', '/run/k3s', '/var/lib/kubelet/device-plugins'])(
-    'excludes a mount that the user made for k3s: %s',
+    "a disk that the user mounted at %s doesn't count as a mount created by k3s",
     (point) => expect(k3sMounts([point])).toEqual([]),
   )
 })
@@ -44,27 +44,27 @@ describe('k3sProcessTree', () => {
   const pause = { pid: 11, parent: 10, exe: '/pause' }
   const app = { pid: 5, parent: 11, exe: '/usr/bin/app' }
 
-  it('includes containerd shims and their descendants, children before parents', () => {
+  it('the k3s process list has containerd shims and their descendants, children before parents', () => {
     const pids = k3sProcessTree([app, shim, pause, { pid: 2, parent: 1, exe: '/usr/bin/app' }])
     expect(pids.toSorted((a, b) => a - b)).toEqual([5, 10, 11])
     expect(pids.indexOf(5)).toBeLessThan(pids.indexOf(11))
     expect(pids.indexOf(11)).toBeLessThan(pids.indexOf(10))
   })
 
-  it('includes processes whose executable is behind a symlinked data folder', () => {
+  it('the k3s process list includes programs that run from a symlinked data folder', () => {
     const elsewhere = { pid: 7, parent: 1, exe: '/data/data/0a/bin/containerd-shim-runc-v2' }
     expect(k3sProcessTree([elsewhere], ELSEWHERE)).toEqual([7])
     expect(k3sProcessTree([elsewhere])).toEqual([])
   })
 
-  it("excludes a containerized k3s, but includes processes in this k3s's pods", () => {
+  it('the k3s process list omits a k3s in a container (k3d), but has the processes in its own pods', () => {
     const k3d = { pid: 8, parent: 1, exe: shim.exe, contained: true } as const
     const inPod = { pid: 9, parent: 11, exe: '/usr/local/bin/k3s', contained: true } as const
     expect(k3sProcessTree([k3d, { pid: 12, parent: 8, exe: '/pause', contained: true }])).toEqual([])
     expect(k3sProcessTree([shim, pause, inPod]).toSorted((a, b) => a - b)).toEqual([9, 10, 11])
   })
 
-  it('excludes the shims of another containerd', () => {
+  it("the k3s process list omits the shims of a containerd that isn't part of k3s", () => {
     expect(
       k3sProcessTree([
         { pid: 3, parent: 1, exe: '/usr/bin/containerd-shim-runc-v2' },

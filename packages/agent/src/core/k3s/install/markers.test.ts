@@ -24,7 +24,7 @@ const started: StartedMarker = {
 }
 
 describe('k3s marker files', () => {
-  it('round-trips the claim, started and installed markers', () => {
+  it('the cluster membership, k3s start and k3s install records parse back to what was written', () => {
     const installed = {
       version: 'v1.36.2+k3s1',
       sha256: 'c'.repeat(64),
@@ -38,7 +38,7 @@ describe('k3s marker files', () => {
     expect(parseInstalledMarker(renderMarker(installed))).toEqual(installed)
   })
 
-  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('parses the corrupt marker %j as null', (text) => {
+  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('a host state file with the corrupt contents %j parses as null', (text) => {
     expect([parseClaim(text), parseStartedMarker(text), parseInstalledMarker(text)]).toEqual([
       null,
       null,
@@ -55,11 +55,11 @@ describe('isK3sStartCurrent', () => {
     invocation: 'i2',
   }
 
-  it('is true once the unit has restarted with the binary and settings on disk', () => {
+  it('k3s is up to date once its unit has restarted with the binary and settings now on disk', () => {
     expect(isK3sStartCurrent(started, now)).toBe(true)
   })
 
-  it('accepts a settings digest computed by an older Drover agent', () => {
+  it('k3s still counts as up to date if an older Drover agent computed its settings digest', () => {
     for (const settings of now.earlier) expect(isK3sStartCurrent({ ...started, settings }, now)).toBe(true)
   })
 
@@ -68,7 +68,7 @@ describe('isK3sStartCurrent', () => {
     ['written down, but not started yet', started, { ...now, invocation: 'i1' }],
     ['other settings', started, { ...now, settings: 'd'.repeat(64) }],
     ['another binary', started, { ...now, binary: null }],
-  ])('is false when the k3s start is outdated: %s', (_name, mark, onDisk) => {
+  ])("the running k3s doesn't count as up to date in this case: %s", (_name, mark, onDisk) => {
     expect(isK3sStartCurrent(mark, onDisk)).toBe(false)
   })
 })
@@ -78,12 +78,12 @@ describe('desiredK3sFiles', () => {
   const of = (role: 'server' | 'agent') =>
     desiredK3sFiles({ role, claim, config: { 'node-name': 'one' }, secrets })
 
-  it("doesn't write the server token on an agent node", () => {
+  it("the files written on a k3s agent don't contain the server token", () => {
     expect(JSON.stringify(of('agent'))).not.toContain('server-secret')
     expect(JSON.stringify(of('server'))).toContain('server-secret')
   })
 
-  it("includes the cluster's CA hash in each token when it is known", () => {
+  it("each k3s token file includes the cluster's CA hash when that hash is known", () => {
     const ca = 'a'.repeat(64)
     const files = desiredK3sFiles({ role: 'server', claim, config: {}, secrets, ca })
     expect(files.slice(0, 2).map(({ text }) => text)).toEqual([
@@ -97,7 +97,7 @@ describe('desiredK3sFiles', () => {
     ).toEqual(['agent-secret\n'])
   })
 
-  it('makes secret files readable only by root, and writes the claim last', () => {
+  it('k3s token files are readable only by root, and claim.json is the last file written', () => {
     const holding = of('server').filter(({ text }) => /-secret/.test(text))
     expect(holding.map(({ mode }) => mode)).toEqual([0o600, 0o600])
     expect(of('agent').at(-1)?.path).toBe('/var/lib/drover/claim.json')

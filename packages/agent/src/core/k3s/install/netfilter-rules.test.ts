@@ -16,7 +16,7 @@ describe('isNoopNftTable', () => {
   const idle =
     'table ip nat {\n\tchain PREROUTING {\n\t\ttype nat hook prerouting priority dstnat; policy accept;\n\t}\n}\n'
 
-  it('is true when all chains are empty and have an accept policy', () => {
+  it('an nftables table counts as having no effect when all its chains are empty and accept', () => {
     expect(isNoopNftTable(idle)).toBe(true)
     expect(isNoopNftTable(`# Warning: managed by iptables-nft\n${idle}`)).toBe(true)
   })
@@ -26,5 +26,5 @@ describe('isNoopNftTable', () => {
     ['closed chain', idle.replace('policy accept', 'policy drop')],
     ['set', idle.replace('table ip nat {', 'table ip nat {\n\tset mine {\n\t\ttype ipv4_addr\n\t}')],
     ['no listing', ''],
-  ])('is false for a table with a %s', (_name, listed) => expect(isNoopNftTable(listed)).toBe(false))
+  ])('isNoopNftTable returns false for an nftables table with: %s', (_name, listed) => expect(isNoopNftTable(listed)).toBe(false))
 })

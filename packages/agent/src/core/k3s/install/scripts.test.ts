@@ -11,13 +11,13 @@ const SCRIPTS = {
 }
 
 describe.each(Object.entries(SCRIPTS))('generated script %s', (_name, text) => {
-  it("is valid POSIX sh and carries Drover's header", () => {
+  it("each generated k3s killall or uninstall script is valid POSIX sh and has Drover's header", () => {
     expect(spawnSync('sh', ['-n'], { input: text }).status).toBe(0)
     expect(text.startsWith(`#!/bin/sh\n${DROVER_FILE_HEADER}\n`)).toBe(true)
     expect(hasDroverHeader(text)).toBe(true)
   })
 
-  it('passes shellcheck', (context) => {
+  it('each generated k3s killall or uninstall script passes shellcheck', (context) => {
     const checked = spawnSync('shellcheck', ['-s', 'sh', '-'], { input: text, encoding: 'utf8' })
     context.skip(checked.error !== undefined, "shellcheck isn't installed")
     expect(checked.stdout).toBe('')
@@ -28,7 +28,7 @@ describe('k3s systemd unit', () => {
   it.each([
     ['server', 'k3s server', 'k3s.service.env'],
     ['agent', 'k3s agent', 'k3s-agent.service.env'],
-  ] as const)('has the standard k3s unit settings for the %s role', (role, command, env) => {
+  ] as const)('the systemd unit of a k3s %s has the standard k3s settings', (role, command, env) => {
     const unit = renderK3sUnit(role)
     expect(unit).toContain(`\nExecStart=/usr/local/bin/${command}\n`)
     expect(unit).toContain(`\nEnvironmentFile=-/etc/systemd/system/${env}\n`)
@@ -47,7 +47,7 @@ describe('k3s systemd unit', () => {
     expect(unit).toContain("\nExecStartPost=/bin/sh -c 'touch /var/lib/drover/k3s-was-active'\n")
   })
 
-  it("doesn't treat a unit without Drover's header as managed", () => {
+  it("a systemd unit without Drover's header isn't treated as written by Drover", () => {
     expect(hasDroverHeader('[Unit]\nDescription=Lightweight Kubernetes\n')).toBe(false)
   })
 })

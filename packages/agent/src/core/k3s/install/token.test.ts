@@ -12,7 +12,7 @@ it('adds, replaces and removes the CA hash of a token', () => {
 })
 
 it.each(['secret', `K10${'a'.repeat(63)}::node:secret`, `K10${CA}::somebody:secret`, ''])(
-  'leaves %j unchanged because it has no valid secure prefix',
+  'the k3s token %j has no valid K10 prefix, so it has no CA hash and nothing is stripped',
   (token) => {
     expect([toShortToken(token), tokenCaHash(token)]).toEqual([token, null])
   },

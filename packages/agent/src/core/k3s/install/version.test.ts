@@ -16,7 +16,7 @@ describe('parseK3sVersionOutput', () => {
 })
 
 describe('requiredK3sPorts', () => {
-  it("omits ports that the config overrides or the role doesn't use", () => {
+  it("the required k3s ports omit those that the config overrides or the role doesn't use", () => {
     expect(requiredK3sPorts('server', [])).toContain(6443)
     expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
     expect(requiredK3sPorts('agent', ['lb-server-port'])).not.toContain(6444)

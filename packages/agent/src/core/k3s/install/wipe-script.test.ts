@@ -51,13 +51,13 @@ const OWN = [
 ]
 
 describe('wipe', () => {
-  it('removes the entire data folder', () => {
+  it('the uninstall script removes the entire k3s data folder when it is a plain folder', () => {
     put(...OWN.map((name) => `k3s/${name}`), 'k3s/anything')
     expect(run('wipe "$DATA"')).toMatchObject({ status: 0, stdout: '', stderr: '' })
     expect(existsSync(`${fixture.root}/k3s`)).toBe(false)
   })
 
-  it("removes only k3s's files from a symlinked data folder", () => {
+  it("the uninstall script removes only k3s's files from a symlinked data folder", () => {
     const mine = ['disk/data/photos/1', 'disk/server/notes', 'disk/todo', 'disk/with space/x']
     put(...OWN.map((name) => `disk/${name}`), ...mine)
     link('k3s', 'disk')
@@ -66,7 +66,7 @@ describe('wipe', () => {
     expect(lstatSync(`${fixture.root}/k3s`).isSymbolicLink()).toBe(true)
   })
 
-  it('follows symlinks only at known k3s folders, including one renamed by a restore', () => {
+  it("the uninstall script follows only symlinks at k3s's own folders, even if a restore renamed one", () => {
     put('ssd/etcd/member/wal', 'ssd/mine', 'old/state.db', 'home/server/db/state.db', 'k3s/server/token')
     link('k3s/server/db', 'ssd')
     link('k3s/server/db.before-2', 'old')
@@ -84,7 +84,7 @@ describe('wipe', () => {
 })
 
 describe('refuse_misled', () => {
-  it.each(['/', '/home', '/etc'])('exits when a k3s folder is a symlink to %s', (to) => {
+  it.each(['/', '/home', '/etc'])('the uninstall script exits without changes when a k3s folder is a symlink to %s', (to) => {
     link('k3s', to)
     expect(run('refuse_misled; echo on')).toMatchObject({
       status: 1,
@@ -93,7 +93,7 @@ describe('refuse_misled', () => {
     })
   })
 
-  it('accepts a symlink to a dedicated folder', () => {
+  it('the uninstall script continues when the k3s data folder is a symlink to a non-system folder', () => {
     put('disk/x')
     link('k3s', 'disk')
     expect(run('refuse_misled; echo on')).toMatchObject({ status: 0, stdout: 'on\n', stderr: '' })

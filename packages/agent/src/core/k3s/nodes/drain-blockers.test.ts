@@ -35,12 +35,12 @@ describe('pods that block a drain', () => {
       ['other/bare'],
     ]))
 
-  it('names each blocking PodDisruptionBudget, its pods, and when it was exhausted', () =>
+  it('the drain error names each blocking PodDisruptionBudget, its pods, and since when it blocks', () =>
     expect(describeBlockedPods(['shop/web-1', 'shop/db-0'], { pods, budgets })).toBe(
       'PodDisruptionBudget shop/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds shop/web-1; PodDisruptionBudget shop/data (disruptionsAllowed: 0) holds shop/db-0',
     ))
 
-  it('still names the blocked pods when no budget could be read', () =>
+  it('the drain error still names the blocked pods when no PodDisruptionBudget could be read', () =>
     expect(describeBlockedPods(['shop/web-1'], { pods: [], budgets: [] })).toBe(
       'a PodDisruptionBudget holds shop/web-1',
     ))
@@ -50,7 +50,7 @@ describe('pods that block a drain', () => {
     ['NotIn', ['db'], false],
     ['Exists', [], true],
     ['DoesNotExist', [], false],
-  ])('evaluates the label selector operator %s', (operator, values, wanted) => {
+  ])('a PodDisruptionBudget selects pods correctly with the label selector operator %s', (operator, values, wanted) => {
     const [budget] = parseExhaustedBudgets(
       `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
     )
@@ -61,12 +61,12 @@ describe('pods that block a drain', () => {
 })
 
 describe('describeForcedDrain', () => {
-  it('names the pods to be deleted and the local data that would be lost', () =>
+  it('the forced drain warning names the pods to be deleted and the local data that would be lost', () =>
     expect(describeForcedDrain(pods)).toBe(
       '. Forcing it would delete shop/web-1, shop/db-0, shop/far-0, other/bare; lost with the host: data of shop/web-1 (emptyDir cache, emptyDir tmp), shop/db-0 (PersistentVolume pvc-1)',
     ))
 
-  it('truncates a long pod list and counts the rest', () => {
+  it('the forced drain warning names ten pods and counts the rest', () => {
     const many = Array.from({ length: 12 }, (_, at) => ({ name: `a/p${String(at)}`, labels: {}, data: [] }))
     expect(describeForcedDrain(many)).toMatch(/a\/p9 and 2 more; none of them has data on the host$/)
     expect(describeForcedDrain([])).toBe('')

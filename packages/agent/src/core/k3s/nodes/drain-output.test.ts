@@ -21,7 +21,7 @@ describe('parseDrainOutput', () => {
     })
   })
 
-  it('lists no pods for a plain timeout', () => {
+  it('parseDrainOutput finds no blocked pods when `kubectl drain` only timed out', () => {
     expect(
       parseDrainOutput('error: unable to drain node "two" due to error: global timeout reached: 15s\n'),
     ).toEqual({ blocked: [], withoutController: [] })

@@ -40,7 +40,7 @@ describe('managed Node labels and taints', () => {
     ]).toEqual([true, false])
   })
 
-  it('removes only the labels and taints that Drover manages', () => {
+  it('applying an empty label list removes only the labels and taints that Drover set', () => {
     const bare = applyLabels(labelled, [])
     expect(bare.metadata.labels).toEqual({ 'kubernetes.io/os': 'linux', mine: '1' })
     expect(bare.metadata.annotations).toEqual({})
@@ -59,14 +59,14 @@ describe('managed Node labels and taints', () => {
     expect(other.spec.taints.slice(1)).toEqual([{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }])
   })
 
-  it('keeps a label that a user has changed, even after it leaves the spec', () => {
+  it('a Node label whose value a user changed is kept, even after it is removed from the spec', () => {
     const changed = LabelledNodeSchema.parse(mergePatch(labelled, { metadata: { labels: { tier: 'mine' } } }))
     expect(managedLabelsOf(changed)).toEqual(['disk=ssd', 'dedicated=web:NoSchedule'])
     expect(hasDesiredLabels(changed, { given: GIVEN })).toBe(false)
     expect(applyLabels(changed, []).metadata.labels).toMatchObject({ tier: 'mine' })
   })
 
-  it('removes unrecorded labels and taints that the order lists as gone', () => {
+  it("labels and taints listed in `gone` are removed, even if Drover's annotation lacks them", () => {
     const old = node({ tier: 'web', mine: '1' }, [{ key: 'dedicated', value: 'web', effect: 'NoSchedule' }])
     const gone = ['tier=web', 'dedicated=web:NoSchedule', 'mine=2']
     expect([hasDesiredLabels(old, { given: [] }), hasDesiredLabels(old, { given: [], gone })]).toEqual([
@@ -77,7 +77,7 @@ describe('managed Node labels and taints', () => {
     expect([bare.metadata.labels, bare.spec.taints]).toEqual([{ 'kubernetes.io/os': 'linux', mine: '1' }, []])
   })
 
-  it('treats no labels as managed when the annotation is corrupt', () => {
+  it("no Node label counts as set by Drover when Drover's annotation is corrupt", () => {
     const annotations = { 'drover/given': '["kubernetes.io/os=linux", "no word"]' }
     const corrupted = LabelledNodeSchema.parse(mergePatch(labelled, { metadata: { annotations } }))
     expect(managedLabelsOf(corrupted)).toEqual([])

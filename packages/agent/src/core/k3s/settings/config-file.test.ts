@@ -20,7 +20,7 @@ it.each<[string, readonly string[] | null]>([
   expect(parseK3sConfigFile(`---\n${text}\nnext: 1\n`).map((entry) => entry.values)).toEqual([values, ['1']])
 })
 
-it("replaces a value with a later file's, or appends when the key ends in +", () => {
+it('a key in a later k3s config file replaces the earlier value, or appends if it ends in +', () => {
   expect(mergeK3sConfigFiles(['a: 1\nb: 1\nc: *x', 'a: 2\n"b+": [2]\nc+: 2\nd+: 2'])).toEqual({
     flags: [
       ['a', '2'],

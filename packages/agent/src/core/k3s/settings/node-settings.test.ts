@@ -14,7 +14,7 @@ const node = (args: readonly string[], env: Readonly<Record<string, string>> = {
   })
 
 describe('parseNodeSettings', () => {
-  it('parses flags with and without values from the node-args annotation', () => {
+  it('parseNodeSettings reads k3s flags with and without values from the node-args annotation', () => {
     const args = ['server', '--token', '********', '--disable', 'traefik', '--disable', 'servicelb']
     expect(
       parseNodeSettings(node([...args, '--cluster-init', '--write-kubeconfig-mode=644', '-i', 'a,b'])),
@@ -32,7 +32,7 @@ describe('parseNodeSettings', () => {
     })
   })
 
-  it('merges in environment settings, preferring flags and ignoring unrelated variables', () => {
+  it("a Node's settings include known K3S_ environment variables, but flags take precedence", () => {
     const env = { K3S_URL: 'https://10.0.0.11:6443', K3S_NODE_NAME: 'two', K3S_DEBUG: '', K3S_MINE: 'x' }
     expect(parseNodeSettings(node(['agent', '--node-name', 'one'], env))?.flags).toEqual({
       server: ['https://10.0.0.11:6443'],
@@ -57,21 +57,21 @@ describe('parseNodeSettings', () => {
     ['flags of a newer k3s', ['--new', '--newer', 'a'], { new: ['true'], newer: ['a'] }],
     ['a flag without its value', ['--docker', '--log'], { docker: ['true'] }],
     ['a secret that k3s shows', ['-t=secret'], { token: ['********'] }],
-  ])('parses %s the same way as k3s', (_what, args, flags) => {
+  ])('a node-args annotation with %s is parsed the same way as k3s parses it', (_what, args, flags) => {
     expect(parseNodeSettings(node(['server', ...args]))?.flags).toEqual(flags)
   })
 
-  it('omits the trailing arguments that k3s ignores', () => {
+  it("a Node's settings omit the trailing command-line arguments that k3s ignores", () => {
     const args = ['server', '--debug', 'true', '--disable', 'traefik', '--token', '********']
     const read = parseNodeSettings(node(args), ['true', '--disable=traefik', '--token=x'])
     expect(read?.flags).toEqual({ debug: ['true'] })
   })
 
-  it('ignores server-only variables on an agent node', () => {
+  it("the settings of a k3s agent's Node omit server-only environment variables", () => {
     expect(parseNodeSettings(node(['agent'], { K3S_KUBECONFIG_MODE: '644' }))?.flags).toEqual({})
   })
 
-  it('returns the second address and dual-stack flag of a dual-stack Node', () => {
+  it('the settings of a dual-stack Node include its second IP address and dualStack: true', () => {
     const dual = node(['agent'])
       .replace('"10.0.0.11"}', '"10.0.0.11"},{"type":"InternalIP","address":"fd00::11"}')
       .replace('"status"', '"spec":{"podCIDRs":["10.42.0.0/24","fd42::/64"]},"status"')

@@ -24,7 +24,7 @@ const ONE = {
   learner: false,
 }
 
-it('returns voters and learners in a stable order', () => {
+it('parseEtcdMembers returns voters and learners in the same order, however etcd lists them', () => {
   const wanted = [
     ONE,
     { id: '14335973555231798580', name: 'two-f4edddc2', peer: 'https://10.0.0.12:2380', learner: true },

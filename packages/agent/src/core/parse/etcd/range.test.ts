@@ -20,6 +20,6 @@ it.each<[string, string, ReturnType<typeof parseEtcdRange>]>([
     { count: 0, createRevision: null },
   ],
   ['no JSON', 'Not Found', null],
-])('handles an etcd range response with %s', (_what, text, range) =>
+])('parseEtcdRange returns the key count and create revision, or null if malformed: %s', (_what, text, range) =>
   expect(parseEtcdRange(text)).toEqual(range),
 )

@@ -36,7 +36,7 @@ it("parses a voter's status without rounding its 64-bit ID", () => {
   )
 })
 
-it("parses a learner's status", () => {
+it("parseEtcdStatus reports an etcd learner as a learner, with its leader's ID", () => {
   expect(parseEtcdStatus(status({ isLearner: true, leader: '8245645759233721186' }))).toEqual({
     ...EXPECTED,
     learner: true,
@@ -51,7 +51,7 @@ it.each(['0', undefined])('reports no leader when the leader field is %j', (lead
   })
 })
 
-it('lists members with a NOSPACE alarm only when there is no other error', () => {
+it('an etcd status lists members as full only when NOSPACE alarms are its only errors', () => {
   const alarm = 'memberID:11757004636526054976 alarm:NOSPACE '
   const fullIn = (...errors: readonly string[]): unknown => parseEtcdStatus(status({ errors }))?.space.full
   expect(fullIn(alarm, 'memberID:8245645759233721186 alarm:NOSPACE ')).toEqual([

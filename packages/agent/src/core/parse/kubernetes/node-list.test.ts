@@ -58,7 +58,7 @@ it.each(['', 'Unauthorized', '[]', '{"kind":"Status","code":403}', '{"items":[{}
   },
 )
 
-it('drops or sanitizes Node values that would invalidate the report', () => {
+it('parseNodeList drops Nodes with invalid names, and truncates and sanitizes long values', () => {
   const rows = [
     row('one', 'Ready', '', '', `${'v'.repeat(63)}\u{1F600}`, '10.0.0.11'),
     row('x'.repeat(254), 'Ready'),

@@ -29,6 +29,6 @@ it.each([
   [pod({ reason: 'Evicted', message: 'the node was low on memory' }), 'Evicted: the node was low on memory'],
   [pod({}), null],
   ['ok', null],
-])('derives the not-ready reason from the pod %s', (text, reason) =>
+])("podNotReadyReason gives the reason that a pod isn't ready, or null if none shows, for %s", (text, reason) =>
   expect(podNotReadyReason(text)).toBe(reason),
 )

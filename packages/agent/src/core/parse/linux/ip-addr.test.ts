@@ -37,7 +37,7 @@ describe('parseIpAddr', () => {
     expect(named['wg0']).toMatchObject({ mac: '', kind: 'wireguard', pointToPoint: true })
   })
 
-  it.each(['', ' \n', '[]'])('parses %j as a host without interfaces', (text) => {
+  it.each(['', ' \n', '[]'])('the empty `ip -j addr` output %j parses as no interfaces', (text) => {
     expect(parseIpAddr(text)).toEqual([])
   })
 
@@ -46,7 +46,7 @@ describe('parseIpAddr', () => {
     ['{}', /expected array/],
     ['[1]', /expected object/],
     ['Object "addr" is unknown', /JSON/],
-  ])('throws on the invalid output %j', (text, reason) => {
+  ])('parseIpAddr throws on the invalid `ip -j addr` output %j', (text, reason) => {
     expect(() => parseIpAddr(text)).toThrow(reason)
   })
 })

@@ -18,7 +18,7 @@ it.each([
   expect(findMountOfPath(INFO, path)).toMatchObject(expected)
 })
 
-it('includes both mount options and superblock options', () => {
+it("a mount's parsed options include both its mount options and its superblock options", () => {
   const info = '50 22 0:60 / /usr ro,relatime shared:1 - ext4 /dev/vda2 rw,noexec\n'
   expect(findMountOfPath(info, '/usr/local/bin')?.options).toEqual(['ro', 'relatime', 'rw', 'noexec'])
 })
