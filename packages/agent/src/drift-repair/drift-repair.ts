@@ -2,20 +2,27 @@ import type { OwnFactName, ReportedFacts } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 
-/** The input of a fact reader: a check that also repairs drift, and the number of repairs since startup. */
+/**
+ * What a fact reader is given: `observe` checks the host and repairs any drift, and `repairs` counts the
+ * repairs since startup.
+ */
 export type DriftChecker<Observation> = {
   readonly observe: () => Promise<Observation>
   readonly repairs: () => number
 }
 
 /**
- * Describes persistent host state that an order created and the resident agent maintains. At boot a separate
- * unit restores it, without the agent.
+ * Defines how to detect and repair drift in host state that a step set up, such as firewall rules. The
+ * long-running agent does these repairs. At boot, a separate systemd unit restores the state without the
+ * agent.
  */
 export type DriftRepair<F extends OwnFactName, Observation, Fault extends string> = {
   /** The name used in the log. */
   readonly name: string
-  /** The fact that reports this state to the coordinator. Drift is repaired before each read of it. */
+  /**
+   * The name of the host fact that reports this state to the coordinator. Any drift is repaired before the
+   * fact is read.
+   */
   readonly fact: F
   readonly createFactReader: (
     host: HostReader,
@@ -32,9 +39,12 @@ export type DriftRepair<F extends OwnFactName, Observation, Fault extends string
   readonly logMessages: Readonly<Record<Fault, string>>
   /** True if the operator forbids the repair on this host. */
   readonly isForbidden: (host: HostReader) => Promise<boolean>
-  /** True if drift is repaired even while orders are running. */
+  /** True if drift is repaired even while steps are running on this host. */
   readonly repairsDuringOrders: boolean
-  /** Faults that are still ignored while an order is running, because steps cause them temporarily. */
+  /**
+   * Faults that aren't repaired while a step is running, even with `repairsDuringOrders`, because steps cause
+   * them temporarily.
+   */
   readonly onlyWhenIdle?: readonly Fault[]
   /**
    * Faults that a step may be about to resolve. They are only repaired if a second check soon afterwards

@@ -19,7 +19,10 @@ type TableFault = 'gone' | 'differs' | 'expired'
 type ExternalFault = 'lacking' | 'surplus' | 'unmapped'
 type Fault = TableFault | ExternalFault
 
-/** An operator who vetoes all steps may have removed the rules on purpose. */
+/**
+ * While this file exists, the firewall isn't repaired: an operator who has blocked all changes by Drover may
+ * have removed the rules on purpose.
+ */
 const VETO = absolutePath(DROVER_LAYOUT.veto)
 
 /** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
@@ -59,7 +62,10 @@ const repair = async (host: HostWriter, fault: Fault): Promise<void> => {
 const isSame = (a: RulesetDigests, b: RulesetDigests): boolean =>
   a.rules === b.rules && a.members === b.members
 
-/** Compares the active rules with the committed ones. Staged rules are left to their own rollback timers. */
+/**
+ * Returns how the active firewall rules differ from the committed ones, or null. Nothing is reported while
+ * new rules are staged for a trial, because their rollback timer handles them.
+ */
 export const detectFirewallDrift = (
   state: FirewallState,
   committed: RulesetDigests | null,

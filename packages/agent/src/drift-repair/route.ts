@@ -15,7 +15,10 @@ type RouteObservation = {
   readonly desired: DesiredServiceRoute | null
 }
 
-/** After starting the unit, poll this many times for the route, so that the fact shows the result. */
+/**
+ * How often to poll for the route after starting its unit, so that the next report to the coordinator
+ * includes the route.
+ */
 const MAX_POLLS = 20
 
 const createRoute = async (host: HostWriter): Promise<void> => {
@@ -35,7 +38,10 @@ const removeRoute = async (host: HostWriter, desired: DesiredServiceRoute): Prom
   await host.tools.change('ip', ['link', 'delete', 'dev', FALLBACK_ROUTE.link])
 }
 
-/** Keeps the default route from route.keep present exactly while the host has none of its own. */
+/**
+ * Adds Drover's fallback default route (set up by the route.keep step) when the host has no default route,
+ * and removes it when the host has one.
+ */
 export const routeDriftRepair: DriftRepair<'route', RouteObservation, RouteFault> = {
   name: "Drover's default route",
   fact: 'route',

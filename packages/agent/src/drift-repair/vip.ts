@@ -10,7 +10,7 @@ type VipObservation = { readonly fact: ReportedFacts['vip']; readonly left: stri
 
 const hasVipManager = async (host: HostReader): Promise<boolean> =>
   (await readVipMarker(host)) !== null ||
-  // On a busy host there may be too many sockets to list.
+  // A busy host may have too many sockets to list. In that case, assume that kube-vip is running.
   readOpenPorts(host).then(
     (ports) => ports.has(VIP_SETTINGS.metricsPort),
     () => true,

@@ -6,7 +6,7 @@ import type { DriftRepair } from './drift-repair.ts'
 /** Dependencies of a drift watcher. */
 export type DriftWatchOptions = {
   readonly host: HostWriter
-  /** True while no order is queued or running. */
+  /** True while no step is queued or running on this host. */
   readonly isAtRest: () => boolean
   /** Starts a long-running, read-only program. Returns a function that stops it. */
   readonly monitor: (
@@ -19,7 +19,7 @@ export type DriftWatchOptions = {
   readonly schedule?: (check: () => void, ms: number) => () => void
 }
 
-/** A running drift watcher: the reader of its fact, and a function that stops it. */
+/** A running drift watcher. `read` repairs any drift and returns the host fact named by `fact`. */
 export type DriftWatcher = {
   readonly fact: OwnFactName
   readonly read: () => Promise<ReportedFacts[OwnFactName]>
@@ -68,7 +68,7 @@ export const watchDrift =
       } else if (unfollow === null && !stopped && definition.monitor !== undefined) {
         const { tool, args } = definition.monitor
         unfollow = follow(tool, args, { onOutput: checkNow, onEnd: () => (unfollow = null) })
-        scheduleCheck(0) // The monitor misses changes made between this check and its start.
+        scheduleCheck(0) // Check again, because the monitor program misses changes made before it has started.
       }
     }
     const mayRepair = async (fault: Fault): Promise<boolean> => {

@@ -33,9 +33,9 @@ type ConnectionLoop<M extends LinkMessageSchemas> = {
 }
 
 /**
- * Maintains a session with the coordinator for the life of the process, reconnecting as needed. Losing the
- * session relaxes no check and reuses no token. Only the pin and key from the join command, and successors
- * signed by that key, are trusted.
+ * Maintains a session with the coordinator for the life of the process, reconnecting as needed. A reconnect
+ * makes all the same checks and never reuses the join token. It trusts only the TLS pin and key from the join
+ * command, or replacements signed by that key.
  */
 export const connect = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
   const times: LinkTimeouts = { ...DEFAULT_LINK_TIMEOUTS, ...options.times }

@@ -84,8 +84,8 @@ const isIdentityMismatch = (result: HandshakeResult): boolean => {
 }
 
 /**
- * Fetches the coordinator's signed key succession, in case it rotated its keys while this host was offline.
- * Returns true if the known keys changed.
+ * Fetches the coordinator's signed list of key changes, in case it rotated its keys while this host was
+ * offline. Returns true if the trusted keys changed.
  */
 const followKeyRotation = async <M extends LinkMessageSchemas>(
   { coordinator, times }: LinkOptions<M>,

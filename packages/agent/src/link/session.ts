@@ -113,7 +113,10 @@ const send = async <M extends LinkMessageSchemas>(
   })
 }
 
-/** Frames are sealed at write time, because sequence numbers must arrive in order. */
+/**
+ * Signs each frame only when it is written, because the signing assigns its sequence number and those must
+ * arrive in order.
+ */
 const write = async <M extends LinkMessageSchemas>(
   running: SessionState<M>,
   frame: FrameContent,

@@ -13,13 +13,16 @@ export type LinkCoordinator = {
   readonly key: VerifyKey
   proxies?: () => ProxySettings
   /**
-   * Applies the coordinator's signed key succession and returns true if `pin` changed. If omitted, the pin
-   * never changes.
+   * Applies the coordinator's signed list of key changes and returns true if `pin` changed. If omitted, the
+   * pin never changes.
    */
   applySuccession?: (succession: readonly string[]) => boolean
 }
 
-/** The host's own keys: it signs with `node`; secrets for it are sealed to `sealPub` (raw X25519). */
+/**
+ * The host's own keys: `node` signs its messages, and the coordinator encrypts secrets for it with `sealPub`
+ * (a raw X25519 public key).
+ */
 export type LinkKeys = { node: SigningKey; sealPub: Uint8Array }
 
 /** The parts of an ACCEPT message that the agent persists. */
@@ -34,8 +37,8 @@ export type AcceptedEnrolment = {
 /** The connection state that is persisted on disk. */
 export type LinkStore = {
   /**
-   * Returns the enrolment record if there ever was one, otherwise the join token, otherwise null. A failed
-   * session doesn't change it.
+   * Returns the credentials for the handshake: the enrolment record if the host ever enrolled, otherwise the
+   * join token, otherwise null. A failed session doesn't change them.
    */
   entry: () => Promise<HandshakeCredentials | null>
   /** The last good list of the coordinator's URLs from an ACCEPT; empty before the first. */

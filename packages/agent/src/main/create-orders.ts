@@ -9,8 +9,8 @@ import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import { createChildDueJobsQuery } from './spawn-due.ts'
 
 /**
- * The executor's dependencies from the resident process. `program` is the script whose `run-step` command
- * executes an order.
+ * What the step executor and the scheduler need from the agent process. `program` is the script whose
+ * `run-step` command executes one step.
  */
 export type OrdersOptions = {
   readonly host: HostWriter
@@ -48,8 +48,8 @@ const schedulerOf = ({ host, nodeKey, program, log }: OrdersOptions, { fire, tri
 const isFinalReport = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
 
 /**
- * Wires up the executor and the scheduler for the resident process. Each order gets its own journal and runs
- * in a transient systemd unit. Orders come from the coordinator and from the host's own schedules.
+ * Connects the step executor and the scheduler. Steps come from the coordinator and from the host's own
+ * schedules. Each gets its own journal file and runs in a transient systemd unit.
  */
 export const createOrders = (options: OrdersOptions): Orders => {
   const onReport = (report: OrderReport): void => {

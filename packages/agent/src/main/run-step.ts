@@ -8,8 +8,8 @@ import { runJournaledOrder } from '../runner/run-journaled.ts'
 import { AGENT_PATHS } from './paths.ts'
 
 /**
- * The `run-step ORDER-ID ATTEMPT` command: executes one journaled order on this host. Exits with 0 once the
- * result is in the journal.
+ * The `run-step ORDER-ID ATTEMPT` command: executes one step that is stored in this host's journal. Exits
+ * with 0 once the result is written to the journal.
  */
 export const runStepCommand = async (args: readonly string[]): Promise<number> => {
   const id = parseJournalName(`${args[0] ?? ''}-${args[1] ?? ''}.jnl`)

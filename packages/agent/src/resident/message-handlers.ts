@@ -49,7 +49,7 @@ export const createMessageHandlers = ({
   }
   return {
     order: (body) => {
-      paths.close() // The order may start k3s, which needs these ports.
+      paths.close() // Close the network test listeners first, because the step may start k3s, which needs their ports.
       return orders.submit(body)
     },
     observe: async (body) => facts.observe(body),
@@ -60,7 +60,8 @@ export const createMessageHandlers = ({
     'paths.listen': (body) =>
       respond('paths.listening', asSingleChunk(paths.listen(body, orders.open() === 0))),
     'paths.probe': (body) => respond('paths.probed', asSingleChunk(paths.probe(body))),
-    // A full disk is no reason to end the session.
+    // A failure to store the audit log hash, such as a full disk, is only logged, so that it doesn't end the
+    // session.
     'audit.keep': (head) => heads.keep(head).catch(onError),
     'audit.read': ({ id }) =>
       respond(

@@ -26,7 +26,7 @@ const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }
 const done: OrderReport = { ...id, state: 'done', result: {}, recovered: false, elapsedMs: 1 }
 const order = { order: 'AAAA', signature: 'A'.repeat(86) }
 
-/** A fake executor that keeps orders until they are acknowledged, as the journal does. */
+/** A fake step executor that keeps results until they are acknowledged, as the real journal does. */
 const makeOrders = () => {
   const kept = {
     submitted: [] as unknown[],

@@ -28,16 +28,19 @@ type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 
 /** Dependencies of the long-running agent process. */
 export type ResidentOptions = {
   readonly link: AgentLink
-  /** Returns the facts for HELLO. Called for each connection. */
+  /** Returns the host details for the handshake's HELLO message. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** The sources used to answer the coordinator's queries. */
   readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeadStore }
   /**
-   * Builds the executor. Its reports go to the coordinator, whose clock (ms, null until known) decides
-   * whether an order has expired.
+   * Builds the step executor. It gets a callback that sends its reports to the coordinator, and the
+   * coordinator's clock (ms, null until known) for checking whether a step has expired.
    */
   readonly orders: (parts: ExecutorCallbacks) => Orders
-  /** Builds the facts reader. While no order is open, it may also repair drift in what earlier orders set up. */
+  /**
+   * Builds the reader of the host's facts. The reader may also repair drift in what earlier steps set up;
+   * `isAtRest` tells it that no step is queued or running.
+   */
   readonly facts: (isAtRest: () => boolean) => { readonly read: ReadFacts; readonly stop: () => void }
   readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>
   readonly onLink: (state: LinkState) => void
@@ -45,7 +48,7 @@ export type ResidentOptions = {
   readonly log: (linkRef: string) => void
 }
 
-/** Callbacks that the resident process passes to the executor. */
+/** Callbacks that the agent process passes to the step executor. */
 export type ExecutorCallbacks = {
   readonly onReport: (report: OrderReport) => void
   readonly serverNow: () => number | null
@@ -58,8 +61,8 @@ export type Resident = {
 }
 
 /**
- * Debounce delays for re-reading ports and disk after a step, and addresses after a change. Steps come in
- * series, k3s creates interfaces one by one, and each read costs a process.
+ * Debounce delays for collecting the inventory again: ports and disk after a step, addresses after a network
+ * change. Both events come in bursts, and each collection starts a process.
  */
 const [STATE_DEBOUNCE_MS, NETWORK_DEBOUNCE_MS] = [10_000, 2_000]
 
@@ -73,8 +76,8 @@ const debounce = (ms: number, work: () => void): (() => void) => {
 }
 
 /**
- * Runs the agent: maintains the session, reports facts and inventory, and accepts orders. Losing the
- * coordinator changes nothing on the host.
+ * Runs the agent: stays connected to the coordinator, reports facts and inventory, and accepts steps to run.
+ * Losing the connection changes nothing on the host.
  */
 export const runResident = async (options: ResidentOptions): Promise<Resident> => {
   const parts = assemble(options)
@@ -93,7 +96,10 @@ export const runResident = async (options: ResidentOptions): Promise<Resident> =
   }
 }
 
-/** Components that send before the link exists get LinkClosed, just as they do between sessions. */
+/**
+ * Creates and connects the agent's components. Until the coordinator connection is attached, sending throws
+ * LinkClosed, as it does while disconnected.
+ */
 const assemble = (options: ResidentOptions) => {
   const linkRef: { link: Link | null } = { link: null }
   const send = async <T extends ToCoordinatorName>(

@@ -14,8 +14,8 @@ import { fenceFault, raiseFences, readFences } from './fences.ts'
 import { checkOrderPolicy } from './policy-gate.ts'
 
 /**
- * The coordinator's signing key, or all keys it has had, since orders in flight may carry an older signature.
- * The session that delivers an order always proves the newest key.
+ * The coordinator's signing key, or all keys that it has had, because a step sent before a key rotation
+ * carries the older signature. The connection itself is always authenticated with the newest key.
  */
 export type OrderKeys = VerifyKey | readonly VerifyKey[]
 
@@ -60,8 +60,10 @@ const FENCE_MESSAGES = {
 } as const
 
 /**
- * Validates a verified order: audience, epoch, fence, expiry by the coordinator's clock, kind and params,
- * policy and VETO, and claim. For an accepted order, the fences are raised on disk before this resolves.
+ * Decides whether this host may run a step order whose signature is valid. The order must be for this host
+ * and its cluster, not superseded by a newer order, not expired by the coordinator's clock, of a known kind
+ * with valid params, and allowed by policy.json and the VETO file. An accepted order's sequence counters
+ * (epoch and fence) are saved to disk before this resolves.
  */
 export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Promise<AcceptResult> => {
   const { host, hostId, serverNow } = options

@@ -1,7 +1,7 @@
 import type { AttemptId } from './journal.ts'
 import type { AttemptEntry } from './journal-store.ts'
 
-/** A unique string key for an attempt. */
+/** A unique string key for one attempt at a step: the order's id and the attempt number. */
 export const attemptKey = (id: AttemptId): string => `${id.order}-${String(id.attempt)}`
 
 /** When the order arrived, in ms by the host's clock, or 0 if unknown. */

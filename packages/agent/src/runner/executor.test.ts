@@ -35,7 +35,10 @@ afterEach(() => {
   removeHostRoot(current().root)
 })
 
-/** Runs the child's real code in this process. `die` makes it exit without doing anything. */
+/**
+ * A launcher that runs the step in this process instead of a child process. If `die` returns true, the step
+ * exits without doing anything.
+ */
 const launcher = (starts: AttemptId[], die = (): boolean => false): Launcher => {
   const running = new Set<string>()
   return {

@@ -26,7 +26,10 @@ import { type AttemptQueue, createAttemptQueue } from './queue.ts'
 
 const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)
 
-/** The rollback copies of a failed undo are kept, because the operator may need them. */
+/**
+ * True if a step's rollback copies can be deleted. They are kept if its undo failed, because the operator may
+ * need them.
+ */
 const isSafeToRemove = (entry: AttemptEntry | null): boolean =>
   entry?.state.at === 'ended' &&
   !(entry.state.end.type === 'FAILED' && entry.state.end.undone === 'undo-failed')
@@ -45,7 +48,7 @@ const sweepRollbackCopies = async (
   }
 }
 
-/** Dependencies for accepting and executing orders in the resident process. */
+/** What the agent process needs to accept steps from the coordinator and run them. */
 export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
 
 /**
@@ -58,8 +61,8 @@ export type Executor = {
   /** Accepts a signed order. On resolve it is durable in the journal, or permanently refused. */
   readonly submit: (signed: SignedOrderText) => Promise<void>
   /**
-   * Accepts a job from the host's own schedule. On resolve it is durable in the journal; throws if it
-   * couldn't be written.
+   * Accepts a job from the host's own snapshot schedule. Resolves once the job is durably in the journal, and
+   * throws if it couldn't be written.
    */
   readonly fire: (job: ScheduledJob) => Promise<void>
   /** Returns the journaled attempts of a scheduled job, or null if there are none. */
@@ -74,7 +77,10 @@ export type Executor = {
   readonly stop: () => void
 }
 
-/** The part of the executor that the coordinator session uses. Orders outlive sessions and the process itself. */
+/**
+ * The executor without its methods for scheduled jobs: what the coordinator connection needs to submit steps
+ * and collect results. Submitted steps survive disconnects and agent restarts.
+ */
 export type Orders = Omit<Executor, 'fire' | 'tried'>
 
 const RETAINED_JOURNALS = 200
@@ -206,7 +212,10 @@ const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<vo
   }
 }
 
-/** Reports the state of an order that is already journaled, and queues it if it is still open. */
+/**
+ * Handles a step order that was received before: reports its current state, and queues it if it hasn't
+ * finished.
+ */
 const resumeKnownOrder = (state: ExecutorState, entry: AttemptEntry): void => {
   state.options.onReport(finalReportOf(entry) ?? { ...entry.id, state: 'received' })
   if (isOrderOpen(entry)) state.queue.push(entry.id)
@@ -241,8 +250,8 @@ const nextArrivalTime = (state: ExecutorState): number =>
   Math.max(Date.now(), ...state.book.all().map((entry) => arrivalTimeOf(entry) + 1))
 
 /**
- * An order that couldn't be journaled is never started. The coordinator gets the reason, and the session
- * continues.
+ * Handles a failure to write a step to the journal. The step isn't started, the coordinator is told why, and
+ * the connection stays open.
  */
 const handleJournalFailure = (state: ExecutorState, id: AttemptId, error: unknown): void => {
   const message = error instanceof Error ? error.message : String(error)

@@ -10,14 +10,14 @@ const FencesSchema = z.strictObject({
 })
 
 /**
- * The highest epoch that this host has seen in a valid order, and the highest fence of each resource within
- * that epoch.
+ * The counters that let this host refuse outdated step orders: the highest coordinator start counter seen
+ * (epoch) and, within it, the highest order sequence number (fence) of each resource.
  */
 export type Fences = z.infer<typeof FencesSchema>
 
 /**
- * Reads the fences, defaulting to epoch 0. Throws step.journal if the file is corrupt, because guessing would
- * let old orders in.
+ * Reads the highest order counters that this host has seen, or epoch 0 if there is no file. Throws
+ * step.journal if the file is corrupt, because a guess could let outdated orders run.
  */
 export const readFences = async (host: HostReader): Promise<Fences> => {
   const bytes = await host.files.read(FENCES_FILE)
@@ -30,8 +30,8 @@ export const readFences = async (host: HostReader): Promise<Fences> => {
 }
 
 /**
- * Returns the error code if the order's epoch or fence is lower than one seen before, otherwise null. Fences
- * from an earlier epoch are ignored.
+ * Returns an error code if the order is outdated, otherwise null. It is outdated if it comes from an earlier
+ * coordinator start (epoch), or from the same start with a lower sequence number (fence).
  */
 export const fenceFault = (
   fences: Fences,
@@ -42,8 +42,8 @@ export const fenceFault = (
 }
 
 /**
- * Returns the fences raised to the order's epoch and fence, or the same object if those aren't higher. A
- * higher epoch resets the fences.
+ * Returns the highest counters seen, updated with those of this order, or the same object if they aren't
+ * higher. A later coordinator start (epoch) resets all sequence numbers (fences).
  */
 export const withRaisedFences = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fence'>): Fences => {
   const { resource, value } = fence
@@ -52,11 +52,14 @@ export const withRaisedFences = (seen: Fences, { epoch, fence }: Pick<Order, 'ep
   return { epoch, fences: { ...(isNewEpoch ? {} : seen.fences), [resource]: value } }
 }
 
-/** Writes the fences durably. */
+/** Durably writes the highest order counters that this host has seen. */
 export const writeFences = (host: HostWriter, fences: Fences): Promise<void> =>
   host.files.write(FENCES_FILE, `${JSON.stringify(fences)}\n`, 0o600)
 
-/** Durably records the order's epoch and fence if they are higher than the stored ones. */
+/**
+ * Durably records the order's coordinator start counter (epoch) and sequence number (fence) if they are
+ * higher than the stored ones.
+ */
 export const raiseFences = async (host: HostWriter, order: Pick<Order, 'epoch' | 'fence'>): Promise<void> => {
   const seen = await readFences(host)
   const next = withRaisedFences(seen, order)

@@ -9,14 +9,14 @@ const HEAD_FILE = absolutePath('/var/lib/drover/journal-head.json')
 const HeadSchema = z.strictObject({ count: z.int().min(0), hash: z.string().nullable() })
 
 /**
- * The number of orders this host has ever accepted, and a SHA-256 chain over their bytes. A host that was
- * rolled back shows an older head.
+ * The number of step orders that this host has ever accepted, and a SHA-256 hash chain over them. An older
+ * value reveals a host that was rolled back.
  */
 export type JournalHead = z.infer<typeof HeadSchema>
 
 /**
- * Reads the journal head; the count is 0 before the first order. If the file is corrupt, the count restarts
- * from a higher value.
+ * Reads the count and hash chain of accepted orders; the count is 0 before the first. If the file is corrupt,
+ * the count restarts above any earlier value.
  */
 export const readJournalHead = async (host: HostReader): Promise<JournalHead> => {
   const bytes = await host.files.read(HEAD_FILE)

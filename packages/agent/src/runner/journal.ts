@@ -17,7 +17,10 @@ import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 /** Called before a record is written and after it is durable. Tests use it to simulate power cuts. */
 export type AppendHook = (when: 'before' | 'after', record: JournalRecord) => void
 
-/** The write-ahead log of one attempt of an order. Each record is on disk before the next action starts. */
+/**
+ * The write-ahead log of one attempt at a step on this host. Each record is on disk before the next action
+ * starts.
+ */
 export type Journal = {
   readonly path: string
   readonly records: () => readonly JournalRecord[]
@@ -26,7 +29,7 @@ export type Journal = {
   readonly close: () => void
 }
 
-/** Identifies one attempt of an order. */
+/** Identifies one attempt at a step: the id of its order and the attempt number. */
 export type AttemptId = { readonly order: OrderId; readonly attempt: number }
 
 /** Name of an attempt's journal file. */
@@ -78,7 +81,7 @@ export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = ()
       syncFolderSync(folder)
       return appendTo({ path, fd, hook, end: read.end, records: [...read.records] })
     } catch (error) {
-      closeSync(fd) // Opening is retried for as long as the disk is full, so the descriptor must not leak.
+      closeSync(fd) // The descriptor is closed first so that it doesn't leak: opening is retried for as long as the disk is full.
       throw error
     }
   })

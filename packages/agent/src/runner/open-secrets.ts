@@ -2,8 +2,8 @@ import { DroverError, sealContextOf, STEPS, type TypedOrder } from '@drover/prot
 import { fromBase64Url, fromUtf8, openSealed } from '@drover/protocol/node'
 
 /**
- * Decrypts the sealed secrets that an order's step needs. Throws step.secret if one is missing or wasn't
- * sealed for this host.
+ * Decrypts the secrets that a step needs from its order. Throws step.secret if one is missing or wasn't
+ * encrypted for this host.
  */
 export const openSecrets = async (
   order: TypedOrder,

@@ -3,7 +3,10 @@ import type { AttemptId } from './journal.ts'
 
 /** Callbacks that the queue runs for each attempt. */
 export type AttemptQueueOptions = {
-  /** Resolves when the attempt has a result. Rejects if its state couldn't be determined. */
+  /**
+   * Runs one attempt at a step and resolves when it has a result. Rejects if its state couldn't be
+   * determined.
+   */
   readonly execute: (id: AttemptId) => Promise<void>
   /**
    * Called and awaited after `execute` rejects, before the same attempt is retried. `failures` counts
@@ -15,7 +18,7 @@ export type AttemptQueueOptions = {
   ) => Promise<void>
 }
 
-/** Executes attempts one at a time, in arrival order. */
+/** Runs this host's step attempts one at a time, in arrival order. */
 export type AttemptQueue = {
   /** Queues an attempt unless it is already queued or running. */
   readonly push: (id: AttemptId) => void

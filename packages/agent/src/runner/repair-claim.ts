@@ -7,7 +7,9 @@ import type { FenceRepairSources } from './repair-fences.ts'
 
 const CLAIMING_STEP_KINDS: readonly string[] = ['k3s.adopt', 'k3s.config', 'k3s.restore', 'k3s.set-aside']
 
-/** Returns the claim that an order writes, or null if its step doesn't change the claim. */
+/**
+ * Returns the cluster membership record (claim) that a step writes, or null if the step doesn't change it.
+ */
 const claimSetBy = ({ kind, params }: Order): Claim | null => {
   const { claim, ...own } = params as { readonly claim?: unknown } & Readonly<Record<string, unknown>>
   const { cluster, incarnation, seed } = own
@@ -16,8 +18,8 @@ const claimSetBy = ({ kind, params }: Order): Claim | null => {
 }
 
 /**
- * Rebuilds a corrupt claim from the last successful order that wrote one. A host with a corrupt claim refuses
- * all orders.
+ * Rebuilds a corrupt cluster membership record (claim.json) from the last successful step that wrote it.
+ * While it is corrupt, the host refuses every step.
  */
 export const repairClaim = async (
   host: HostWriter,

@@ -4,7 +4,10 @@ import { type OrderKeys, verifyOrder } from './accept-order.ts'
 import { withRaisedFences, readFences, writeFences } from './fences.ts'
 import type { JournalStore } from './journal-store.ts'
 
-/** The journaled orders, the keys that signed them, the epoch of the last session, and a logger. */
+/**
+ * What is needed to rebuild fences.json: the step journals, the keys that signed their orders, the
+ * coordinator's start counter (epoch) at the last connection, and a logger.
+ */
 export type FenceRepairSources = {
   readonly book: Pick<JournalStore, 'all'>
   readonly coordinator: OrderKeys
@@ -13,8 +16,8 @@ export type FenceRepairSources = {
 }
 
 /**
- * Rebuilds a corrupt fences file from the host's journaled orders and the epoch of its last session, so that
- * older orders are still refused.
+ * Rebuilds fences.json, the counters that let this host refuse outdated orders, if it is corrupt. Uses the
+ * orders in the step journals and the coordinator's start counter (epoch) at the last connection.
  */
 export const repairFences = async (host: HostWriter, sources: FenceRepairSources): Promise<void> => {
   try {

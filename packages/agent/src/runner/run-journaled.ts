@@ -79,7 +79,7 @@ export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptio
       progress: (progress) => writeProgress(dir, { ...id, state: 'progress', ...progress }, id),
       ...(options.clock === undefined ? {} : { clock: options.clock }),
     })
-    const undoFailed = end.type === 'FAILED' && end.undone === 'undo-failed' // The operator may need the rollback copies then.
+    const undoFailed = end.type === 'FAILED' && end.undone === 'undo-failed' // Delete the step's rollback copies, unless the undo failed and the operator may need them.
     if (!undoFailed) await host.files.removeTree(undoDirOf(order)).catch(() => undefined)
     return end
   } finally {
@@ -87,7 +87,10 @@ export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptio
   }
 }
 
-/** Writes the latest progress next to the journal for the resident process. Losing it is harmless. */
+/**
+ * Writes the step's latest progress to a file next to its journal, for the agent process to read. Losing it
+ * is harmless.
+ */
 const writeProgress = (dir: string, report: OrderReport, id: AttemptId): void => {
   const path = progressPath(dir, id)
   try {

@@ -45,7 +45,10 @@ type StepParts = {
    */
   readonly host: (signal: AbortSignal) => HostWriter
   readonly journal: Journal
-  /** Re-reads policy and VETO. Returns why changes are denied now, or null. */
+  /**
+   * Reads the host's policy and VETO files again. Returns why the step may not change the host now, or null
+   * if it may.
+   */
   readonly denial: () => Promise<PolicyDenial | null>
   readonly secrets: () => Promise<Readonly<Record<string, string>>>
   readonly settings: AgentSettings
@@ -149,7 +152,10 @@ const perform = async (
   }
 }
 
-/** A failure before the first change ends the step. After that, the host is rolled back first. */
+/**
+ * Returns the journal record for a failure: FAILED if the step hasn't changed the host yet, otherwise
+ * UNDOING, which starts the rollback.
+ */
 const failureRecord = (running: StepRun, failure: StepFailure, state: StepState): JournalRecord => {
   const begun =
     state.at === 'applying' || state.at === 'applied' || (state.at === 'checked' && state.before !== null)

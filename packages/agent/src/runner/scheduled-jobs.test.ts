@@ -47,7 +47,7 @@ afterEach(() => {
   removeHostRoot(current().root)
 })
 
-/** Runs the child's real code in this process, once `wait` resolves. */
+/** An executor that runs each step in this process instead of a child process, once `wait` resolves. */
 const executorOf = (wait: Promise<unknown> = Promise.resolve()): Executor => {
   const { root, reports, starts, troubles, open } = current()
   const running = new Set<string>()

@@ -25,8 +25,8 @@ export type ScheduledJobOptions = {
 }
 
 /**
- * Failed jobs are retried. A job that succeeded or has an unreadable journal is not, nor is a refused
- * snapshot, because the refusal was deliberate.
+ * The max attempts for each kind of scheduled job. A failed job is retried. A job that succeeded or has an
+ * unreadable journal isn't, nor is a snapshot that the host's policy refused.
  */
 const MAX_ATTEMPTS: Readonly<Record<ScheduledJob['what'], number>> = {
   sched: MAX_JOB_ATTEMPTS,
@@ -62,14 +62,17 @@ export const jobAttemptsOf = (book: JournalStore, job: ScheduledJob): JobAttempt
   return last === null ? null : { attempts: last.id.attempt, failed: hasFailed(last) }
 }
 
-/** Detected from disk, because the cluster may have migrated to etcd since its schedules were set. */
+/**
+ * Detects the datastore type from the disk, because the cluster may have migrated to etcd since its schedules
+ * were set.
+ */
 const detectDatastore = async (host: HostWriter): Promise<Datastore> =>
   (await host.files.has(DATASTORE_PATHS.member)) ? 'etcd' : 'sqlite'
 
 /**
- * Journals a scheduled job like an order from the coordinator, but unsigned, since only this process calls it
- * and network input never gets here. Policy and VETO apply as for any order. Returns the attempt to execute,
- * or null if the job is already journaled or was refused.
+ * Writes a scheduled job to the journal so that it runs like a step from the coordinator. It needs no
+ * signature, because it never comes from the network, but the host's policy and VETO files still apply.
+ * Returns the attempt to run, or null if the job is already in the journal or was refused.
  */
 export const journalScheduledJob = async (
   job: ScheduledJob,

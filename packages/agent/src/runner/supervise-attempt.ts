@@ -28,7 +28,7 @@ export type SupervisorOptions = {
   readonly hook?: AppendHook
 }
 
-/** The context for supervising attempts: options, journals and the stop flag. */
+/** What is needed to launch and monitor a step's process: options, the journals and the stop flag. */
 export type Supervisor = {
   readonly options: SupervisorOptions
   readonly book: JournalStore
@@ -118,7 +118,10 @@ const stepTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number => {
   }
 }
 
-/** An order that no longer verifies also gets a child, which fails it with the reason. */
+/**
+ * The time limit of a step's systemd unit: the step's own timeout plus time for an undo. If the order's
+ * signature no longer verifies, the process is still started, so that it fails the step with the reason.
+ */
 const unitTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number =>
   stepTimeoutMs(supervisor, entry) + UNDO_TIMEOUT_MS + 30_000
 

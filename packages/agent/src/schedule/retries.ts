@@ -12,7 +12,7 @@ export type JobRetryOptions = {
 
 /** Tracks failed scheduled jobs that are waiting for a retry. */
 export type JobRetries = {
-  /** Notes that a job has failed, so that the next poll reads the journals. */
+  /** Records that a job has failed, so that the next poll looks in the journals for jobs to retry. */
   readonly failed: () => void
   /**
    * Retries the jobs that are due at `now` (ms). `fired` returns the scheduled time of each schedule's last
@@ -21,7 +21,10 @@ export type JobRetries = {
   readonly poll: (now: Time, fired: () => Promise<Readonly<Record<string, Time>>>) => Promise<void>
 }
 
-/** The first poll checks every schedule, because an earlier process may have left a failed job. */
+/**
+ * Creates the tracker that retries failed scheduled jobs. Its first poll checks every schedule, because a job
+ * may have failed before the agent restarted.
+ */
 export const createJobRetries = ({ tried, fire, isDeferred: isPutOff }: JobRetryOptions): JobRetries => {
   const waiting = new Map<string, PendingRetry>()
   let needsCheck = true

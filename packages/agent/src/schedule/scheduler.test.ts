@@ -49,7 +49,7 @@ const current = (): Fixture => {
   return shared.now
 }
 
-/** Runs the child process's logic in this process. */
+/** Computes the due jobs in this process. The real scheduler starts a child process for that. */
 const fakeQueryDue = (fixture: Fixture) => async (): Promise<DueJobs> => {
   fixture.asked += 1
   const file = await readSchedules(fakeHostAt(fixture.root))

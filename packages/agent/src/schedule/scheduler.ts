@@ -24,14 +24,14 @@ import { readSchedules, SCHEDULES_FILE, type ScheduleFile } from './schedule-fil
 import { nextCleanupJob } from './cleanup-job.ts'
 
 /**
- * After a step has run into a damaged snapshot, checks all snapshots and marks the damaged ones. They are no
- * longer reported, so a restore falls back to the coordinator's copy or to another server.
+ * After a step has failed on a damaged snapshot, checks all snapshots and marks the damaged ones. Marked
+ * snapshots are no longer reported, so a restore uses the coordinator's backup or another server's snapshot.
  */
 const markDamagedSnapshots = async (host: HostWriter, report: OrderReport): Promise<void> => {
   if (report.state !== 'failed' || report.code !== 'snapshot.damaged') return
   for (const snapshot of await readSnapshots(host)) {
     if (await isSnapshotIntact(host, snapshot)) continue
-    // A step may have removed or replaced it while it was being read.
+    // Mark it only if it is still the same snapshot: a step may have removed or replaced it during the check.
     if ((await readSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256)
       await host.files.write(snapshotDamageMarker(snapshot.name), '', 0o600)
   }
@@ -57,8 +57,8 @@ export type SchedulerOptions = {
 export type Scheduler = {
   readonly start: () => void
   /**
-   * Polls immediately after an order ends. Prunes old snapshots after a successful job, and schedules a retry
-   * after a failed one.
+   * Call this when a step ends. The scheduler polls immediately, prunes old snapshots after a successful
+   * scheduled job, and arranges a retry after a failed one.
    */
   readonly onOrderEnded: (report: OrderReport) => void
   readonly stop: () => void
@@ -165,7 +165,10 @@ const lastRunTimesOf = async (host: HostWriter): Promise<Readonly<Record<string,
   )
 }
 
-/** Spawns the child only if the file changed, the clock went back or a job is due. */
+/**
+ * Submits the jobs that are due. Computing them starts a child process, so it is only done if the schedule
+ * file changed, the clock went back or the next job's time has come.
+ */
 const runJobsIfDue = async (options: SchedulerOptions, state: SchedulerState): Promise<void> => {
   const { host } = options
   const stat = await host.files.stat(SCHEDULES_FILE)
@@ -192,8 +195,8 @@ const schedulesOf = async (host: HostWriter): Promise<ScheduleFile | null> => {
 }
 
 /**
- * A job is journaled before it is recorded as run. After a crash in between it is due again, and the journal
- * prevents a second run.
+ * Submits each due job and then records it as run. After a crash between the two, the job is due again, but
+ * its journal prevents a second run.
  */
 const submitDueJobs = async (options: SchedulerOptions, state: SchedulerState): Promise<Time | null> => {
   const { fire, pass, nextAt } = await options.queryDue()
@@ -221,8 +224,9 @@ const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: Scheduler
 }
 
 /**
- * After a successful job, prunes its schedule's older snapshots. After that or any coordinator order, also
- * removes old pre-change snapshots and rollback copies.
+ * Deletes old snapshots after a successful step. A scheduled snapshot prunes the older ones of its schedule.
+ * It, or any step from the coordinator, also cleans up old rollback copies and old snapshots taken before
+ * changes.
  */
 const removeOldSnapshots = async (options: SchedulerOptions, ended: ScheduledJob | null): Promise<void> => {
   if (ended?.what === 'sched') await prune(options, ended)

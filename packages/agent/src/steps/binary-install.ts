@@ -52,8 +52,8 @@ const missingImages = async (
 }
 
 /**
- * Skips hashing a file that is unchanged since it was recorded with another hash. A file that seems to match
- * is always hashed.
+ * True if the file is the requested k3s binary. To save time, it isn't hashed if the install record shows
+ * that it is unchanged and has another hash. A file that seems to match is always hashed.
  */
 const isRequestedBinary = async (
   host: HostReader,
@@ -126,7 +126,10 @@ const verifyRunnable = async (host: HostReader, path: AbsolutePath, version: str
   throw new DroverError('binary.unrunnable', message, { evidence })
 }
 
-/** Records what is installed or about to be. The file's size and mtime survive the rename. */
+/**
+ * Writes the install record for a k3s binary that is installed or about to be renamed into place. The
+ * recorded size and mtime stay valid after that rename.
+ */
 const writeInstallRecord = async (
   host: HostWriter,
   { params }: Context,
@@ -155,8 +158,8 @@ const findInstalled = async (host: HostReader, context: Context): Promise<Absolu
 }
 
 /**
- * If k3s has already been started, the new binary is staged until its planned restart. Until then systemd, a
- * reboot or a crash starts the old one, so that no node upgrades out of order.
+ * Returns where to put the new binary. If k3s has ever been started, that is a staging path until the planned
+ * restart, so that a reboot or crash still starts the old version and no node upgrades out of turn.
  */
 const installTarget = async (host: HostReader): Promise<AbsolutePath> =>
   (await host.files.has(HOST_PATHS.started)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
@@ -181,8 +184,8 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
     await host.files.setMode(INCOMING, 0o755)
     await verifyRunnable(host, INCOMING, params.version)
     if (await host.files.has(HOST_PATHS.binary)) await host.files.duplicate(HOST_PATHS.binary, PREVIOUS)
-    // Write the record first: a k3s binary without one counts as foreign, and facts may be read between any
-    // two changes.
+    // Write the install record before the rename. The host's state may be reported at any moment, and a k3s
+    // binary without a record counts as not installed by Drover.
     await writeInstallRecord(host, context, { file: INCOMING })
     await host.files.rename(INCOMING, await installTarget(host))
     return bytes
@@ -242,7 +245,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ bytes: numbe
   const links = await makeLinks(host)
   const images = Object.fromEntries(params.images.map((image) => [image.name, image.sha256]))
   await unpack(host, context)
-  // Written last, so that its presence means that the installation is complete.
+  // Write the full install record last, because it marks the installation as complete.
   await writeInstallRecord(host, context, { file: await latestBinaryPath(host), links, images })
   return { bytes: (binary ?? 0) + bytes, fetched: binary !== null || bytes > 0 }
 }

@@ -46,7 +46,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     : blocked('etcd.remove', message)
 }
 
-/** etcd refuses a removal for some seconds after a member has come back, as it does a promotion. */
+/**
+ * How long to keep retrying. etcd refuses to remove a member for some seconds after any member has
+ * reconnected.
+ */
 const REMOVE_TIMEOUT_MS = 60_000
 const POLL_INTERVAL_MS = 500
 

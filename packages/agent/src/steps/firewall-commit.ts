@@ -43,7 +43,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 const MAX_POLLS = 100
 
 const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) => {
-  // systemd starts the unit asynchronously.
+  // Poll until the rules are permanent, because systemd starts the firewall unit asynchronously.
   const { digests, said } = await poll(
     host,
     {

@@ -22,7 +22,10 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
     : { is: 'needed', said: 'the rules let other members in' }
 }
 
-/** Adds and removes member addresses in the firewall's sets one by one, without changing the rules. */
+/**
+ * Updates the cluster host addresses that the firewall lets in, by adding and removing single entries of its
+ * sets. The rules don't change.
+ */
 export const firewallMembers: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,

@@ -35,7 +35,10 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 
 type Context = StepContext<'k3s.adopt'>
 
-/** The first server reads the tokens from its own disk. All other hosts get them from the order. */
+/**
+ * Returns the cluster's tokens. The first server reads them from its own disk; every other host receives them
+ * from the coordinator with this step.
+ */
 const tokensFor = async (host: HostReader, { params, secrets }: Context): Promise<ClusterTokens> => {
   const own = params.role === 'server' ? await readClusterTokens(host) : null
   if (!params.tells)
@@ -160,8 +163,9 @@ const recordStart = async (host: HostWriter, { order, params }: Context): Promis
 }
 
 /**
- * An adopted cluster counts its restores from the start. A later restore would take a `db.before-N` from
- * before a release for its own rollback copy, and delete the current data instead of setting it aside.
+ * Renames `db.before-N` directories left from when Drover last managed this cluster. Adoption restarts the
+ * numbering of restores, so a later restore would mistake one for its own rollback copy and delete the
+ * current data instead of saving it.
  */
 const renameOldRollbackCopies = async (host: HostWriter, { order }: Context): Promise<void> => {
   for (const { name } of await readRollbackCopies(host, Infinity))
@@ -173,7 +177,7 @@ const renameOldRollbackCopies = async (host: HostWriter, { order }: Context): Pr
 
 /**
  * Writes Drover's files before removing the old ones, so that k3s finds every setting if it starts in
- * between. The claim is written last.
+ * between. The host's cluster membership record (claim) is written last.
  */
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   const files = await outdatedFiles(host, context)
@@ -185,7 +189,8 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearOriginalConfig(host, role)
   await renameOldRollbackCopies(host, context)
-  // A file left by an earlier adoption would override the spec.
+  // If no settings need to be kept outside the spec, delete the file for them: one left by an earlier
+  // adoption would override the spec.
   if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
   await host.units.reload()
   await recordStart(host, context)

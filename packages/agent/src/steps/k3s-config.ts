@@ -87,9 +87,9 @@ const findForeignFiles = async (host: HostReader): Promise<readonly string[]> =>
 }
 
 /**
- * Returns why the order conflicts with the host's claim, or null. A host may only take over as first server
- * of an incarnation if it is already a member, because it then has the data and won't initialize a new
- * cluster.
+ * Returns why the step conflicts with the host's cluster membership record (claim), or null. A host may only
+ * replace the cluster's first server if k3s has already run on it, because it then has the data and won't
+ * initialize a new cluster.
  */
 const claimConflict = async (host: HostReader, { order, params }: Context): Promise<string | null> => {
   const claim = await readClaimFile(host)
@@ -126,8 +126,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 /**
- * A k3s agent reads its token once and keeps looking for a server with the CA named in it. If it hasn't found
- * one yet, it is restarted to pick up the new token.
+ * Restarts a k3s agent that is still trying to join, so that it picks up the new token. It reads its token
+ * only once, and would keep looking for a server with the CA in the old one.
  */
 const restartJoiningAgent = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
   if (role === 'agent' && (await host.units.state(k3sUnitOf(role))).active === 'activating')
@@ -135,8 +135,9 @@ const restartJoiningAgent = async (host: HostWriter, { params: { role } }: Conte
 }
 
 /**
- * A server that was started with an older token than the datastore's rejects its own token list from then on,
- * even with the right token. Once the list is deleted, it uses the datastore's.
+ * Deletes k3s's local token list when a server that is still starting gets a new token. A server once started
+ * with an outdated token keeps rejecting that list, even with the right token. Without the list, it uses the
+ * one in the datastore.
  */
 const resetStaleTokenList = async (
   host: HostWriter,
@@ -149,8 +150,9 @@ const resetStaleTokenList = async (
 }
 
 /**
- * Older Drover agents included labels and taints in the settings digest recorded at k3s's last start. Updates
- * that digest while it still matches, or k3s would appear to need a restart.
+ * Converts the settings hash recorded at k3s's last start from the format of older Drover agents, which
+ * included labels and taints. Otherwise k3s would appear to need a restart. It is only converted while it
+ * still matches the settings.
  */
 const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
   const started = await readStartedMarker(host)
@@ -180,7 +182,10 @@ const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
 
-/** Writes the k3s config drop-in, token files, unit, scripts and the claim. Starts nothing. */
+/**
+ * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record (claim).
+ * Starts nothing.
+ */
 export const k3sConfig: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,

@@ -12,13 +12,16 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 
 type Context = StepContext<'k3s.release'>
 
-/** Drover's files that k3s still needs after the release, with their new names. */
+/** Drover's files that k3s still needs once Drover stops managing it, with their new names. */
 const RENAMED_FILES: readonly (readonly [from: string, to: string])[] = [
   [K3S_LAYOUT.serverToken, K3S_LAYOUT.releasedServerToken],
   [K3S_LAYOUT.agentToken, K3S_LAYOUT.releasedAgentToken],
   [DROVER_LAYOUT.sysctlFile, '/etc/sysctl.d/90-kubelet.conf'],
 ]
-/** Drover's own records about k3s. Snapshots stay, and so does a default route, without which k3s can't start. */
+/**
+ * The files deleted when Drover stops managing k3s. Snapshots aren't among them, nor is Drover's default
+ * route, without which k3s can't start.
+ */
 const REMOVED_FILES: readonly string[] = [
   K3S_LAYOUT.dropIn,
   ...K3S_MARKER_FILES,
@@ -63,8 +66,8 @@ const pathsOf = async (host: HostReader, role: Role): Promise<readonly AbsoluteP
 ]
 
 /**
- * Writes the new files first, so that k3s finds its settings whenever it starts. The claim is removed last,
- * because its absence means that the step is complete.
+ * Writes the new files first, so that k3s finds its settings whenever it starts. The host's cluster
+ * membership record (claim) is removed last, because its absence marks the step as complete.
  */
 const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: string[] }> => {
   const { role } = params

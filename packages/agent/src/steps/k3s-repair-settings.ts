@@ -37,8 +37,8 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 }
 
 /**
- * Restores damaged keys of 60-adopted.yaml from before-drover. A crash-looping k3s then recovers
- * automatically.
+ * Repairs damaged k3s settings in 60-adopted.yaml, using the original config that adoption saved in the
+ * before-drover directory. A crash-looping k3s then recovers by itself.
  */
 export const k3sRepairSettings: StepModule<'k3s.repair-settings'> = {
   kind: 'k3s.repair-settings',

@@ -42,7 +42,11 @@ const UNIT = k3sUnitOf('server')
 /** The directory that keeps the data from before the restore. */
 const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
 
-/** The claim is written last, so if it already has the new incarnation, the snapshot is in place. */
+/**
+ * Checks that this host is the cluster's first server, and whether the restore has already happened: its
+ * membership record (claim) gets the new restore generation only once the snapshot is in place. Null if the
+ * restore is still to do.
+ */
 const checkClaim = async (host: HostReader, context: Context): Promise<StepCheckResult | null> => {
   const { params, order } = context
   const claim = await matchClaimOrEarlier(host, params)
@@ -59,7 +63,10 @@ const checkClaim = async (host: HostReader, context: Context): Promise<StepCheck
 
 const orNone = (text: string): string => (text === '' ? 'none' : text)
 
-/** A snapshot of unknown version can't be compared, so any installed k3s may read it. */
+/**
+ * True if the snapshot was taken by a newer k3s than the installed one, or none is installed. A snapshot of
+ * unknown version is accepted.
+ */
 const isNewer = (taken: string, installed: string): boolean =>
   installed === '' || (/^v\d/.test(taken) && compareVersions(taken, installed) > 0)
 
@@ -134,7 +141,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     : { is: 'needed', said: 'the snapshot is complete and fits' }
 }
 
-/** A claim with the new incarnation means that the restored data is in place. */
+/**
+ * True if the host's membership record (claim) has the new restore generation, which means that the restored
+ * data is in place.
+ */
 const hasNewClaim = async (host: HostReader, { params }: Context): Promise<boolean> =>
   typeof (await matchClaim(host, params)) !== 'string'
 
@@ -143,8 +153,8 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   if (!(await hasNewClaim(host, context))) {
     if (datastore === 'etcd') await restoreEtcdSnapshot(host, context)
     else await restoreSqliteSnapshot(host, context)
-    // The restored data is from a cluster that has run, so it must not be mistaken for an interrupted first
-    // start.
+    // Record that k3s has run here, so that the restored data isn't mistaken for the remains of an
+    // interrupted first start.
     if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
     await writeClaim(host, { cluster, incarnation, seed })
   }

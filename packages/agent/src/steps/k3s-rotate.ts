@@ -46,7 +46,10 @@ const isDatastoreTokenNewer = ({ params }: Context, error: unknown): boolean =>
   error.code === 'k3s.token' &&
   /different token/.test(error.evidence)
 
-/** Only new log lines count, because k3s retries every few seconds. */
+/**
+ * Waits until k3s is up. Errors logged before now are ignored, because k3s retries every few seconds and logs
+ * a lasting one again.
+ */
 const waitUntilUp = async (host: HostWriter, context: Context): Promise<void> => {
   const { cursor } = await host.units.log(UNIT, '')
   const { restarts } = await host.units.state(UNIT)
@@ -56,8 +59,8 @@ const waitUntilUp = async (host: HostWriter, context: Context): Promise<void> =>
 const MAX_RECOVERY_ATTEMPTS = 3
 
 /**
- * After a power cut during an earlier attempt, k3s may reject several files on this disk in turn. Each
- * failure is repaired and the start retried.
+ * Waits until k3s is up, repairing what an interrupted rotation left behind. k3s may reject several local
+ * credential files, one per start, so each is repaired and the start retried.
  */
 const ensureRunning = async (host: HostWriter, context: Context, attempts = 0): Promise<void> => {
   try {
@@ -105,7 +108,7 @@ export const k3sRotate: StepModule<'k3s.rotate'> = {
         : (await readCredentialsMarker(host)).earlier
     if (what === 'ca') await rotateCa(host, to)
     if (what === 'encryption-keys') await advanceEncryptionKeyRotation(host, context, to)
-    // Written last, because it marks the rotation as complete.
+    // Record the credential's new generation last, because that marks the rotation as complete.
     const { held } = await readCredentialsMarker(host)
     await host.files.write(
       HOST_PATHS.held,

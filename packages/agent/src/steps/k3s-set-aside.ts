@@ -35,7 +35,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     : { is: 'needed', said: `this host has generation ${String(claim.incarnation)} of the cluster data` }
 }
 
-/** If k3s created new data after the old data was moved away, the new data is kept next to it. */
+/**
+ * Moves the datastore to the rollback directory. If that already exists, k3s has created new data since an
+ * earlier move, and this goes to a second directory.
+ */
 const moveData = async (host: HostWriter, context: Context): Promise<void> => {
   if (!(await host.files.has(DATASTORE_PATHS.folder))) return
   const isTaken = await host.files.has(rollbackDirOf(context))
@@ -51,7 +54,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   await stopAndDisableServer(host)
   await moveData(host, context)
   await stashBootstrapFiles(host, rollbackDirOf(context))
-  // The server was never a member of the new incarnation, so it joins as a new one.
+  // Remove the record that k3s has run here, so that this server joins the restored cluster as a new member.
   await host.files.remove(HOST_PATHS.wasActive)
   await writeClaim(host, { cluster, incarnation, seed })
   return null
@@ -71,8 +74,9 @@ const rollBackData = async (host: HostWriter, context: Context): Promise<void> =
 }
 
 /**
- * Stops a server and moves its data from the previous incarnation away. Undo may safely return it to the old
- * cluster, because the new first server isn't started until every reachable server has finished this step.
+ * During a restore, stops a server other than the first and moves its old data away. Undo can safely restart
+ * it on that data, because the restored server isn't started until every reachable server has finished this
+ * step.
  */
 export const k3sSetAside: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',

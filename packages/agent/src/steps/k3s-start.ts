@@ -124,7 +124,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
       ? { is: 'satisfied', said: 'it is running with these settings' }
       : { is: 'partial', said: `it is ${unit.active}` }
   if (isUnitRunning(unit)) return checkRestart(host, context)
-  // A restart was requested before a crash, so the ports still belong to k3s itself.
+  // Skip the port check while k3s is stopping, as after an interrupted restart: k3s itself still holds the
+  // ports.
   if (unit.active === 'deactivating') return { is: 'needed', said: 'it is stopping' }
   const [port] = await portsInUse(host, context)
   return port === undefined
@@ -160,8 +161,8 @@ const awaitStart = async (host: HostReader, context: Context): Promise<void> => 
 const MAX_POLLS = 120
 
 /**
- * k3s stays down permanently on a server whose etcd member was removed. After a restart it joins as a new
- * member.
+ * True if the start failed because this server's etcd member was removed and it has a server to join. k3s
+ * doesn't recover from that by itself, but joins as a new member after a restart.
  */
 const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
   error instanceof DroverError && error.code === 'k3s.removed' && (await hasJoinServer(host))
@@ -169,9 +170,9 @@ const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
 const TOMBSTONE = joinPath(DATASTORE_PATHS.etcd, 'tombstone')
 
 /**
- * Waits for the tombstone file that makes k3s's next start move the removed member's data away; without it
- * that start would fail the same way. k3s is then stopped, because it keeps logging the removal until it
- * exits.
+ * Prepares a removed etcd member to rejoin. Waits for k3s to write its tombstone file, which makes the next
+ * start move the old data away instead of failing again. Then stops k3s, because it keeps logging the removal
+ * until it exits.
  */
 const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> => {
   context.reportProgress(

@@ -155,7 +155,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   const locations = await readK3sDirLocations(host)
   const shared = await readKubeVipAddress(host)
   const killed = await killAll(host, context, locations)
-  // A killed pod leaves behind the virtual IP that it held.
+  // Remove the virtual IP from this host, because the killed kube-vip pod can't release it.
   if (shared !== null) await host.tools.change('ip', ['-4', 'address', 'flush', 'to', `${shared}/32`])
   await stopSlice(host)
   const points = await unmountAll(host, locations)
@@ -190,8 +190,8 @@ const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, _context, rec
 }
 
 /**
- * Removes k3s from the host and verifies that nothing is left. The claim is removed last, so that an
- * interrupted uninstall can resume.
+ * Removes k3s from the host and verifies that nothing is left. The host's cluster membership record (claim)
+ * is removed last, so that an interrupted uninstall can resume.
  */
 export const k3sUninstall: StepModule<'k3s.uninstall'> = {
   kind: 'k3s.uninstall',

@@ -28,8 +28,8 @@ const recipientKey = ({ order }: Context): Uint8Array => {
 }
 
 /**
- * Reads the admin kubeconfig, sets the server address that users connect to, and seals it to the key in the
- * order.
+ * Reads the admin kubeconfig, sets the server address that users connect to, and encrypts it with the
+ * requester's public key.
  */
 export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
   kind: 'kubeconfig.read',

@@ -75,8 +75,8 @@ const installFile = async (
 }
 
 /**
- * The chart is installed before its manifest, because the manifest makes k3s request it and marks the work as
- * done.
+ * Installs a manifest's chart and removes older ones. This must happen before the manifest is written: k3s
+ * then requests the chart, and a resumed step skips manifests that are already in place.
  */
 const setChart = async (host: HostWriter, context: Context, file: ManifestFile): Promise<void> => {
   const path = chartPath(file)
@@ -92,8 +92,8 @@ const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: 
 }
 
 /**
- * Deletes the Addon object, which k3s would keep. This runs before the file is removed, because the file
- * marks the work as pending. Skipped if k3s isn't running.
+ * Deletes a manifest's Addon object, which k3s would otherwise keep, unless k3s isn't running. This must
+ * happen before the file is removed, because a retry only handles manifests whose file still exists.
  */
 const deleteAddonRecord = async (host: HostWriter, { name }: ManifestFile): Promise<void> => {
   if ((await host.units.state(k3sUnitOf('server'))).active !== 'active') return

@@ -13,7 +13,10 @@ const check: StepModule<'node.delete'>['check'] = async (host, { order, params }
     ? blocked('node.delete', "a host can't delete its own Node")
     : checkNode(host, params)
 
-/** k3s first removes a server's etcd member, and waits for its peers to do so. */
+/**
+ * Deleting a server's Node can take this long, because k3s first removes its etcd member and waits for the
+ * other members to agree.
+ */
 const DELETE_TIMEOUT_SECONDS = 60
 const KUBECTL_GRACE_MS = 20_000
 
@@ -74,7 +77,10 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   return { seconds: Math.round((context.elapsed() - began) / 1000) }
 }
 
-/** A k3s that is still running on the host re-registers its Node within seconds. */
+/**
+ * How many seconds to watch that the Node stays deleted. A k3s that is still running on its host would
+ * register it again within that time.
+ */
 const VERIFY_POLLS = 5
 
 const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, receipt) => {

@@ -28,7 +28,10 @@ const ATTEMPT_TIMEOUT_SECONDS = 15
 const DRAIN_TIMEOUT_MS = 300_000
 const KUBECTL_GRACE_MS = 20_000
 
-/** Returns kubectl's output, or an empty string if it fails. The message is then less detailed. */
+/**
+ * Returns kubectl's output, or an empty string if it fails. The output only adds detail to the message about
+ * what blocks the drain.
+ */
 const queryKubectl = async (host: HostWriter, args: readonly string[]): Promise<string> => {
   const { code, stdout } = await host.kube.kubectl(args, KUBECTL_GRACE_MS)
   return code === 0 ? stdout : ''
@@ -110,10 +113,11 @@ const apply = async (host: HostWriter, context: Context, notes: unknown): Promis
     if (!NotesSchema.parse(notes).cordoned) await addDrainLabel(host, node)
     return { seconds: await evictPods(host, context, began) }
   }
-  // A forced drain deletes pods, but never the last replica of a volume.
+  // The Node is leaving for good, so move its Longhorn replicas first, even in a forced drain. That may
+  // delete pods, but never the last replica of a volume.
   await evictLonghornReplicas(host, context, began + DRAIN_TIMEOUT_MS)
   const seconds = await evictPods(host, context, began)
-  // Otherwise a host that joins under this name would get no replicas.
+  // Clear Longhorn's eviction request, or a later host with this Node name would get no replicas.
   await endLonghornEviction(host, node)
   return { seconds }
 }

@@ -14,7 +14,10 @@ import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 type Context = StepContext<'node.label'>
 
 const KUBECTL_TIMEOUT_MS = 20_000
-/** The kubelet and controllers also write to the Node, so the patch is recomputed for each attempt. */
+/**
+ * How often to try the patch. It can conflict with the kubelet's and controllers' writes to the Node, so it
+ * is recomputed for each attempt.
+ */
 const MAX_ATTEMPTS = 5
 
 const readNode = async (host: HostReader, node: string): Promise<LabelledNode | null> => {

@@ -13,7 +13,7 @@ type Context = StepContext<'packages.install'>
 
 /** The package manager runs in its own unit and outlives the step, because it must not be interrupted. */
 const UNIT = 'drover-packages'
-/** needrestart would restart other services, k3s among them. */
+/** Disables prompts, and needrestart, which would restart other services, including k3s. */
 const NONINTERACTIVE_ENV = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1'
 
 const waitForPackageManager = async (
@@ -30,7 +30,7 @@ const waitForPackageManager = async (
 
 const install = async (host: HostWriter, context: Context, manager: PackageManager): Promise<void> => {
   const { before, install: command } = packageCommands(manager, context.params.addon)
-  // The package manager of an earlier attempt may still be running.
+  // Wait first, because the package manager of an earlier attempt may still be running.
   await waitForPackageManager(host, context)
   const properties = [
     NONINTERACTIVE_ENV,
@@ -43,8 +43,8 @@ const install = async (host: HostWriter, context: Context, manager: PackageManag
 }
 
 /**
- * Success depends only on the programs being present, so that a host without package repositories can be
- * prepared by hand.
+ * Installs the packages and starts the add-on's service. A package manager failure is ignored if the needed
+ * programs are present, so that a host without package repositories can be prepared by hand.
  */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params

@@ -46,8 +46,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 /**
- * Schedules take effect at the order's creation time by the coordinator's clock, so a repeated step writes
- * the same bytes.
+ * Writes the schedules, or removes their files if there are none. Their start time is when the coordinator
+ * created this step, not now, so that repeating the step writes the same bytes.
  */
 const apply = async (host: HostWriter, { params: { cluster, schedules }, order }: Context): Promise<null> => {
   if (schedules.length > 0) {
@@ -63,7 +63,7 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
   return null
 }
 
-/** Replaces the host's schedules. The resident agent picks up the new file. */
+/** Replaces the host's snapshot schedules. The running agent picks up the new file. */
 export const scheduleSet: StepModule<'schedule.set'> = {
   kind: 'schedule.set',
   check,

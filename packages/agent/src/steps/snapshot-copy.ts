@@ -37,8 +37,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 /**
- * Verifies the file before anything is uploaded. A corrupt file must not be sent, and would be encrypted with
- * the same nonces as the original bytes.
+ * Verifies the snapshot's checksum before uploading. A changed file would be a corrupt backup, and encrypting
+ * it would reuse the nonces of the original bytes.
  */
 const verifyChecksum = async (host: HostReader, { params, reportProgress }: Context): Promise<void> => {
   reportProgress('reading the snapshot')

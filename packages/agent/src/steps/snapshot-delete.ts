@@ -7,7 +7,10 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 
 type Context = StepContext<'snapshot.delete'>
 
-/** True where this snapshot is good, and no other good one of its cluster has the right checksum. */
+/**
+ * True if this is the cluster's only usable snapshot on this host: it is consistent and has the right
+ * checksum, and no other one does.
+ */
 const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {
   const good = goodSnapshotsOf(await readAllSnapshots(host), snapshot.cluster)
   if (!good.some(({ name }) => name === snapshot.name)) return false

@@ -119,7 +119,8 @@ export const snapshotFetch: StepModule<'snapshot.fetch'> = {
       `${snapshotFile(context.params.snapshot)} isn't the snapshot that was downloaded`,
     )
   },
-  // If an incomplete directory existed before, it held nothing usable and needn't be restored.
+  // Deletes the snapshot's directory, even if it existed before the step: it was incomplete then and held
+  // nothing usable.
   undo: async (host, { params }, notes) => {
     const { root } = NotesSchema.parse(notes)
     await host.files.remove(snapshotMetaFile(params.snapshot.name))

@@ -123,7 +123,7 @@ const metaOf = async (
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { name, datastore } = context.params
-  await host.files.remove(snapshotMetaFile(name)) // An earlier snapshot of this name may have lost its data file.
+  await host.files.remove(snapshotMetaFile(name)) // Remove incomplete snapshots, including an earlier one of this name that lost its data file.
   await removeIncomplete(host)
   await host.files.makeFolder(HOST_PATHS.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(name), 0o700)

@@ -21,7 +21,7 @@ const NotesSchema = z.strictObject({
 })
 type Notes = z.infer<typeof NotesSchema>
 
-/** Lists the snapshots and rollback copies that the order's retention rule allows to be removed now. */
+/** Lists the snapshots and rollback copies that this step's retention settings allow to be removed now. */
 const findExpired = async (
   host: HostReader,
   { params }: Pick<Context, 'params'>,
@@ -72,8 +72,8 @@ const note = async (host: HostReader, context: Context): Promise<Notes> => {
 }
 
 /**
- * If the datastore was on another disk, its rollback copy is a symlink. The user may have pointed the new
- * datastore at the same place, and then only the link is removed.
+ * Deletes a rollback copy of the datastore. The copy is a symlink if the datastore was on another disk. If
+ * the live datastore uses the same target, only the link is removed.
  */
 const removeRollbackCopy = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
   const [live, target] = [

@@ -9,8 +9,8 @@ import { readServerToken } from './k3s/token-list.ts'
 import { blocked, type StepModule } from './shared/step.ts'
 
 /**
- * The tokens of this server, if they work. k3s writes server/token only after the token has opened the
- * datastore, so a token file that matches it on a running server is the right one.
+ * Returns this server's tokens, or throws unless they are known to work. k3s writes server/token only after
+ * that token has decrypted the datastore, so Drover's token file must match it on a running server.
  */
 const workingTokens = async (host: HostReader): Promise<{ server: string; agent: string }> => {
   if ((await host.units.state(k3sUnitOf('server'))).active !== 'active')
@@ -24,7 +24,9 @@ const workingTokens = async (host: HostReader): Promise<{ server: string; agent:
   return { server, agent: toShortToken((await host.files.text(HOST_PATHS.agentToken)) ?? '').trim() }
 }
 
-/** Seals the tokens that this server runs with to the key that the order names. */
+/**
+ * Returns the tokens that this k3s server runs with, encrypted with the public key that the coordinator sent.
+ */
 export const tokensRead: StepModule<'tokens.read'> = {
   kind: 'tokens.read',
   check: async (host, { params }) => {

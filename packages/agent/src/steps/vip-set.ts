@@ -72,7 +72,10 @@ const startKeepalived = async (host: HostWriter, part: VipConfig): Promise<void>
   await host.pause(STARTUP_WAIT_MS)
 }
 
-/** The marker file is written last. Until it exists, keepalived may not have loaded the config. */
+/**
+ * Configures or removes keepalived. The file that records the applied config is written last, once keepalived
+ * has loaded it.
+ */
 const apply = async (host: HostWriter, { params: { vip } }: Context): Promise<null> => {
   if (vip !== null) {
     await startKeepalived(host, vip)

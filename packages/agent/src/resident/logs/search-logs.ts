@@ -39,7 +39,7 @@ const searchContainerd = async (
   }
 }
 
-/** k3s rotates the log when it reaches 50 MB. */
+/** True if rotated containerd log files exist. k3s rotates the log when it reaches 50 MB. */
 const hasOlderFiles = async (sources: LogSources): Promise<boolean> =>
   (await sources.list(CONTAINERD_DIR))?.some((name) => name.startsWith('containerd-')) ?? false
 

@@ -24,7 +24,7 @@ const readAddresses = (host: HostReader): ReturnType<HostNetworkInfo['addresses'
     }),
   )
 
-/** Reads the path prober's network information from a real host. */
+/** Reads a real host's addresses, open ports and MTUs for the host-to-host network tests. */
 export const createHostNetworkInfo = (host: HostReader): HostNetworkInfo => ({
   addresses: () => readAddresses(host),
   hasTunnel: async () =>

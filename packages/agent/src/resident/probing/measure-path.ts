@@ -63,7 +63,10 @@ const countLost = async (echo: EchoClient): Promise<number> => {
   return (await Promise.all(pings)).filter((outcome) => outcome !== 'open').length
 }
 
-/** Each size is sent twice, so that a lost packet isn't mistaken for an oversized one. */
+/**
+ * Finds the path MTU. Each packet size is sent twice, so that a lost packet isn't mistaken for an oversized
+ * one.
+ */
 const measurePathMtu = async (echo: EchoClient, mtu: number): Promise<number> => {
   const passes = async (bytes: number): Promise<boolean> =>
     (
@@ -108,7 +111,8 @@ const measureUnderlay = async (
   const { key, node } = sources
   const found = await Promise.all(ports.map((port) => dialPort(sources, ip, port)))
   const timed = ports.find((_, at) => found[at]?.connectUs !== null)
-  // Dial again, because the first packet also waits for ARP and for the concurrent dials.
+  // Connect once more to measure the round-trip time, because the first attempt also waited for ARP and for
+  // the other connections.
   const again = timed === undefined ? [] : [await dialTcp(node.ip, { ip, port: timed.port })]
   const times = [...found, ...again].flatMap(({ connectUs }) => connectUs ?? [])
   const echoed = ports.find(({ proto }, at) => proto === 'udp' && found[at]?.outcome === 'open')

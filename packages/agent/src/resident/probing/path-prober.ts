@@ -3,7 +3,7 @@ import { mapConcurrently } from '../shared/map-concurrently.ts'
 import { measurePath, type SourceAddress } from './measure-path.ts'
 import { createProbeResponders, type ListenEndpoint, type ProbeResponders } from './responders.ts'
 
-/** The host network information that the path prober needs. */
+/** What the host-to-host network tests need to know about this host. */
 export type HostNetworkInfo = {
   /** Each address with its interface. */
   readonly addresses: () => Promise<readonly (SourceAddress & { readonly iface: string })[]>
@@ -19,7 +19,10 @@ export type HostNetworkInfo = {
 
 /** Sends network path probes, and responds to those of other hosts. */
 export type PathProber = {
-  /** `isIdle` is true if no order is open. An open order might start k3s. */
+  /**
+   * Opens ports for other hosts to probe. `isIdle` is true if no step is queued or running; otherwise k3s's
+   * ports aren't bound, because a step might start k3s.
+   */
   readonly listen: (
     request: ToAgentBody<'paths.listen'>,
     isIdle: boolean,
@@ -31,7 +34,10 @@ export type PathProber = {
 
 const PROBE_CONCURRENCY = 16
 
-/** Flannel's tunnel interface has an address in the pod network, and so does the bridge once a pod exists. */
+/**
+ * Returns this host's address in the pod network: that of flannel's tunnel interface, or else of the cni0
+ * bridge, which has one once a pod exists.
+ */
 const overlayAddress = async (
   host: HostNetworkInfo,
   isInPods: (ip: string) => boolean,
@@ -83,7 +89,8 @@ const probe = async (
   const found = await mapConcurrently(to, PROBE_CONCURRENCY, async (peer) =>
     performance.now() < until ? [{ ip: peer.ip, path: await measurePath({ key, node, overlay }, peer) }] : [],
   )
-  // Once a router has reported its MTU, the kernel fragments larger packets, which then appear to pass.
+  // Cap the measured MTU at the one that the kernel learned from routers. The kernel fragments larger
+  // packets, so they wrongly appear to pass.
   const learned = await host.learnedMtus()
   const paths = found.flat().map(({ ip, path }) => {
     const { underlay } = path

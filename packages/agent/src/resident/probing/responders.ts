@@ -11,7 +11,10 @@ export type ProbeResponders = {
   readonly admit: (key: string, forMs: number) => void
   /** Starts listening on an endpoint. Returns the port, or null if it is already in use. */
   readonly open: (endpoint: ListenEndpoint) => Promise<number | null>
-  /** Returns the port that has been open continuously since the key was first admitted, or null. */
+  /**
+   * Returns the endpoint's port if it has stayed open since `admit` was first called with this key, otherwise
+   * null.
+   */
   readonly portFor: (key: string, endpoint: ListenEndpoint) => Promise<number | null>
   /** Closes all sockets. */
   readonly close: () => void

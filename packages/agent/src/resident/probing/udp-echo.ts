@@ -31,7 +31,10 @@ export type EchoTarget = {
   readonly port: number
 }
 
-/** A "packet too large" error from a router says nothing about the other packets in flight. */
+/**
+ * Maps a socket error to the outcome of all pending pings. Returns null for "packet too large", which says
+ * nothing about the other packets in flight.
+ */
 const outcomeOf = ({ code }: NodeJS.ErrnoException): Outcome | null => {
   if (code === 'EMSGSIZE') return null
   return code === 'ECONNREFUSED' ? 'refused' : 'unreachable'

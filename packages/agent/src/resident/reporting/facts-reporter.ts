@@ -97,7 +97,10 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
 const isObserved = (options: FactsReporterOptions, state: ReporterState): boolean =>
   options.monotonic() < state.until
 
-/** A report requested during the last read starts without delay. */
+/**
+ * Returns the delay before the next read: 0 if a report was requested during the last read, otherwise the
+ * polling interval.
+ */
 const waitMs = (options: FactsReporterOptions, state: ReporterState): number => {
   if (state.forced) return 0
   return isObserved(options, state) ? state.everyMs : (options.restMs ?? FACTS_TIMING.restMs)
@@ -124,7 +127,10 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
   }
 }
 
-/** A changed node list gets a new reading number, so the facts that refer to it change too. */
+/**
+ * Sends the node list if needed and returns its version number for the facts message. A changed list gets a
+ * new number, so the facts count as changed too.
+ */
 const reportCluster = async (
   state: ReporterState,
   cluster: NonNullable<HostReading['cluster']>,

@@ -39,8 +39,8 @@ export type HelloSources = {
 }
 
 /**
- * Returns a reader for the facts in HELLO. It is called for each connection, because policy, journal and
- * hardware can change.
+ * Returns a reader of the host details sent in the handshake's HELLO message. It is called for each
+ * connection, because the policy file, the step journal and the hardware can change.
  */
 export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFacts>) => {
   const bundleSha256 = fileDigest(sources.bundle)

@@ -31,7 +31,10 @@ const COLLECT_INTERVAL_MS = 600_000
 const COLLECT_TIMEOUT_MS = 120_000
 /** Failed sections are retried after 5 s. The delay then doubles, up to the regular collection interval. */
 const INITIAL_RETRY_MS = 5_000
-/** The coordinator accepts one inventory per 10 s with a burst of 30, plus any that it requested. */
+/**
+ * Stays below the coordinator's rate limit: one inventory per 10 s with a burst of 30, plus any that it
+ * requested.
+ */
 const SEND_RATE = { perSecond: 0.08, burst: 20 } as const
 
 type CachedSection = { readonly section: unknown; readonly at: number }
@@ -48,7 +51,7 @@ type ReporterState = {
   stopped: boolean
   timer: NodeJS.Timeout | undefined
   sending: NodeJS.Timeout | undefined
-  /** The number of consecutive failed collections, followed by the state of the next retry. */
+  /** The number of consecutive failed collections, which sets the retry delay. */
   failures: number
   missing: CollectRequest | null
   retryTimer: NodeJS.Timeout | undefined
@@ -170,7 +173,7 @@ const takeRequest = (state: ReporterState): CollectRequest | null => {
   return wanted
 }
 
-/** A section's age counts from the start of its collection. */
+/** Caches the collected sections, dated from the start of their collection, and logs those that failed. */
 const cacheSections = (
   options: InventoryReporterOptions,
   state: ReporterState,

@@ -32,8 +32,9 @@ const permanentMacs = (folder: string): readonly string[] => {
 }
 
 /**
- * A bond member shows the bond's address and exposes its own separately. Random or manually set addresses
- * don't identify a machine.
+ * Returns an interface's permanent MAC, if it has one. A bond member shows the bond's address, so its own is
+ * read from `perm_hwaddr`. Random or manually set addresses are skipped, because they don't identify a
+ * machine.
  */
 const permanentMac = (link: string): readonly string[] => {
   const inBond = readTrimmed(`${link}/bonding_slave/perm_hwaddr`)

@@ -21,8 +21,7 @@ export const createNetworkWatch = (onChange: () => void, read: () => string = re
 }
 
 /**
- * A failed read is retried at the next heartbeat. It must not hold up the facts that are read at the same
- * time.
+ * Returns null if the read throws, so that the host's facts are still reported. The next poll tries again.
  */
 const orNull = (read: () => string): string | null => {
   try {

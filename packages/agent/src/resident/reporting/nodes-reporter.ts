@@ -10,8 +10,8 @@ export type NodesReporterOptions = {
 }
 
 /**
- * Sends the node list if it changed, a resend is forced, or the last send is too old. Returns the current
- * reading number, or null if there are too many nodes to send.
+ * Sends the node list if it changed, a resend is forced, or the last send is too old. Returns the list's
+ * version number, or null if there are too many nodes to send.
  */
 export type NodesReporter = (nodes: readonly ObservedNode[], forceResend: boolean) => Promise<number | null>
 

@@ -11,7 +11,10 @@ export type ReportOutboxOptions = {
   readonly send: (report: OrderReport, ack: boolean) => Promise<void>
 }
 
-/** Delivers order reports. Final results are resent until acknowledged; other reports are sent once. */
+/**
+ * Sends step reports to the coordinator. Final results are resent until acknowledged; other reports are sent
+ * once.
+ */
 export type ReportOutbox = {
   readonly deliver: (report: OrderReport) => void
   /** Resends every unacknowledged result. Called when a session opens. */

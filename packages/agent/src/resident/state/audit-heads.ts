@@ -6,7 +6,10 @@ import { readOrQuarantine } from './quarantine.ts'
 
 const DAY_MS = 86_400_000
 
-/** `day` comes from the host's own clock, so that a burst of new heads can't evict the older ones. */
+/**
+ * The stored audit log hashes. The first of each day is retained, and `day` comes from the host's own clock,
+ * so a burst of new hashes can't evict the older ones.
+ */
 const StoredHeadsSchema = z.strictObject({
   heads: z
     .array(AuditHeadSchema.extend({ day: z.int() }))
@@ -14,7 +17,10 @@ const StoredHeadsSchema = z.strictObject({
 })
 type StoredHeads = z.infer<typeof StoredHeadsSchema>['heads']
 
-/** Stores heads of the coordinator's audit log on the host, so that truncation of the log can be detected. */
+/**
+ * Stores hashes of the newest entries of the coordinator's audit log on this host, so that truncation of the
+ * log can be detected.
+ */
 export type AuditHeadStore = {
   readonly keep: (head: AuditHead) => Promise<void>
   readonly read: () => Promise<AuditHead[]>
@@ -29,7 +35,7 @@ const applyRetention = (heads: StoredHeads): StoredHeads => {
   return heads.filter((head) => kept.has(head))
 }
 
-/** Opens the file-backed store of audit log heads. Both methods reject on disk errors. */
+/** Opens the file that stores hashes of the coordinator's audit log. Both methods reject on disk errors. */
 export const openAuditHeadStore = (
   path: string,
   log: (line: string) => void,

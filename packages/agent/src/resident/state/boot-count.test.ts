@@ -19,7 +19,8 @@ it("counts each boot once, even when boots share the kernel's boot id", () => {
     expect([count(), count()]).toEqual([2, 2])
     writeFileSync(paths.kernel, 'aaaa-2\n')
     expect(countBoot(paths)).toEqual({ bootId: 'aaaa-2', count: 3 })
-    // A lower count would look like a host that was rolled back.
+    // With a corrupt file, the count must restart at a high value, because a lower count would look like a
+    // host that was rolled back.
     writeFileSync(paths.count, '{"bootId":')
     const again = count()
     expect(again).toBeGreaterThan(1_700_000_000)

@@ -13,12 +13,14 @@ const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().m
  */
 export type BootInfo = z.infer<typeof BootSchema>
 
-/** Paths of the counter file, a marker file on tmpfs, and the kernel's boot id. */
+/**
+ * Paths of the boot counter file, a file on tmpfs that marks this boot as counted, and the kernel's boot id.
+ */
 export type BootPaths = { readonly count: string; readonly marker: string; readonly kernel?: string }
 
 /**
- * Increments the boot count once per boot. The marker file disappears at each boot, even in a container,
- * whose restarts share the kernel's boot id.
+ * Increments the boot count once per boot. A new boot is also detected by a file on tmpfs being gone, because
+ * a restarted container keeps the kernel's boot id.
  */
 export const countBoot = (paths: BootPaths, log: (line: string) => void = () => undefined): BootInfo => {
   const bootId = readFileSync(paths.kernel ?? '/proc/sys/kernel/random/boot_id', 'utf8').trim()
@@ -39,7 +41,7 @@ const saveBootCount = (paths: BootPaths, boot: BootInfo): void => {
     mkdirSync(dirname(paths.marker), { recursive: true, mode: 0o755 })
     writeFileSync(paths.marker, '')
   } catch {
-    // The marker is still missing, so the next start retries.
+    // This boot isn't marked as counted, so the agent's next start tries the write again.
   }
 }
 

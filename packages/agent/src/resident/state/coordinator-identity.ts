@@ -13,7 +13,10 @@ import { readJsonFile } from './read-json-file.ts'
 import { readOrQuarantine } from './quarantine.ts'
 import { StateFileError } from './state-file-error.ts'
 
-/** `pin` is stored for steps, which read it without verifying the signatures again. */
+/**
+ * The coordinator's signed key changes. The resulting TLS `pin` is stored too, so that steps can read it
+ * without verifying the signatures again.
+ */
 const StoredSchema = z.strictObject({ pin: tlsPinSchema, succession: z.array(base64UrlUpTo(1_024)).max(64) })
 
 const read = (file: string): z.infer<typeof StoredSchema> =>
@@ -24,15 +27,16 @@ export type CoordinatorIdentityStore = {
   readonly current: () => PinnedIdentity
   /** Every signing key the coordinator has had, oldest first. Stored data may be signed by any of them. */
   readonly keys: () => readonly VerifyKey[]
-  /** Applies the coordinator's signed key succession and returns true if its key or pin changed. */
+  /** Applies the coordinator's signed list of key changes and returns true if its key or TLS pin changed. */
   readonly applySuccession: (succession: readonly string[]) => boolean
 }
 
 type InstalledIdentity = Omit<PinnedIdentity, 'serial'>
 
 /**
- * The identity from the join command, a logger, and the highest epoch seen. The epoch guards against an
- * attacker with a stolen old key replaying an old succession record.
+ * The coordinator's key and TLS pin from the join command, a logger, and the highest coordinator start
+ * counter (epoch) seen. Key changes older than that counter are ignored, so that someone with a stolen old
+ * key can't replay them.
  */
 type IdentityStoreOptions = InstalledIdentity & {
   readonly epoch: () => number
@@ -53,8 +57,8 @@ export const readCoordinatorKeys = (file: string, install: InstalledIdentity): r
 }
 
 /**
- * Starts from the identity in the join command and follows the coordinator's signed succession records, which
- * are stored in `file`. Records of another coordinator, left from before a reinstall, are removed.
+ * Starts from the coordinator's key and TLS pin in the join command, and applies the signed key changes
+ * stored in `file`. Deletes the file if it belongs to another coordinator, as after a reinstall.
  */
 export const openCoordinatorIdentity = (
   file: string,

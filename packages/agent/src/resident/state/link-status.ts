@@ -60,6 +60,6 @@ const proxySuffix = (url: string, proxies: () => ProxySettings): string => {
     const proxy = proxyFor(new URL(url), proxies())
     return proxy === null ? '' : ` through the proxy ${formatProxyUrl(proxy)}`
   } catch {
-    return '' // The proxy settings became invalid after the link was opened.
+    return '' // The proxy settings became invalid after connecting, so leave the proxy out of the message.
   }
 }

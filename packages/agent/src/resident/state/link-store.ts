@@ -28,13 +28,17 @@ export type LinkStoreOptions = {
   readonly coordinator: OrderKeys
 }
 
-/** A LinkStore that also exposes the highest epoch accepted so far. */
+/**
+ * The connection state on disk, plus the highest coordinator start counter (epoch) seen and whether this host
+ * is enrolled.
+ */
 export type ResidentStore = LinkStore & { readonly epoch: () => number; readonly isEnrolled: () => boolean }
 
 /**
- * Persists the enrolment record, endpoints and epoch from an ACCEPT in one atomically written file, then
- * removes the join token. A corrupt record is requested again. Throws StateFileError on open if the record
- * belongs to another coordinator or the token is invalid.
+ * Opens the store for what the coordinator sends when it accepts a connection: the enrolment record, its URLs
+ * and its start counter (epoch). They are written atomically to one file, and the join token is then deleted.
+ * A corrupt record is requested again. Throws StateFileError on open if the record belongs to another
+ * coordinator or the token is invalid.
  */
 export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
   let stored = readStored(options)
@@ -43,7 +47,8 @@ export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
     entry: async () => {
       if (stored !== null) return { mode: 'resume', enrolment: stored.enrolment }
       if (token !== null) return { mode: 'enrol', token }
-      // The host's key is enough to resume: the coordinator signs a new record.
+      // If the enrolment record was corrupt, reconnect with the host's key alone. The coordinator then signs
+      // a new record.
       return isQuarantined(options.record) ? { mode: 'resume', enrolment: null } : null
     },
     endpoints: async () => stored?.endpoints ?? [],

@@ -18,7 +18,10 @@ import {
 import { readJsonFile } from './read-json-file.ts'
 import { StateFileError } from './state-file-error.ts'
 
-/** A host's two keys: the signing key, which is its identity, and the key that secrets are sealed to. */
+/**
+ * A host's two keys: the signing key, which is its identity, and the key that the coordinator encrypts its
+ * secrets with.
+ */
 export type NodeKeys = { readonly node: SigningKey; readonly seal: RawKeyPair }
 
 const KeySchema = z.strictObject({
@@ -40,16 +43,18 @@ export const openNodeKeys = (folder: string, log: (line: string) => void = () =>
     create(folder, 'seal.json', generateSealPair())
     create(folder, 'node.json', generateSigningPair())
   } else if (!present.includes('node.json')) {
-    // The node key is created last, so an interrupted first start leaves only a seal key that was never
-    // published.
+    // Finish an interrupted first start. The signing key is written last, so the encryption key that exists
+    // was never published and no identity is lost.
     create(folder, 'node.json', generateSigningPair())
   }
-  // Only the node key determines the host's identity.
   const node = signingKeyFromSeed(readPair(`${folder}/node.json`, 'ed25519').secret)
   return { node, seal: openSealKey(folder, log) }
 }
 
-/** The seal key can be regenerated, because the agent announces it to the coordinator on each connection. */
+/**
+ * Reads the host's encryption key, or replaces it if it is missing or invalid. That is safe because the agent
+ * sends its public key to the coordinator on each connection.
+ */
 const openSealKey = (folder: string, log: (line: string) => void): RawKeyPair => {
   const path = `${folder}/seal.json`
   try {

@@ -13,8 +13,8 @@ import {
 const IMPORT_DIR = absolutePath(DROVER_LAYOUT.importFolder)
 
 /**
- * The coordinator's cache is tried first even for a release, because it is closer and the hash is the same.
- * Upstream is the fallback.
+ * The download sources of a k3s file. The coordinator's cache comes first, because it is closer and has the
+ * same file. The upstream release, if allowed, is the fallback.
  */
 const sourcesOf = (
   { params, settings }: StepContext<'binary.install'>,
@@ -47,8 +47,8 @@ const copyFromImportDir = async (
 }
 
 /**
- * Fetches a file from the order's origin to a new path, and verifies its hash. Resolves with its size in
- * bytes.
+ * Fetches a k3s release file from the source that the step names, writes it to a new path and verifies its
+ * hash. Resolves with its size in bytes.
  */
 export const fetchReleaseFile = (
   host: HostWriter,

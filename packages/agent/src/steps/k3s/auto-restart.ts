@@ -3,7 +3,10 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 
 const UNIT = k3sUnitOf('server')
-/** The drop-in is under /run, so a reboot removes it. The unit is disabled by then. */
+/**
+ * The drop-in that stops systemd from restarting k3s. A reboot removes it from /run, but k3s still doesn't
+ * start then, because its unit is also disabled.
+ */
 const NO_RESTART_DROP_IN = absolutePath('/run/systemd/system/k3s.service.d/90-drover-once.conf')
 
 /** True while systemd only starts k3s on request. */

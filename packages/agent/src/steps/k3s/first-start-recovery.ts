@@ -20,23 +20,29 @@ const moveAway = async (host: HostWriter, context: Context, name: string): Promi
 }
 
 /**
- * True only on a first server on which k3s was never active, in any incarnation. The caller has already
- * checked the claim.
+ * True if this start creates the cluster and k3s has never been up on this host, even before a restore. The
+ * caller has already checked that the host belongs to this cluster.
  */
 const isFirstStart = async (host: HostReader, { params }: Context): Promise<boolean> =>
   params.initialises && !(await host.files.has(HOST_PATHS.wasActive))
 
-/** True if this order has moved away the data of an interrupted first start. */
+/** True if this step has already moved away the data that an interrupted first start of k3s left. */
 export const wasFirstStartReset = (host: HostReader, context: Context): Promise<boolean> =>
   wasMovedAway(host, context, 'db')
 
-/** True if this order's reset of a first start was itself interrupted. */
+/**
+ * True if this step began to move away the data of k3s's interrupted first start but didn't finish: `db` was
+ * moved and `tls` wasn't.
+ */
 export const wasFirstStartResetInterrupted = async (host: HostReader, context: Context): Promise<boolean> =>
   (await wasFirstStartReset(host, context)) &&
   !(await wasMovedAway(host, context, 'tls')) &&
   isFirstStart(host, context)
 
-/** True if the start failed because the first start was interrupted, and this order hasn't reset it yet. */
+/**
+ * True if k3s failed because its very first start was interrupted, and this step hasn't yet moved that
+ * start's data away.
+ */
 export const canResetFirstStart = async (
   host: HostReader,
   context: Context,

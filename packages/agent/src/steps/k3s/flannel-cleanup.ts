@@ -36,7 +36,10 @@ export const mayChangeFlannelBackend = async (
   return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
 }
 
-/** Polls are 500 ms apart. flannel starts after the kubelet, and never with another CNI. */
+/**
+ * How often to poll, 500 ms apart, for flannel to start. It starts after the kubelet, or never if another CNI
+ * is used.
+ */
 const MAX_POLLS = 120
 
 /**

@@ -72,7 +72,7 @@ const scanByName = async (scan: ScanState, folder: AbsolutePath): Promise<void> 
 }
 
 const scanLink = async (scan: ScanState, path: AbsolutePath): Promise<void> => {
-  // k3s's own symlinks, such as data/current, aren't relocated directories.
+  // Only follow symlinks that replace a k3s directory, not k3s's own, such as data/current.
   if (scan.links.includes(path)) await scanByName(scan, path)
   if (path in K3S_FOLDER_CONTENTS) scan.toKeep.push(path)
   else scan.toRemove.push(path)

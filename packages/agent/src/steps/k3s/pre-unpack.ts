@@ -10,8 +10,8 @@ export const K3S_UNPACK_DIR = joinPath(HOST_PATHS.data, 'data')
 export const K3S_CURRENT_LINK = joinPath(K3S_UNPACK_DIR, 'current')
 
 /**
- * A separate data directory, because unpacking in the real one would also repoint the symlinks that the
- * running k3s uses.
+ * Where a new k3s release is unpacked before an upgrade. Unpacking in the real data directory would repoint
+ * the symlinks that the running k3s uses.
  */
 const STAGING_DIR = joinPath(HOST_PATHS.data, 'drover-next')
 const STAGED_HASH_FILE = absolutePath(DROVER_LAYOUT.unpacked)
@@ -51,8 +51,8 @@ const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> =>
 }
 
 /**
- * Moves the files unpacked in advance to where k3s expects them, and creates the symlinks that k3s would. As
- * in k3s, the directory comes last; until it exists, k3s unpacks everything itself at startup.
+ * Moves the files unpacked in advance to where k3s expects them, and creates the symlinks that k3s would. The
+ * directory is moved last: if this is interrupted before that, k3s unpacks everything itself at startup.
  */
 export const activatePreUnpacked = async (host: HostWriter, sha256: string): Promise<void> => {
   const name = (await host.files.readLink(joinPath(STAGING_DIR, 'data', 'current')))?.split('/').at(-1)

@@ -14,7 +14,7 @@ export type K3sCommand = {
   readonly fails: { readonly code: ErrorCode; readonly message: string }
 }
 
-/** The command of an earlier attempt may still be running. */
+/** Waits for the unit to stop, because an earlier attempt's command may still be running in it. */
 const waitForEarlierRun = async (host: HostWriter, unit: string): Promise<void> => {
   await poll(host, { intervalMs: 500, retries: MAX_POLLS }, async () =>
     isUnitStopped(await host.units.state(unit)),

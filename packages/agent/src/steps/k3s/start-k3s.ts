@@ -18,7 +18,10 @@ import {
 import { readLocalPods } from '../../host/read/local-pods.ts'
 import { activatePreUnpacked } from './pre-unpack.ts'
 
-/** The role to start, the order that starts it, and the revisions of settings that aren't on disk. */
+/**
+ * The k3s role to start, the id of the step order that starts it, and revision numbers for changes that need
+ * a restart but don't show in k3s's config files.
+ */
 export type K3sStartOptions = RequiredRevisions & { readonly role: Role; readonly order: OrderId }
 
 /** The binary's version, if Drover installed it. */
@@ -36,7 +39,7 @@ const readyPodsBeforeUpgrade = async (
   { before, onDisk }: Change,
 ): Promise<Pick<StartedMarker, 'pods'>> => {
   if (before === null) return {}
-  // Recorded by an attempt that ended before it asked systemd to restart k3s.
+  // Reuse the list saved by an earlier attempt that was interrupted before it restarted k3s.
   if (before.before === onDisk.invocation && before.pods !== undefined) return { pods: before.pods }
   if (before.binary === onDisk.binary) return {}
   const pods = ((await readLocalPods(host, role)) ?? []).flatMap(({ uid, isReady }) => (isReady ? [uid] : []))
@@ -63,7 +66,7 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
   if (isUnitRunning(unit) && isK3sStartCurrent(before, onDisk, start)) return
   await activateStagedBinary(host, onDisk)
   const { cursor } = await host.units.log(name, '')
-  // A start for any other reason keeps the certificate revision.
+  // Keep the recorded certificate revision unless this start renews the certificates.
   const certificates = start.certificates ?? before?.certificates
   const record = {
     binary: onDisk.binary ?? '',

@@ -18,8 +18,9 @@ export const readServerToken = async (host: HostReader): Promise<string> =>
   toShortToken((await host.files.text(HOST_PATHS.serverToken)) ?? '').trim()
 
 /**
- * k3s reads the datastore's current token from its list, but writes the new token there first. If it was
- * interrupted after that, it could never update the datastore, so the list is reset.
+ * Resets the server token in k3s's token list (cred/passwd) to the given one. During a token change, k3s
+ * takes the old token from that list but overwrites it before updating the datastore, so an interrupted
+ * change could otherwise never finish.
  */
 const resetListToToken = async (host: HostWriter, token: string): Promise<void> => {
   const list = await host.files.text(TOKEN_LIST_FILE)
@@ -66,8 +67,9 @@ export const isTokenListUnsaved = async (host: HostReader): Promise<boolean> => 
 }
 
 /**
- * Saves a changed token list so that k3s can start again; at its first start k3s does that itself. The start
- * record is then rewritten to be newer than the list.
+ * Saves a changed token list (cred/passwd) to the datastore, or k3s would reject it at its next start. On its
+ * first start k3s does that itself. Drover's record of the start is then rewritten, because its newer mtime
+ * marks the list as saved.
  */
 export const saveTokenList = async (host: HostWriter, isFirst: boolean): Promise<void> => {
   if (!(await isTokenListUnsaved(host))) return

@@ -3,8 +3,8 @@ import { matchClaim, type ExpectedClaim } from '../preconditions/claim.ts'
 import { blocked, type StepCheckResult } from '../shared/step.ts'
 
 /**
- * The check phase shared by Node steps: verifies the claim, then asks this host's API server whether the Node
- * exists.
+ * The check phase shared by the steps that change a Node. Verifies that this host belongs to the expected
+ * cluster, then asks its API server whether the Node exists.
  */
 export const checkNode = async (
   host: HostReader,

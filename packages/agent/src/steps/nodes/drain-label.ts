@@ -8,7 +8,10 @@ const kubectl = async (host: HostWriter, args: readonly string[], failed: string
   if (code !== 0) throw new DroverError('step.tool', failed, { evidence: stderr })
 }
 
-/** Labels a Node that Drover is about to cordon, so that it is uncordoned again whatever happens to the order. */
+/**
+ * Labels a Node that Drover is about to cordon. The label lets Drover uncordon it later, even if this step is
+ * interrupted.
+ */
 export const addDrainLabel = async (host: HostWriter, node: string): Promise<void> => {
   if ((await host.kube.node(node))?.isDrained === true) return
   await kubectl(

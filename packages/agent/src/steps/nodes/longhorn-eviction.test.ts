@@ -69,7 +69,10 @@ const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   }
 }
 
-/** The context for draining a departing host, unless `more` sets `returns`. Each clock read advances 100 s. */
+/**
+ * The step context for draining a host that leaves the cluster, or one that comes back if `more` sets
+ * `returns`. Each clock read advances 100 s.
+ */
 const contextOf = (more: object = {}): StepContext<'node.drain'> => {
   let now = 0
   const order = orderForCase('node.drain') as StepContext<'node.drain'>['order']

@@ -97,7 +97,8 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
       hint: '',
     }
   if (!lists.replicas.some(({ spec }) => spec.nodeID === node)) return null
-  // Cordon first, then count: two hosts that leave together must not rely on each other's replica.
+  // Cordon the Node before counting replicas. Replicas on cordoned Nodes don't count, so two hosts that leave
+  // together can't each rely on the other's.
   if ((await host.kube.node(node))?.is !== 'cordoned') {
     const { code, stderr } = await host.kube.kubectl(['cordon', node], TIMEOUT_MS)
     if (code !== 0) throw new DroverError('step.tool', `couldn't cordon Node ${node}`, { evidence: stderr })

@@ -4,14 +4,18 @@ import type { HostReader } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { fileSourceOf, readRunningSettings } from '../../host/read/k3s-settings.ts'
 
-/** Returns why the settings comparison in the approved plan no longer holds for this host, or null if it does. */
+/**
+ * Checks that k3s still runs with the settings that the approved adoption plan saw, and that nothing in its
+ * service overrides the spec. Returns the problem, or null.
+ */
 export const checkAdoptionSettings = async (
   host: HostReader,
   { role, config, running }: StepParams<'k3s.adopt'>,
 ): Promise<string | null> => {
   const [override] = Object.entries(serviceOverrides(await readAdoptedService(fileSourceOf(host), role)))
   if (override !== undefined) return `${override[1]} sets ${override[0]}, which would override the spec`
-  // After an interrupted attempt, k3s may have started with Drover's own settings.
+  // Skip the comparison if Drover's config is already there: after an interrupted attempt, k3s may have
+  // restarted with it.
   if (running === undefined || (await host.files.has(HOST_PATHS.dropIn))) return null
   const now = await readRunningSettings(host, role, String(config['node-name']))
   return now === null || canonicalJson(now.flags) === canonicalJson(running)

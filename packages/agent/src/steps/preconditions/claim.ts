@@ -2,7 +2,7 @@ import type { Claim, ClusterName } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { readClaimFile } from '../../host/read/k3s-markers.ts'
 
-/** The cluster and the incarnation that an order is for. */
+/** The cluster that a step is meant for, and that cluster's restore generation (incarnation). */
 export type ExpectedClaim = { readonly cluster: ClusterName; readonly incarnation: number }
 
 const claimMismatch = (claim: Claim, { cluster, incarnation }: ExpectedClaim): string | null => {
@@ -11,7 +11,10 @@ const claimMismatch = (claim: Claim, { cluster, incarnation }: ExpectedClaim): s
   return `this host has generation ${String(claim.incarnation)} of the cluster data, but the order is for generation ${String(incarnation)}`
 }
 
-/** Returns the host's claim if it matches the order's cluster and incarnation, otherwise an error message. */
+/**
+ * Returns the host's cluster membership record (claim) if it has the expected cluster and restore generation,
+ * otherwise an error message.
+ */
 export const matchClaim = async (host: HostReader, expected: ExpectedClaim): Promise<Claim | string> => {
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged') return `claim.json is ${claim ?? 'missing'}`
@@ -19,8 +22,8 @@ export const matchClaim = async (host: HostReader, expected: ExpectedClaim): Pro
 }
 
 /**
- * For orders that begin an incarnation: returns the host's claim if it is for that incarnation or an earlier
- * one, otherwise an error message.
+ * For the steps of a restore: returns the host's cluster membership record (claim) if it has the expected
+ * cluster and the new or an earlier restore generation, otherwise an error message.
  */
 export const matchClaimOrEarlier = async (
   host: HostReader,

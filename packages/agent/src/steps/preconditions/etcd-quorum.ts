@@ -2,19 +2,22 @@ import { quorumOf } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { type BlockedCheck, blocked } from '../shared/step.ts'
 
-/** With fewer voters, every restart loses quorum, and the plan has already warned about that. */
+/**
+ * The quorum check is skipped below this many voters: every restart then loses quorum, and the plan has
+ * already warned about that.
+ */
 const MIN_VOTERS = 3
 
 /**
- * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but an
- * order can wait on a host through a power cut, and another server may have failed since.
+ * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but the
+ * step may run much later, as after a power cut, and another server may have failed since.
  */
 export const checkQuorumForRestart = async ({
   etcd,
 }: Pick<HostReader, 'etcd'>): Promise<BlockedCheck | null> => {
   const [status, members] = await Promise.all([etcd.status(), etcd.members()])
   const voters = (members ?? []).filter(({ learner }) => !learner)
-  // Without a leader there are no writes anyway, and the restart may fix that.
+  // Allow the restart if etcd has no leader: it accepts no writes anyway, and the restart may fix that.
   if (status === null || status.leader === null || voters.length < MIN_VOTERS) return null
   const others = voters.filter(({ id }) => id !== status.id)
   const reachable = await Promise.all(others.map(({ peer }) => etcd.canReachPeer(peer)))

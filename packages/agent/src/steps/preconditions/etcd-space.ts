@@ -11,9 +11,9 @@ const nextQuota = async (host: HostReader): Promise<number> =>
   Number(/\bquota-backend-bytes=(\d+)/.exec((await host.files.text(HOST_PATHS.dropIn)) ?? '')?.[1] ?? 0)
 
 /**
- * Blocks a restart while etcd is full, because a server exits if it can't write at startup. The exception is
- * when only this member is full and the restart gives it space; other members would stay full until they are
- * restarted too.
+ * Blocks a restart while etcd is full, because a k3s server exits if it can't write at startup. The restart
+ * is allowed if this is the only full member and restarting gives it space, by defragmentation or a larger
+ * quota.
  */
 export const checkEtcdSpaceForRestart = async (host: HostReader): Promise<BlockedCheck | null> => {
   const status = await host.etcd.status()

@@ -23,8 +23,8 @@ export const hasK3sRun = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(HOST_PATHS.wasActive)) || (await hasData(host))
 
 /**
- * k3s releases before spring 2026 generate new CAs if they find none next to their etcd data, although the
- * datastore has them. No other server or agent trusts the host after that.
+ * True if the host has etcd data but no TLS directory. k3s releases before spring 2026 then generate new CAs
+ * instead of loading the datastore's, and no other node trusts the host any more.
  */
 const lacksCas = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(DATASTORE_PATHS.member)) && !(await host.files.has(TLS))

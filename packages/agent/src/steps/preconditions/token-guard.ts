@@ -19,8 +19,8 @@ const KINDS: Readonly<Record<Role, readonly Kind[]>> = { server: ['server', 'age
 const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentToken } as const
 
 /**
- * Whether k3s has accepted the token in a file. A server records the tokens of its last successful start. A
- * k3s agent doesn't, so it must be up with the files that are on disk.
+ * True if k3s has accepted this token. A server records the tokens of its last successful start. A k3s agent
+ * doesn't, so it counts only if it is up and its files haven't changed since it started.
  */
 const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
   if (role === 'server') return (await readClusterTokens(host))?.[kind] === token
@@ -51,13 +51,14 @@ const checkToken = async (
 }
 
 /**
- * Why `k3s.config` must not write its tokens; null if it may. A token that works is only replaced by a
- * rotation, which raises its revision, or for a snapshot restore, which raises the incarnation.
+ * Returns why the k3s.config step must not overwrite the host's token files, or null if it may. A working
+ * token may only be replaced by a token rotation or a snapshot restore.
  */
 export const checkTokenOverwrite = async (host: HostReader, context: Context): Promise<string | null> => {
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged' || context.order.incarnation > claim.incarnation) return null
-  // A server whose data was moved away for a restore takes the snapshot's token, which may be older.
+  // Allow any token if k3s hasn't run on the current data. A server whose data was moved away for a restore
+  // needs the snapshot's token, which may be older.
   if (!(await host.files.has(HOST_PATHS.wasActive))) return null
   for (const kind of KINDS[context.params.role]) {
     const reason = await checkToken(host, context, kind)

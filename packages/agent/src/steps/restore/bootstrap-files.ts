@@ -28,7 +28,7 @@ const BOOTSTRAP_FILES = [
 
 const bootstrapDirOf = (rollbackDir: AbsolutePath): AbsolutePath => joinPath(rollbackDir, 'bootstrap')
 
-/** Copies instead of renaming, because the data may be on another disk. */
+/** Copies a file if it exists. A rename wouldn't work when the datastore is on another disk. */
 const copy = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Promise<void> => {
   const [stat, text] = await Promise.all([host.files.stat(from), host.files.text(from)])
   if (stat !== null && text !== null) await host.files.write(to, text, stat.mode)

@@ -87,7 +87,10 @@ const launch = async (host: HostWriter, context: Context): Promise<void> => {
   })
 }
 
-/** If the rollback copy already exists, any current data comes from an interrupted reset and can be deleted. */
+/**
+ * Moves the datastore to its rollback copy. If that copy already exists, the current data is from an
+ * interrupted cluster reset and is deleted instead.
+ */
 const clearDatastore = async (host: HostWriter, context: Context): Promise<void> => {
   const rollbackDir = rollbackCopyPath(context.params.incarnation)
   await removeClusterResetUnit(host, context)
@@ -122,8 +125,9 @@ const waitForReset = async (host: HostReader, context: Context): Promise<void> =
 }
 
 /**
- * Replaces the datastore with a one-member cluster that k3s creates from the snapshot, and keeps the old data
- * as a rollback copy. Waits for a reset that outlived its step, and restarts an interrupted one.
+ * Replaces the datastore with a one-member etcd cluster that `k3s --cluster-reset` creates from the snapshot,
+ * and keeps the old data as a rollback copy. On a retry, it waits for a reset that is still running, or
+ * restarts an interrupted one.
  */
 export const restoreEtcdSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
   const reset = await readResetStatus(host, context)

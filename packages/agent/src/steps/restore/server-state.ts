@@ -31,7 +31,10 @@ type CompleteServerState = {
   readonly [K in keyof SavedServerState]-?: Exclude<SavedServerState[K], undefined>
 }
 
-/** Captures the current state of the unit and the claim. `db` says whether a datastore exists. */
+/**
+ * Captures the state of the k3s unit and the host's cluster membership record (claim), for undo. `db` says
+ * whether a datastore exists.
+ */
 export const captureServerState = async (host: HostReader, db: boolean): Promise<CompleteServerState> => {
   const unit = await host.units.state(UNIT)
   return {
@@ -43,7 +46,10 @@ export const captureServerState = async (host: HostReader, db: boolean): Promise
   }
 }
 
-/** Writes the host's claim to an incarnation. Call it last, because it marks all earlier work as done. */
+/**
+ * Writes the host's cluster membership record (claim). Call it last in a restore step, because its new
+ * restore generation marks the step as done.
+ */
 export const writeClaim = (host: HostWriter, claim: Claim): Promise<void> =>
   host.files.write(HOST_PATHS.claim, renderMarker(claim), 0o644)
 
@@ -57,7 +63,10 @@ const restoreMarkers = async (host: HostWriter, before: SavedServerState): Promi
     await host.files.write(HOST_PATHS.wasActive, '', 0o644)
 }
 
-/** Restores the claim and the unit's state. If k3s was running, starts it and waits up to a minute for it. */
+/**
+ * Restores the host's cluster membership record (claim) and the k3s unit's state. If k3s was running, starts
+ * it and waits up to a minute for it.
+ */
 export const restoreServerState = async (
   host: HostWriter,
   before: SavedServerState,

@@ -94,8 +94,8 @@ const sign = async ({ subject, key, by }: CertificateRequest, now: number): Prom
 }
 
 /**
- * OpenSSL also matches issuers by key identifier, which other tools compute differently, so the existing one
- * is reused.
+ * Turns an existing root CA into a signer, reusing its certificate's key identifier. OpenSSL matches issuers
+ * by that identifier, and a recomputed one could differ.
  */
 const signerOf = async ({ pem, key }: Root): Promise<Signer> => {
   await import('reflect-metadata')

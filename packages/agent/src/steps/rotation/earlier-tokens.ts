@@ -4,8 +4,8 @@ import { readCredentialsMarker } from '../../host/read/k3s-markers.ts'
 import { currentTokenFingerprint } from '../../host/read/snapshots.ts'
 
 /**
- * Returns the fingerprints of a server's previous tokens, once it switches to `next`. Its older snapshots
- * still refer to them.
+ * Returns the fingerprints of all tokens that this server has used other than `next`, the one it is switching
+ * to. They are kept because its older snapshots refer to them.
  */
 export const earlierTokenFingerprints = async (
   host: HostReader,

@@ -21,7 +21,10 @@ export const blocked = (code: ErrorCode, message: string): BlockedCheck => ({
 export type StepContext<K extends StepKind> = {
   readonly order: TypedOrder<K>
   readonly params: StepParams<K>
-  /** The order's decrypted secrets by name. They exist only here and in their final files. */
+  /**
+   * The step's decrypted secrets by name. They are kept only here, in memory, and in the files that the step
+   * installs.
+   */
   readonly secrets: Readonly<Record<string, string>>
   readonly settings: AgentSettings
   /** Reports what the step is doing or waiting for. */
@@ -39,11 +42,14 @@ export type StepModule<K extends StepKind> = {
   readonly check: (host: HostReader, context: StepContext<K>) => Promise<StepCheckResult>
   /** Records the state before the first change, and makes rollback copies. Called once per attempt. */
   readonly note: (host: HostWriter, context: StepContext<K>) => Promise<Json>
-  /** Changes the host and returns a receipt without secrets. */
+  /**
+   * Changes the host. Returns data for `verify` (the receipt), which is written to the journal and must
+   * contain no secrets.
+   */
   readonly apply: (host: HostWriter, context: StepContext<K>, notes: Json) => Promise<Json>
   /**
-   * Reads the host back to prove success; only this phase can mark a step as done. The receipt is null if
-   * nothing had to be applied.
+   * Checks on the host that the step succeeded; only this phase can mark it as done. `receipt` is what
+   * `apply` returned, or null if there was nothing to apply.
    */
   readonly verify: (host: HostReader, context: StepContext<K>, receipt: Json) => Promise<StepResult<K>>
   /** Restores the state recorded by `note`, or states why the step has no undo. */

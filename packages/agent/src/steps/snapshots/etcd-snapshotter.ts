@@ -24,8 +24,8 @@ const unavailableReason = async (host: HostReader): Promise<string | null> => {
 }
 
 /**
- * The member's state before the copy starts. If the leader doesn't confirm the count (`agreed` is false), it
- * is the member's local one.
+ * The etcd member's state before the snapshot starts. `agreed` is false if the leader didn't confirm the
+ * object count, which is then the member's local one.
  */
 type StateBeforeCopy = { readonly fact: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
 
@@ -57,8 +57,8 @@ const describeSnapshot = async (
 }
 
 /**
- * Takes a snapshot from this host's etcd member, graded by {@link gradeEtcdSnapshot}. The object count is from
- * the revision before the copy.
+ * Takes a snapshot from this host's etcd member. {@link gradeEtcdSnapshot} rates it as consistent or
+ * degraded. Objects are counted just before the snapshot.
  */
 export const etcdSnapshotter: Snapshotter = {
   unavailableReason,
