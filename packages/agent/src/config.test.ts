@@ -91,7 +91,7 @@ describe('readAgentConfig', () => {
       configWith({ key: formatPublicKey(new Uint8Array(32)) }),
       /key: isn't a coordinator's public key/,
     ],
-  ])('rejects invalid content and names the file in the error: %s', (_, content, reason) => {
+  ])('readAgentConfig rejects invalid content and names the file in the error: %s', (_, content, reason) => {
     writeFileSync(path, content)
     expect(() => readAgentConfig(path)).toThrow(reason)
     expect(() => readAgentConfig(path)).toThrow(path)

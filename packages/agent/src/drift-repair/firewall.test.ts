@@ -27,11 +27,11 @@ test.each([
   ['expired', state({ active: loaded(committed), expired: true }), committed],
   ['expired', state({ expired: true }), null],
   [null, state({ active: loaded(other) }), null],
-])('detects drift %s in firewall state %j', (expected, now, committedDigests) => {
+])('detectFirewallDrift returns %s for firewall state %j', (expected, now, committedDigests) => {
   expect(detectFirewallDrift(now, committedDigests)).toBe(expected)
 })
 
-test('restores the committed rules after a flush and reports the repair count, unless vetoed', async () => {
+test('flushed firewall rules are restored and the repair is counted, unless the VETO file exists', async () => {
   const root = createHostRoot()
   roots.push(root)
   const host = fakeHostAt(root)

@@ -37,7 +37,7 @@ const repairRoute = async (host: HostWriter, isAtRest = true): Promise<boolean> 
 }
 
 describe("drift repair of Drover's default route", () => {
-  it('does nothing when no route was ordered or the routes are intact', async () => {
+  it('route repair does nothing if Drover never set up a route, or its routes are intact', async () => {
     const bare = await fresh('route.keep')
     expect(await repairRoute(fakeHostAt(bare))).toBe(false)
     expect(await repairRoute(fakeHostAt(await hostWithRoute()))).toBe(false)
@@ -68,7 +68,7 @@ describe("drift repair of Drover's default route", () => {
     expect(table(root)).toBe(before)
   })
 
-  it('removes the link even if the unit did not create it', async () => {
+  it("route repair removes Drover's unneeded dummy interface even if its unit didn't create it", async () => {
     const root = await hostWithRoute()
     await fakeHostAt(root).units.stop(FALLBACK_ROUTE.unit)
     addRoute(root, {
@@ -84,7 +84,7 @@ describe("drift repair of Drover's default route", () => {
     expect(await repairRoute(fakeHostAt(root))).toBe(false)
   })
 
-  it('reports the route state after the repair', async () => {
+  it('the route fact shows the state after a repair, not before it', async () => {
     const root = await hostWithRoute()
     const tools = { isAtRest: () => true, monitor: () => () => undefined, log: () => undefined }
     await fakeHostAt(root).tools.change('ip', ['link', 'delete', 'dev', FALLBACK_ROUTE.link])
@@ -93,7 +93,7 @@ describe("drift repair of Drover's default route", () => {
     expect(await watchDrift(routeDriftRepair)({ host: fakeHostAt(root), ...tools }).read()).toBe('real')
   })
 
-  it('changes nothing while an order is running or under a VETO', async () => {
+  it('route repair changes nothing while a step is running or the VETO file exists', async () => {
     const root = await hostWithRoute()
     addRoute(root, SYSTEM_DEFAULT_ROUTE)
     expect(await repairRoute(fakeHostAt(root), false)).toBe(false)

@@ -78,13 +78,13 @@ test('repairs a possibly transient fault only when a scheduled second check also
   expect(await read()).toEqual({ seen: 'null', repairs: '1' })
 })
 
-test.each([{ isForbidden: true }, { isAtRest: false }])('repairs nothing when %o', async (change) => {
+test.each([{ isForbidden: true }, { isAtRest: false }])('the drift watcher repairs nothing when %o', async (change) => {
   const { world: state, read } = createFixture()
   Object.assign(state, { fault: 'gone', ...change })
   expect(await read()).toEqual({ seen: 'gone', repairs: '0' })
 })
 
-test('runs the monitor program only while there is something to maintain, and checks on its output', async () => {
+test('the drift watcher runs its monitor only while state is managed, and rechecks on monitor output', async () => {
   const { world: state, read, stop } = createFixture()
   state.isManaged = false
   await read()
@@ -102,7 +102,7 @@ test('runs the monitor program only while there is something to maintain, and ch
   expect(await read()).toEqual({ seen: 'gone', repairs: '1' })
 })
 
-test('logs a failed repair and still reports the fact', async () => {
+test('the drift watcher logs a failed repair and still reports the observed state', async () => {
   const { world: state, read } = createFixture()
   Object.assign(state, { fault: 'gone', isBroken: true })
   expect(await read()).toEqual({ seen: 'gone', repairs: '0' })

@@ -70,7 +70,7 @@ describe('upgradeToWebSocket', () => {
     )
   })
 
-  it('accepts a response that arrives in fragments', async () => {
+  it('the WebSocket upgrade accepts a response that arrives in fragments', async () => {
     respond = (request, socket) => {
       const characters = [...good(request).join('\r\n').split(''), '\r\n\r', '\n', 're', 'st']
       const next = (): void => {
@@ -107,7 +107,7 @@ describe('upgradeToWebSocket', () => {
     await expect(requestUpgrade()).rejects.toThrow(why)
   })
 
-  it('rejects when the connection closes mid-response', async () => {
+  it('the WebSocket upgrade fails when the connection closes mid-response', async () => {
     respond = (request, socket) => void socket.end(good(request).join('\r\n'))
     await expect(requestUpgrade()).rejects.toThrow('closed before')
   })

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { createWriteLimiter } from './write-limiter.ts'
 
-it('writes a burst immediately and the rest in order at the rate limit, and drops queued and later writes once stopped', () => {
+it('the write limiter allows a burst, paces the rest in order, and drops writes once stopped', () => {
   vi.useFakeTimers()
   let now = 0
   const pacer = createWriteLimiter(() => now)

@@ -48,7 +48,7 @@ const makeOrders = () => {
   return { kept, make: (parts: ExecutorCallbacks) => ((kept.parts = parts), orders) }
 }
 
-describe('runResident against a minimal coordinator', () => {
+describe('the agent daemon against a minimal coordinator', () => {
   let folder: string
   let coordinator: TestHubServer
   let residents: Resident[]
@@ -128,7 +128,7 @@ describe('runResident against a minimal coordinator', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('enrols once and reports heartbeat, facts and inventory', async () => {
+  it('the agent enrols once, then sends a heartbeat, its facts and its inventory', async () => {
     await start()
     expect((await waitForMessage('heartbeat')).body).toMatchObject({ openOrders: 0 })
     expect((await waitForMessage('facts')).body).toMatchObject({ facts: { claim: null } })
@@ -139,7 +139,7 @@ describe('runResident against a minimal coordinator', () => {
     expect(coordinator.opened[0]?.nodeId).toBe(hostIdOf(openNodeKeys(join(folder, 'keys')).node.publicKey))
   })
 
-  it("connects through a proxy that alone can resolve the coordinator's name", async () => {
+  it("the agent connects through a proxy when only the proxy can resolve the coordinator's name", async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     const behind = coordinator.agentJson.replaceAll('127.0.0.1', 'coordinator.test')
     writeFileSync(join(folder, 'agent.json'), behind)
@@ -156,7 +156,7 @@ describe('runResident against a minimal coordinator', () => {
     await proxy.stop()
   })
 
-  it('reconnects as the same host without a join token', async () => {
+  it('a restarted agent reconnects as the same host without a join token', async () => {
     const first = await start()
     await waitForMessage('heartbeat')
     await first.stop()
@@ -167,7 +167,7 @@ describe('runResident against a minimal coordinator', () => {
     expect(coordinator.registry.asked).toMatchObject({ enrol: 1, resume: 1 })
   })
 
-  it("submits orders to the executor before acknowledging them, and gives it the coordinator's time", async () => {
+  it("the agent passes a received step and the coordinator's clock to its executor", async () => {
     await start()
     await waitForMessage('heartbeat')
     await coordinator.send('order', order)
@@ -176,7 +176,7 @@ describe('runResident against a minimal coordinator', () => {
     expect(executor.kept.parts?.serverNow()).toBeGreaterThan(1_700_000_000_000)
   })
 
-  it('resends a result across sessions until it is stored, followed by fresh facts', async () => {
+  it('the agent resends a step result until the coordinator stores it, then sends fresh facts', async () => {
     await start()
     await waitForMessage('inventory')
     let refusals = 1
@@ -198,7 +198,7 @@ describe('runResident against a minimal coordinator', () => {
     )
   })
 
-  it('handles observe, inventory refresh, audit and log requests', async () => {
+  it("the agent answers the coordinator's requests for facts, inventory, audit hashes and logs", async () => {
     await start()
     await waitForMessage('inventory')
     const from = coordinator.received.length
@@ -226,7 +226,7 @@ describe('runResident against a minimal coordinator', () => {
     })
   })
 
-  it('reports why the coordinator refused the connection', async () => {
+  it('the agent reports why the coordinator refused its connection', async () => {
     writeFileSync(
       join(folder, 'join-token'),
       formatToken({ kind: 'join', id: 'aaaaaaaaaa', secret: new Uint8Array(32) }),

@@ -54,7 +54,7 @@ describe('verifyOrder', () => {
 })
 
 describe('acceptOrder', () => {
-  it('accepts a valid order and persists its epoch and fence', async () => {
+  it('acceptOrder accepts a valid step order and saves its sequence counters (epoch and fence)', async () => {
     expect(await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })).toMatchObject({ ok: true })
     expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { home: 9 } })
   })
@@ -64,16 +64,16 @@ describe('acceptOrder', () => {
     ['a kind that is not known', { kind: 'host.shell' }, 'order.kind'],
     ['params that are not of the kind', { params: { role: 'king' } }, 'order.kind'],
     ['a time that is over', { notAfter: 999 }, 'order.expired'],
-  ] as const)('refuses an order for %s', async (_name, change, code) => {
+  ] as const)('acceptOrder refuses a step order for %s', async (_name, change, code) => {
     expect(await accept(change as Partial<Order>)).toMatchObject({ ok: false, code })
     expect((await readFences(fakeHostAt(fixture.root))).epoch).toBe(0)
   })
 
-  it("refuses all orders until the coordinator's time is known", async () => {
+  it("acceptOrder refuses every step order until the coordinator's time is known", async () => {
     expect(await accept({}, null)).toMatchObject({ ok: false, code: 'order.expired' })
   })
 
-  it('refuses a lower epoch or fence and accepts equal ones', async () => {
+  it('acceptOrder refuses an order whose sequence counters are lower than those seen, but not equal', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 3, fence: { resource: 'home', value: 10 } })).toMatchObject({
       code: 'order.epoch',
@@ -85,7 +85,7 @@ describe('acceptOrder', () => {
     expect(await accept({ epoch: 4, fence: { resource: 'other', value: 1 } })).toMatchObject({ ok: true })
   })
 
-  it('resets the fences on a higher epoch and then refuses the earlier epoch', async () => {
+  it('an order from a restarted coordinator resets the sequence counters and locks out older orders', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 5, fence: { resource: 'home', value: 2 } })).toMatchObject({ ok: true })
     expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 5, fences: { home: 2 } })
@@ -97,7 +97,7 @@ describe('acceptOrder', () => {
     })
   })
 
-  it('throws instead of guessing when the fences file is corrupt', async () => {
+  it('acceptOrder throws when the file of order sequence counters (fences.json) is corrupt', async () => {
     writeFileSync(`${fixture.root}/var/lib/drover/fences.json`, '{"epoch":')
     await expect(accept()).rejects.toMatchObject({ code: 'step.journal' })
   })
@@ -106,7 +106,7 @@ describe('acceptOrder', () => {
     ['another cluster', '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['a later incarnation', '{"cluster":"home","incarnation":2,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['something unreadable', '{"cluster":"home"'],
-  ])("refuses an order when the host's claim is for %s", async (_name, text) => {
+  ])("acceptOrder refuses a step order when the host's cluster membership record names %s", async (_name, text) => {
     claim(text)
     expect(await accept()).toMatchObject({ ok: false, code: 'order.claim' })
   })

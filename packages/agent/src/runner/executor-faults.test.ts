@@ -64,7 +64,7 @@ describe('executor fault handling', () => {
   const recordsOf = ({ id }: { id: typeof install.id }) =>
     readJournal(`${fixture.root}.journal/${journalName({ order: id, attempt: 1 })}`)
 
-  it('journals an order only once when two sessions deliver it concurrently', async () => {
+  it('a step delivered over two connections at once is written to the journal only once', async () => {
     const executor = executorOf()
     const signed = await sealAndSign(keys, install, CASE_SECRETS)
     await Promise.all([executor.submit(signed), executor.submit(signed)])
@@ -73,7 +73,7 @@ describe('executor fault handling', () => {
     expect(await readJournalHead(fakeHostAt(fixture.root))).toMatchObject({ count: 1 })
   })
 
-  it('refuses an order that it cannot journal, with the reason, instead of ending the session', async () => {
+  it('the executor refuses a step with a disk space error, without throwing, when the disk is full', async () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
     const executor = executorOf({
       host: withHostOverrides(fakeHostAt(fixture.root), { files: { write: () => Promise.reject(full) } }),
@@ -84,14 +84,14 @@ describe('executor fault handling', () => {
     expect(executor.open()).toBe(0)
   })
 
-  it('journals a refusal as a single record, so that a crash cannot leave an order for a restart to execute', async () => {
+  it("a refused step is journaled as one record, so that a crash can't leave it looking accepted", async () => {
     const executor = executorOf()
     await executor.submit(await sealAndSign(keys, { ...install, notAfter: 5 }, CASE_SECRETS))
     expect(recordsOf(install)).toMatchObject([{ type: 'REFUSED', code: 'order.expired' }])
     expect(executor.pending()).toMatchObject([{ state: 'refused' }])
   })
 
-  it('executes a resubmitted order that was journaled but never queued', async () => {
+  it('the executor runs a resent step that was written to the journal but never queued', async () => {
     const executor = executorOf()
     const signed = await sealAndSign(keys, install, CASE_SECRETS)
     const journal = openJournal(`${fixture.root}.journal`, { order: install.id, attempt: 1 })
@@ -130,7 +130,7 @@ describe('executor fault handling', () => {
     })
   })
 
-  it('preserves arrival order when the clock is set back between orders', async () => {
+  it("steps keep their arrival order when the host's clock is set back between them", async () => {
     const executor = executorOf({ launcher: { ...launcher, start: () => new Promise(() => undefined) } })
     vi.spyOn(Date, 'now').mockReturnValueOnce(2_000_000_000_000).mockReturnValue(1000)
     await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
@@ -141,7 +141,7 @@ describe('executor fault handling', () => {
     ])
   })
 
-  it('keeps working after the journal directory is deleted', async () => {
+  it('the executor still runs steps after its journal directory is deleted', async () => {
     const executor = executorOf()
     rmSync(`${fixture.root}.journal`, { recursive: true })
     expect([executor.open(), executor.pending()]).toEqual([0, []])
@@ -150,7 +150,7 @@ describe('executor fault handling', () => {
     expect(recordsOf(install).length).toBeGreaterThan(1)
   })
 
-  it('removes rollback copies left by an attempt that was killed after it finished', async () => {
+  it('at startup, the executor deletes leftover rollback copies of finished steps only', async () => {
     const executor = executorOf()
     await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
     await ended('done')

@@ -112,7 +112,7 @@ describe('createExecutor', () => {
     expect(starts).toHaveLength(1)
   })
 
-  it('journals a refusal permanently, but records nothing for an order with an invalid signature', async () => {
+  it('the executor records a refused step, but records nothing for one with an invalid signature', async () => {
     writeFileSync(
       `${current().root}/var/lib/drover/claim.json`,
       '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}',
@@ -125,7 +125,7 @@ describe('createExecutor', () => {
     expect(executor.pending()).toMatchObject([{ order: install.id, state: 'refused', code: 'order.claim' }])
   })
 
-  it('resumes orders left by an earlier process', async () => {
+  it('the executor resumes unfinished steps after the agent restarts', async () => {
     const never: Launcher = { start: () => new Promise(() => undefined), isRunning: async () => false }
     const first = executorOf(never)
     await first.submit(await sealAndSign(keys, install, CASE_SECRETS))
@@ -156,7 +156,7 @@ describe('createExecutor', () => {
     expect(current().troubles[0]).toContain('systemctl show failed; trying again')
   })
 
-  it('restarts a child that exited without a result, and eventually gives up', async () => {
+  it('the executor restarts a step process that exits without a result, and eventually fails the step', async () => {
     const starts: AttemptId[] = []
     let deaths = 0
     const executor = executorOf(launcher(starts, () => (deaths += 1) <= 2))

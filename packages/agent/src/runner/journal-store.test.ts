@@ -41,7 +41,7 @@ describe('openJournalStore', () => {
     expect(book.find(id('a'))).toBeNull()
   })
 
-  it('builds a report for each kind of result, and none for an unfinished order', () => {
+  it('finalReportOf builds a report for a done, failed or refused step, and null for an unfinished one', () => {
     const book = openJournalStore(fixture.folder)
     book.append(id('a'), [RECEIVED])
     book.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
@@ -68,7 +68,7 @@ describe('openJournalStore', () => {
     expect(reports[3]).toEqual({ ...id('d'), state: 'refused', code: 'order.veto', message: 'm' })
   })
 
-  it('tolerates a missing or partly written progress file', () => {
+  it('readProgress returns null for a missing or partly written progress file', () => {
     expect(readProgress(fixture.folder, id('a'))).toBeNull()
     writeFileSync(progressPath(fixture.folder, id('a')), '{"state":"prog')
     expect(readProgress(fixture.folder, id('a'))).toBeNull()

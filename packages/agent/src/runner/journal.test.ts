@@ -55,7 +55,7 @@ describe('journal encoding', () => {
     }
   })
 
-  it('never decodes a journal with a changed byte as different records', () => {
+  it('changing any byte of a journal is detected as corruption, or drops only the last record', () => {
     const last = BYTES.length - encodeRecord({ type: 'ACKED' }).length
     for (let at = 0; at < BYTES.length; at += 1) {
       const changed = Buffer.from(BYTES)
@@ -66,7 +66,7 @@ describe('journal encoding', () => {
     }
   })
 
-  it('rejects a record of an unknown type', () => {
+  it('a journal with a record of an unknown type is reported as corrupt', () => {
     const trailing = encodeRecord({ type: 'ACKED' })
     const whole = Buffer.concat([encodeRecord({ type: 'CHECKED', outcome: 'needed', said: '' }), trailing])
     const body = Buffer.from(whole.subarray(8, whole.length - trailing.length))
@@ -95,7 +95,7 @@ const crcOf = (bytes: Uint8Array): number => {
 }
 
 describe('journal files', () => {
-  it('stores records in a root-only file and calls the hook before and after each write', () => {
+  it('a journal is a root-only file and calls its test hook before and after each write', () => {
     const hookCalls: string[] = []
     const journal = openJournal(join(fixture.folder, 'one'), ID, (when, record) =>
       hookCalls.push(`${when} ${record.type}`),
@@ -108,7 +108,7 @@ describe('journal files', () => {
     expect(readJournal(journal.path)).toEqual(RECORDS.slice(0, 2))
   })
 
-  it('truncates a torn write on open and appends after the last complete record', () => {
+  it('opening a journal truncates a partly written last record and appends after the complete ones', () => {
     const path = join(fixture.folder, journalName(ID))
     writeFileSync(path, BYTES.subarray(0, BYTES.length - 2))
     const journal = openJournal(fixture.folder, ID)
@@ -128,7 +128,7 @@ describe('journal files', () => {
     expect(readFileSync(path).equals(broken)).toBe(true)
   })
 
-  it('throws step.journal when the journal cannot be written or read', () => {
+  it("a journal that can't be opened or read throws an error with code step.journal", () => {
     const path = join(fixture.folder, 'file')
     writeFileSync(path, '')
     expect(() => openJournal(path, ID)).toThrow(expect.objectContaining({ code: 'step.journal' }))
@@ -137,7 +137,7 @@ describe('journal files', () => {
     )
   })
 
-  it('parses the attempt from a journal file name and ignores other files', () => {
+  it("parseJournalName returns a journal file's order id and attempt, and null for other files", () => {
     expect(parseJournalName(journalName(ID))).toEqual(ID)
     for (const name of [
       'ord-aaaaaaaaaaaaaaaa-0.jnl',

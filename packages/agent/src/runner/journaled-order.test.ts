@@ -19,7 +19,7 @@ const fired: ScheduledJobRecord = {
 }
 
 describe('readJournaledOrder', () => {
-  it('verifies the signature again and rejects an unknown step kind', async () => {
+  it('readJournaledOrder rejects a stored order with a wrong signature or an unknown step kind', async () => {
     const signed = await sealAndSign(keys, orderForCase('k3s.config'), {})
     const received = { type: 'RECEIVED', ...signed, at: 1 } as const
     expect(readJournaledOrder(id, received, keys.verify).kind).toBe('k3s.config')

@@ -24,7 +24,7 @@ const hostWith = (ran: string[][], unit: UnitState, code = 0): Parameters<typeof
 })
 
 describe('createUnitLauncher', () => {
-  it('starts the child as its own unit, with a time limit and the order as plain arguments', async () => {
+  it("the launcher starts a step as its own systemd unit, with a time limit and the order's id", async () => {
     const ran: string[][] = []
     await createUnitLauncher(hostWith(ran, UNIT), ['/node', '/children.cjs']).start(ID, 61_500)
     const [command = []] = ran
@@ -40,7 +40,7 @@ describe('createUnitLauncher', () => {
     ])
   })
 
-  it("includes systemd's error output when the start fails", async () => {
+  it("the launcher's error includes systemd's output when a step's unit fails to start", async () => {
     await expect(createUnitLauncher(hostWith([], UNIT, 1), ['/node']).start(ID, 1)).rejects.toMatchObject({
       code: 'step.tool',
       evidence: 'refused',

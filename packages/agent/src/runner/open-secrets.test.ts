@@ -15,7 +15,7 @@ const withTokens = (server: string, agent: string): TypedOrder =>
 const open = (sealed: TypedOrder, secret = keys.seal.secret): Promise<unknown> =>
   openSecrets(sealed, async () => secret)
 
-describe('openSecrets', () => {
+describe('decryptOrderSecrets', () => {
   it('decrypts the secrets that the step needs', async () => {
     const agent = await seal('agent-word', sealContextOf(order, 'agent-token'))
     expect(await open(withTokens(await seal('server-word'), agent))).toEqual({
@@ -25,7 +25,7 @@ describe('openSecrets', () => {
     expect(await open(orderForCase('k3s.start'))).toEqual({})
   })
 
-  it('rejects a secret that is missing, not plain text, or sealed for another order, name or host', async () => {
+  it('a secret is rejected if missing, not plain text, or encrypted for another order, name or host', async () => {
     const other = { ...sealContextOf(order, 'server-token'), orderId: 'ord-bbbbbbbbbbbbbbbb' }
     const cases = [
       '',

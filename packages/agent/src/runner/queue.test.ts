@@ -29,7 +29,7 @@ const createManualQueue = (fails = 0) => {
 const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 5000, interval: 1 })
 
 describe('createAttemptQueue', () => {
-  it('executes attempts one at a time and ignores duplicates', async () => {
+  it('the step queue runs one attempt at a time and ignores an attempt that is already queued', async () => {
     const { queue, begun, endOne } = createManualQueue()
     for (const one of [A, B, A, B]) queue.push(one)
     expect([begun, queue.size()]).toEqual([[A], 2])
@@ -42,13 +42,13 @@ describe('createAttemptQueue', () => {
     expect(begun).toEqual([A, B])
   })
 
-  it('treats two attempts of the same order as distinct', () => {
+  it('the step queue keeps two attempts of the same step as separate entries', () => {
     const { queue } = createManualQueue()
     for (const one of [A, id('a', 2)]) queue.push(one)
     expect(queue.size()).toBe(2)
   })
 
-  it('retries an attempt whose execution rejected before starting later ones', async () => {
+  it('the step queue retries an attempt that threw before it starts later ones', async () => {
     const { queue, begun, waited, endOne } = createManualQueue(2)
     for (const one of [A, B]) queue.push(one)
     await eventually(() => expect(begun).toEqual([A, A, A]))
@@ -57,7 +57,7 @@ describe('createAttemptQueue', () => {
     await eventually(() => expect(begun).toEqual([A, A, A, B]))
   })
 
-  it('resumes after running empty, and starts nothing once stopped', async () => {
+  it('the step queue runs new attempts after it has been empty, and starts none once stopped', async () => {
     const { queue, begun, endOne } = createManualQueue()
     queue.push(A)
     endOne()

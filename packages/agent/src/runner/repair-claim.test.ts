@@ -43,7 +43,7 @@ const repair = async (): Promise<unknown> => {
   return existsSync(`${fixture.root}${FILE}`) ? readFileSync(`${fixture.root}${FILE}`, 'utf8') : null
 }
 
-it('rebuilds a corrupt claim from the last successful order that wrote one', async () => {
+it('a corrupt cluster membership record is rebuilt from the last successful step that wrote it', async () => {
   const restored = { ...CLAIM, incarnation: 2 }
   const later = { ...CLAIM, incarnation: 3 }
   await journalOrder({ kind: 'k3s.config', params: { role: 'server', claim: CLAIM } }, 1)
@@ -57,7 +57,7 @@ it('rebuilds a corrupt claim from the last successful order that wrote one', asy
   expect(fixture.said).toEqual([`${FILE} is damaged; rebuilding it from this host's journals`])
 })
 
-it('logs and leaves a corrupt claim that no journal can rebuild', async () => {
+it('a corrupt cluster membership record is logged and left as it is if no step journal has a copy', async () => {
   writeFileSync(`${fixture.root}${FILE}`, '')
   expect(await repair()).toBe('')
   expect(fixture.said).toEqual([expect.stringContaining('restore it from a backup')])

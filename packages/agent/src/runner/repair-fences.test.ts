@@ -36,7 +36,7 @@ const repair = (epoch = 0): Promise<void> =>
     log: (line) => void fixture.said.push(line),
   })
 
-it.each(['', '{"epoch":4,"fen'])('rebuilds a corrupt fences file (%j) from the journals', async (text) => {
+it.each(['', '{"epoch":4,"fen'])('a corrupt file of order sequence counters (%j) is rebuilt from the step journals', async (text) => {
   await journalOrder('ord-aaaaaaaaaaaaaaaa', { epoch: 3, fence: { resource: 'host/a', value: 12 } })
   await journalOrder('ord-bbbbbbbbbbbbbbbb', { epoch: 4, fence: { resource: 'host/a', value: 2 } })
   await journalOrder(
@@ -52,7 +52,7 @@ it.each(['', '{"epoch":4,"fen'])('rebuilds a corrupt fences file (%j) from the j
   expect(fixture.said).toHaveLength(1)
 })
 
-it("refuses an order from before the last session's epoch, even if no journal has a later one", async () => {
+it("after fences.json is rebuilt, an order from before the coordinator's last start is refused", async () => {
   writeFileSync(`${fixture.root}${FILE}`, '')
   await repair(7)
   const order = { ...orderForCase('k3s.config'), epoch: 6 } as Order

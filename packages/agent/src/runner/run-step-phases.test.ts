@@ -36,18 +36,18 @@ const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> 
 })
 
 describe('runStepPhases', () => {
-  it('journals each phase before starting the next', async () => {
+  it('a step writes each phase to its journal before it starts the next', async () => {
     const { types } = await run(await fresh('k3s.config'), {})
     expect(types).toEqual(['CHECKED', 'APPLYING', 'APPLIED', 'VERIFIED', 'DONE'])
   })
 
-  it('skips apply when the check is already satisfied', async () => {
+  it('a step skips its apply phase when its check finds nothing to change', async () => {
     const { types, end } = await run(await fresh('k3s.start'), {})
     expect(types).toEqual(['CHECKED', 'VERIFIED', 'DONE'])
     expect(end).toMatchObject({ recovered: false, result: { changed: [] } })
   })
 
-  it('checks the veto before every change, and makes no more changes once it appears mid-step', async () => {
+  it('a step stops changing the host and fails when the VETO file appears midway', async () => {
     const root = await fresh('k3s.config')
     let calls = 0
     const denial = async (): Promise<PolicyDenial | null> =>
@@ -57,7 +57,7 @@ describe('runStepPhases', () => {
     expect(types.slice(-3)).toEqual(['UNDOING', 'UNDONE', 'FAILED'])
   })
 
-  it('rolls back when verification fails', async () => {
+  it('a step is rolled back when its verification fails', async () => {
     const root = await fresh('k3s.config')
     const before = captureHostState(root)
     const { end } = await run(root, {
@@ -88,7 +88,7 @@ describe('runStepPhases', () => {
     })
   })
 
-  it('reports a full disk as step.space', async () => {
+  it('a step fails with code step.space when the disk is full', async () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
     const { end } = await run(await fresh('k3s.config'), {
       module: moduleWith({
@@ -117,7 +117,7 @@ describe('runStepPhases', () => {
       expect(`${text} ${JSON.stringify(reports)}`).not.toContain(secret)
   })
 
-  it('changes nothing when the secrets cannot be decrypted', async () => {
+  it("a step changes nothing when its secrets can't be decrypted", async () => {
     const root = await fresh('k3s.config')
     const before = captureHostState(root)
     const { end } = await run(root, { secrets: () => Promise.reject(new Error('no key')) })

@@ -109,7 +109,7 @@ describe('scheduled jobs in the executor', () => {
     expect(executor.pending()).toEqual([])
   })
 
-  it('snapshots the datastore that the host uses now, not the one it used when the schedule was set', async () => {
+  it("a scheduled snapshot uses the host's current datastore, not the one when the schedule was set", async () => {
     removeHostRoot(current().root)
     current().root = createHostRoot()
     mkdirSync(`${current().root}/etc/drover`)
@@ -134,7 +134,7 @@ describe('scheduled jobs in the executor', () => {
     expect(current().starts).toHaveLength(1)
   })
 
-  it('runs scheduled jobs one at a time, in the same queue as orders', async () => {
+  it('scheduled jobs go through the step queue and run one at a time', async () => {
     const gate = Promise.withResolvers<null>()
     const executor = executorOf(gate.promise)
     await executor.fire(job())
@@ -176,7 +176,7 @@ describe('scheduled jobs in the executor', () => {
     expect(current().starts).toEqual([])
   })
 
-  it("fails a scheduled job if the host's claim is unreadable or the cluster was restored in the meantime", async () => {
+  it('a scheduled job fails if the cluster was restored meanwhile or claim.json is corrupt', async () => {
     const gate = Promise.withResolvers<null>()
     await executorOf(gate.promise).fire(job())
     writeFileSync(
@@ -192,7 +192,7 @@ describe('scheduled jobs in the executor', () => {
     })
   })
 
-  it('retries a failed job as a new attempt until it succeeds, also across agent restarts', async () => {
+  it('a failed scheduled job is retried as a new attempt until it succeeds, across agent restarts', async () => {
     const claim = (incarnation: number): void =>
       writeFileSync(
         `${current().root}/var/lib/drover/claim.json`,
@@ -227,7 +227,7 @@ describe('scheduled jobs in the executor', () => {
     ])
   })
 
-  it('prunes scheduled snapshots with the delete step, and retries if that fails', async () => {
+  it('a prune job deletes an old scheduled snapshot, and can be attempted again if it fails', async () => {
     const executor = executorOf()
     for (const minute of [0, 1]) await executor.fire(job('sched', AT + minute * 60_000))
     await ended(2)

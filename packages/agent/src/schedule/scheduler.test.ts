@@ -271,7 +271,7 @@ describe('createScheduler', () => {
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:00']))
   })
 
-  it('retries a failed job with increasing delays until it succeeds', async () => {
+  it('the scheduler retries a failed job with increasing delays until it succeeds', async () => {
     schedules()
     scheduler().start()
     await eventually(() => expect(current().fired).toEqual([NOON]))
@@ -292,7 +292,7 @@ describe('createScheduler', () => {
     expect([current().fired, current().read - read]).toEqual([[NOON, NOON, NOON, NOON, NOON], 0])
   })
 
-  it('retries a failed job left by an earlier process, after waiting the full delay again', async () => {
+  it('after an agent restart, a failed job is retried once the full delay has passed again', async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 2, failed: true }
@@ -326,7 +326,7 @@ describe('createScheduler', () => {
     expect(current().fired).toHaveLength(2)
   })
 
-  it('does not retry while k3s is starting', async () => {
+  it("the scheduler doesn't retry a failed job while k3s is starting", async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 1, failed: true }
@@ -364,7 +364,7 @@ describe('createScheduler', () => {
     expect(current()).toMatchObject({ asked: 0, fired: [], troubles: [] })
   })
 
-  it('continues from the current time after the clock was years ahead', async () => {
+  it('the scheduler resets a last run time that is years in the future to now, and runs no job', async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: Date.parse('2038-01-19T00:00:00Z') })
     scheduler().start()
@@ -374,7 +374,7 @@ describe('createScheduler', () => {
     expect(current().fired).toEqual([])
   })
 
-  it('after a successful job, prunes snapshots older than the retained consistent ones', async () => {
+  it('a successful scheduled snapshot prunes those older than the consistent snapshots it retains', async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     scheduler().start()
@@ -405,7 +405,7 @@ describe('createScheduler', () => {
     scheduler().onOrderEnded(made)
     await eventually(() => expect(current().fired).toEqual(['prune six 11-20T00:00']))
   })
-  it('cleans up old pre-change snapshots after a successful order, but not after the cleanup job itself', async () => {
+  it('the scheduler cleans up old automatic snapshots after a successful step, but not after a cleanup', async () => {
     for (const name of ['before-v1.35.1-k3s1-1', 'restored-2', 'restored-3', 'restored-4']) putSnapshot(name)
     const order: OrderReport = {
       order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'),

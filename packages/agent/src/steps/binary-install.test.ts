@@ -27,7 +27,7 @@ describe('binary.install', () => {
     ['a web page', text('<html>sign in first</html>'), 'binary.unrunnable'],
     ['a k3s of another version', fakeBinary('v1.35.0+k3s1'), 'binary.unrunnable'],
     ['an empty file', new Uint8Array(), 'binary.unrunnable'],
-  ])('rejects %s even if its hash matches the order', async (_name, bytes, code) => {
+  ])('the binary.install step rejects %s even if it has the expected hash', async (_name, bytes, code) => {
     const root = await fresh('binary.install')
     const before = captureHostState(root)
     const end = await executeTestOrder({
@@ -51,7 +51,7 @@ describe('binary.install', () => {
   })
 
   it.each([['release'], ['cache'], ['file']] as const)(
-    'fails with binary.origin when the file is missing from the %s origin',
+    'the binary.install step fails when the binary is missing from its download source (%s)',
     async (origin) => {
       const root = await fresh('binary.install')
       const host = createFakeHost({ root, origin: () => null })
@@ -63,7 +63,7 @@ describe('binary.install', () => {
     },
   )
 
-  it('unpacks k3s in advance with kubectl only on the first install', async () => {
+  it('the binary.install step runs kubectl to unpack k3s on the first install, but not on an upgrade', async () => {
     const root = await fresh('binary.install')
     const kubectlCalls: string[] = []
     const offered = hostServing(root, fakeBinary('v1.36.2+k3s1'))
@@ -84,7 +84,7 @@ describe('binary.install', () => {
     expect(kubectlCalls).toEqual(['version --client'])
   })
 
-  it('uses any file in the import directory that has the right hash', async () => {
+  it('the binary.install step installs any file in the import directory that has the right hash', async () => {
     const root = await fresh('binary.install')
     mkdirSync(`${root}/var/lib/drover/import`)
     writeFileSync(`${root}/var/lib/drover/import/other`, 'other')
@@ -174,7 +174,7 @@ describe('binary.install', () => {
     )
   })
 
-  it('stages an upgrade without replacing a started k3s until k3s.start runs, even across a reboot', async () => {
+  it("an upgraded binary is staged and doesn't replace a started k3s until k3s.start, even on reboot", async () => {
     const root = await fresh('snapshot.delete')
     const next = fakeBinary('v1.36.3+k3s1')
     const running = (): string => readFileSync(`${root}/usr/local/bin/k3s`, 'utf8')
@@ -208,7 +208,7 @@ describe('binary.install', () => {
     expect(await facts()).toMatchObject({ k3s: { current: true, runs: 'v1.36.3+k3s1' } })
   })
 
-  it('changes nothing when the disk is full', async () => {
+  it('the binary.install step fails and changes nothing when the disk is full', async () => {
     const root = await fresh('binary.install')
     const host = withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 10_000_000 } })
     expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({

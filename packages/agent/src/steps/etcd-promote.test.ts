@@ -61,7 +61,7 @@ describe('etcd.promote', () => {
     expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual(['promote two-f4edddc2'])
   })
 
-  it('returns the member id and the number of voters', async () => {
+  it('the etcd.promote step returns the member id and the number of voters', async () => {
     const root = await fresh('etcd.promote')
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -130,7 +130,7 @@ describe('etcd.promote', () => {
   ]
 
   it.each(REFUSAL_CASES)(
-    'refuses without asking etcd to promote on a host that $by',
+    "the etcd.promote step fails without calling etcd's promote API on a host that $by",
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.promote')
       change?.(root)
@@ -144,7 +144,7 @@ describe('etcd.promote', () => {
     },
   )
 
-  it("never promotes another node's learner, and times out after six minutes", async () => {
+  it("the etcd.promote step never promotes another node's learner, and times out after six minutes", async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) =>
       Object.assign(etcd, {
@@ -162,7 +162,7 @@ describe('etcd.promote', () => {
     expect(readHostState(root).etcd?.members.at(-1)).toMatchObject({ learner: true })
   })
 
-  it('fails when the learner is unreachable for a minute, so that it can be removed', async () => {
+  it('the etcd.promote step fails when the learner has been unreachable for a minute', async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) => Object.assign(etcd, { coming: null, members: [...etcd.members, LEARNER] }))
     const promote: HostWriter['etcd']['promote'] = async () => null
@@ -178,7 +178,7 @@ describe('etcd.promote', () => {
     ])
   })
 
-  it("reports etcd's error message, or its lack of response, as progress", async () => {
+  it("the etcd.promote step reports etcd's error, or its lack of response, as progress", async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) => etcd.members.push(LEARNER))
     const answers = [
@@ -197,7 +197,7 @@ describe('etcd.promote', () => {
     ])
   })
 
-  it('keeps trying while the member list is temporarily unavailable', async () => {
+  it('the etcd.promote step keeps trying while the member list is temporarily unavailable', async () => {
     const root = await fresh('etcd.promote')
     let failuresLeft = 3
     const host = fakeHostAt(root, ({ url }) =>
@@ -208,7 +208,7 @@ describe('etcd.promote', () => {
     expect(progress[0]).toBe("etcd on this host isn't listing its members")
   })
 
-  it('does not promote again after a crash between the promotion and its journal record', async () => {
+  it("the etcd.promote step doesn't promote again when rerun after a crash just after promoting", async () => {
     const root = await fresh('etcd.promote')
     const promote: HostWriter['etcd']['promote'] = async (id) =>
       (await fakeHostAt(root).etcd.promote(id))?.status === 200 ? Promise.reject(new Error('cut')) : null

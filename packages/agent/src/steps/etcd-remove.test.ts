@@ -43,7 +43,7 @@ describe('etcd.remove', () => {
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
-  it('removes a learner when the order is restricted to learners', async () => {
+  it('the etcd.remove step removes a learner when it is restricted to learners', async () => {
     const root = await fresh('etcd.remove')
     changeEtcd(root, asLearner)
     expect(await executeTestOrder({ root, order: order({ only: 'learner' }) })).toMatchObject({
@@ -52,7 +52,7 @@ describe('etcd.remove', () => {
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
-  it('retries while etcd temporarily refuses', async () => {
+  it('the etcd.remove step retries while etcd temporarily refuses the removal', async () => {
     const root = await fresh('etcd.remove')
     let refusals = 2
     const remove = async (id: string) =>
@@ -124,7 +124,7 @@ describe('etcd.remove', () => {
   ]
 
   it.each(REFUSAL_CASES)(
-    'refuses without asking etcd to remove anything when $where',
+    'the etcd.remove step fails and removes no member when $where',
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.remove')
       change?.(root)

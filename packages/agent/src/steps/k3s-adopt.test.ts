@@ -35,7 +35,7 @@ describe('k3s.adopt', () => {
     ])
   })
 
-  it('renames rollback copies left from before a release, so that the next restore keeps the current data', async () => {
+  it('adoption renames old db.before-N directories, so that the next restore keeps the current data', async () => {
     const root = await fresh('k3s.adopt')
     const server = `${root}/var/lib/rancher/k3s/server`
     mkdirSync(`${server}/db.before-2`)
@@ -45,14 +45,14 @@ describe('k3s.adopt', () => {
     ])
   })
 
-  it('removes the 60-adopted.yaml of an earlier adoption when the spec has all settings', async () => {
+  it("adoption deletes an earlier adoption's config drop-in when the spec covers every setting", async () => {
     const root = await fresh('k3s.adopt')
     writeFileSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`, 'disable: [traefik]\n')
     expect(await executeTestOrder({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
   })
 
-  it("gives another server the first server's tokens only if its own server token matches", async () => {
+  it("adopting a further server writes the cluster's tokens only if its own server token matches", async () => {
     const root = await fresh('k3s.adopt')
     const before = captureHostState(root)
     const other = { tells: false, ca: 'b'.repeat(64) }

@@ -14,7 +14,7 @@ const order = (change: Partial<StepParams<'k3s.config'>> = {}, place = 0): Typed
   ({ ...orderForCase('k3s.config', place), params: { ...P, ...change } }) as TypedOrder
 
 describe('k3s.config', () => {
-  it('stores tokens in root-only files', async () => {
+  it('the k3s.config step stores the k3s tokens in root-only files', async () => {
     const root = await fresh('k3s.start')
     for (const name of ['server', 'agent'] as const) {
       const path = `${root}/etc/rancher/k3s/drover-${name}-token`
@@ -66,7 +66,7 @@ describe('k3s.config', () => {
     expect(readFileSync(`${root}${path}`, 'utf8')).toBe(text)
   })
 
-  it('requires a k3s binary that Drover installed', async () => {
+  it("the k3s.config step fails if the k3s binary wasn't installed by Drover", async () => {
     const root = await fresh('k3s.config')
     rmSync(`${root}/var/lib/drover/k3s-installed.json`)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -89,7 +89,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it('accepts a new first server within an incarnation, but becomes it only if k3s has already run here', async () => {
+  it('k3s.config accepts a change of first server, but to this host only if k3s has already run on it', async () => {
     const other = { ...P.claim, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') }
     const claimed = async (
       start: 'k3s.config' | 'k3s.start',
@@ -106,7 +106,7 @@ describe('k3s.config', () => {
     expect(await claimed('k3s.start', other, P.claim)).toMatchObject({ type: 'DONE' })
   })
 
-  it('accepts the next incarnation and refuses a corrupt claim', async () => {
+  it("k3s.config advances the host's restore generation, but fails if its claim.json is corrupt", async () => {
     const root = await fresh('k3s.start')
     const next = await executeTestOrder({ root, order: order({ claim: { ...P.claim, incarnation: 2 } }, 1) })
     expect(next).toMatchObject({ type: 'DONE', result: { changed: ['/var/lib/drover/claim.json'] } })
@@ -117,7 +117,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it('refuses to give a host a second role', async () => {
+  it('the k3s.config step refuses to configure a k3s server as an agent too', async () => {
     const root = await fresh('k3s.start')
     expect(await executeTestOrder({ root, order: order({ role: 'agent' }, 1) })).toMatchObject({
       type: 'FAILED',
@@ -125,7 +125,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it("repairs its own files, writes only those that changed, and keeps the user's files", async () => {
+  it("the k3s.config step rewrites only its own files that were edited, and keeps the user's files", async () => {
     const root = await fresh('k3s.start')
     mkdirSync(`${root}/etc/rancher/k3s/config.yaml.d`, { recursive: true })
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'debug: true\n')
@@ -138,7 +138,7 @@ describe('k3s.config', () => {
     expect(readFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'utf8')).toBe('debug: true\n')
   })
 
-  it('restores replaced files byte for byte on failure', async () => {
+  it('a failed k3s.config step restores the files it replaced, byte for byte', async () => {
     const root = await fresh('k3s.start')
     const before = captureHostState(root)
     const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
@@ -153,7 +153,7 @@ describe('k3s.config', () => {
     expect(captureHostState(root)).toEqual(before)
   })
 
-  it('needs no restart for a label change, even if an older Drover agent started k3s', async () => {
+  it('changing node labels or taints needs no k3s restart, even if an older Drover agent started k3s', async () => {
     const root = await fresh('node.label')
     const host = fakeHostAt(root)
     const path = `${root}/var/lib/drover/k3s-started.json`

@@ -56,7 +56,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
     'kubelet-arg: [x=1, v=4]\nv: 2\n',
   ],
   ['with-node-id', 'log: "/a"\nwith-node-id: "true"\n', {}, 'log: "/a"\n'],
-])('repairs %s', async (...[, adopted, originals, repaired]) => {
+])('the k3s.repair-settings step repairs the adopted k3s config: %s', async (...[, adopted, originals, repaired]) => {
   const root = await hostWith(adopted, originals)
   const { repairable = [] } = (await readConfig(createFakeHost({ root }))) ?? {}
   expect(await executeTestOrder({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
@@ -64,21 +64,21 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
   expect(await readConfig(createFakeHost({ root }))).not.toHaveProperty('repairable')
 })
 
-it('reports damage that before-drover cannot repair', async () => {
+it('damaged k3s settings are reported as not repairable when the original config has no copy', async () => {
   const root = await hostWith('cluster-cidr: [10.42.0.0/16, "fd42::/56"]\nkubelet-arg: "true"\n', {})
   const config = await readConfig(createFakeHost({ root }))
   expect(config).toMatchObject({ damaged: ['kubelet-arg', 'node-ip'] })
   expect(config).not.toHaveProperty('repairable')
 })
 
-it('reads the config facts when a directory is named like a drop-in file', async () => {
+it("reading the k3s config doesn't fail on a directory that is named like a drop-in file", async () => {
   const root = await fresh(KIND)
   mkdirSync(`${root}/etc/systemd/system/k3s.service.d/old.conf`, { recursive: true })
   mkdirSync(`${root}${K3S_LAYOUT.dropIns}/70-old.yaml`)
   expect(await readConfig(createFakeHost({ root }))).toMatchObject({ overridden: {} })
 })
 
-it('changes no key that the plan did not name', async () => {
+it('the k3s.repair-settings step changes nothing if a setting outside the plan is damaged too', async () => {
   const root = await fresh(KIND)
   const before = readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')
   expect(await executeTestOrder({ root, order: order(['kubelet-arg']) })).toMatchObject({ code: 'k3s.adopt' })

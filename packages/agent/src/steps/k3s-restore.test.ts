@@ -23,7 +23,7 @@ const enabled = async (root: string): Promise<string> => {
 }
 
 describe('k3s.restore', () => {
-  it('replaces the datastore with the snapshot, keeps the old data, and records the new incarnation', async () => {
+  it('a restore replaces the datastore, keeps the old data, and records the new restore generation', async () => {
     const root = await fresh('k3s.restore')
     const before = readFileSync(`${root}${SERVER}/db/state.db`)
     const end = await executeTestOrder({ root, order: order() })
@@ -38,7 +38,7 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('inactive false')
   })
 
-  it("moves k3s's CA files away so that it uses the snapshot's, and leaves the user's own files", async () => {
+  it("a restore moves k3s's CA files away, so that the snapshot's are used, and keeps the user's files", async () => {
     const root = await fresh('k3s.restore')
     mkdirSync(`${root}${SERVER}/tls`, { recursive: true })
     writeFileSync(`${root}${SERVER}/tls/server-ca.crt`, 'the CA')
@@ -105,7 +105,7 @@ describe('k3s.restore', () => {
       { seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
       'k3s.seed',
     ],
-  ])('refuses the snapshot and changes nothing when %s', async (...[, damage, change, code]) => {
+  ])('the k3s.restore step refuses the snapshot and changes nothing when %s', async (...[, damage, change, code]) => {
     const root = await fresh('k3s.restore')
     damage(root)
     const ledger = k3sLedgerOf(root)
@@ -118,7 +118,7 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('active true')
   })
 
-  it('checks free space before stopping k3s', async () => {
+  it("the k3s.restore step fails without stopping k3s when there isn't enough free space", async () => {
     const root = await fresh('k3s.restore')
     expect(
       await executeTestOrder({

@@ -63,7 +63,7 @@ describe('k3s.rotate for CAs', () => {
   const ca = { ...order, params: { ...order.params, what: 'ca' } } as typeof order
   const next = `${K3S_LAYOUT.data}/server/drover-next-ca`
 
-  it('submits new CAs to k3s, reuses the same ones after a crash, and then deletes the staged keys', async () => {
+  it('a CA rotation submits the same new CAs again after a crash, then deletes the staged keys', async () => {
     const root = await fresh('k3s.rotate')
     await writeCas(root)
     const submitted: string[] = []
@@ -88,7 +88,7 @@ describe('k3s.rotate for CAs', () => {
 })
 
 describe('k3s.rotate', () => {
-  it("rotates the datastore's token using the old one, updates the host, and remembers the old fingerprint for snapshots", async () => {
+  it("a token rotation updates the datastore and the host, and records the old token's fingerprint", async () => {
     const root = await fresh('k3s.rotate')
     writeTokenList(root, OLD)
     const requests: (SupervisorCall & { list: string })[] = []
@@ -101,7 +101,7 @@ describe('k3s.rotate', () => {
     expect(mark).toEqual({ held: { 'server-token': 1 }, earlier: [expect.stringMatching(/^[0-9a-f]{12}$/)] })
   })
 
-  it('starts re-encryption once all servers have picked up the last key change, and waits for it to finish', async () => {
+  it("a key rotation re-encrypts secrets once all servers have the new key, and waits until it's done", async () => {
     const root = await fresh('k3s.rotate')
     const states = [
       { stage: 'rotate' },
@@ -127,7 +127,7 @@ describe('k3s.rotate', () => {
     expect(textOf(root, '/var/lib/drover/k3s-held.json')).toContain('"encryption-keys":6')
   })
 
-  it('recovers when a power cut left the datastore with the new token and k3s with the old one', async () => {
+  it('a token rotation recovers when the datastore has the new token but k3s still has the old one', async () => {
     const root = await fresh('k3s.rotate')
     writeTokenList(root, 'the-new-one')
     const newer = `${K3S_LAYOUT.data}/server/cred/passwd newer than datastore and could cause a cluster outage.`

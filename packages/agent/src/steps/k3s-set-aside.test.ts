@@ -31,7 +31,7 @@ const withBootstrapFiles = async (): Promise<string> => {
 }
 
 describe('k3s.set-aside', () => {
-  it('stops and disables k3s, keeps its data as a rollback copy, and records the new incarnation', async () => {
+  it('k3s.set-aside disables k3s, keeps its data for rollback, and records the new restore generation', async () => {
     const root = await fresh('k3s.set-aside')
     expect(existsSync(`${root}${SERVER}/db/etcd/member`)).toBe(true)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -73,7 +73,7 @@ describe('k3s.set-aside', () => {
       {},
       'order.claim',
     ],
-  ])('refuses and changes nothing when %s', async (...[, damage, change, code]) => {
+  ])('the k3s.set-aside step fails and changes nothing when %s', async (...[, damage, change, code]) => {
     const root = await fresh('k3s.set-aside')
     damage(root)
     const ledger = k3sLedgerOf(root)
@@ -85,7 +85,7 @@ describe('k3s.set-aside', () => {
     expect([k3sLedgerOf(root), await unitStatus(root)]).toEqual([ledger, 'active true'])
   })
 
-  it('moves the CAs and keys away with the data, so that k3s rejoins with none newer than the snapshot', async () => {
+  it('k3s.set-aside moves the CAs and keys away with the data, as they may be newer than the snapshot', async () => {
     const root = await withBootstrapFiles()
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(BOOTSTRAP_FILES.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
@@ -117,7 +117,7 @@ describe('k3s.set-aside', () => {
     expect(await unitStatus(root)).toBe('active true')
   })
 
-  it('keeps k3s from starting after a power cut, and resumes the step', async () => {
+  it('after a power cut in the k3s.set-aside step, k3s stays stopped and the step resumes', async () => {
     const root = await fresh('k3s.set-aside')
     const host = interceptMutations(fakeHostAt(root), async (name, what, go) => {
       const result = await go()

@@ -38,7 +38,7 @@ describe('k3s.start', () => {
     expect(k3sLedgerOf(root)).toEqual([])
   })
 
-  it('refuses to initialise a cluster on a host that is not the first server in its claim', async () => {
+  it("only the host recorded as the cluster's first server may initialise the cluster", async () => {
     const root = await fresh('k3s.start')
     writeFileSync(
       `${root}/var/lib/drover/claim.json`,
@@ -51,7 +51,7 @@ describe('k3s.start', () => {
     expect(CASE_HOST_ID).not.toBe('h-bbbbbbbbbbbbbbbb')
   })
 
-  it('refuses an order to initialise when the settings name a server to join', async () => {
+  it('the k3s.start step refuses to initialise a cluster when the config names a server to join', async () => {
     const root = await fresh('k3s.start')
     writeDropIn(root, 'server: "https://10.0.0.12:6443"\n')
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -64,7 +64,7 @@ describe('k3s.start', () => {
     expect(k3sLedgerOf(root)).toEqual(['start server'])
   })
 
-  it('refuses to create a second cluster after the data was lost, but joins if a peer is configured', async () => {
+  it("a first server that lost its data doesn't create a new cluster, but may join another server", async () => {
     const root = await fresh('k3s.start')
     writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -77,7 +77,7 @@ describe('k3s.start', () => {
     expect(k3sLedgerOf(root)).toEqual(['start server'])
   })
 
-  it('refuses to start a first server that has etcd data but no CAs, unless it can get them from another server', async () => {
+  it("a first server with etcd data isn't started while its TLS directory is missing", async () => {
     const root = await fresh('k3s.start')
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -113,7 +113,7 @@ describe('k3s.start', () => {
     expect(k3sLedgerOf(root).length).toBeGreaterThan(begun)
   })
 
-  it.each(['missing', 'damaged'])('refuses a host whose claim is %s', async (how) => {
+  it.each(['missing', 'damaged'])("the k3s.start step fails when the host's cluster membership record is %s", async (how) => {
     const root = await fresh('k3s.config')
     if (how === 'damaged') writeFileSync(`${root}/var/lib/drover/claim.json`, '{')
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -123,7 +123,7 @@ describe('k3s.start', () => {
     })
   })
 
-  it('reports a port that another process uses, before starting anything', async () => {
+  it('the k3s.start step fails before starting k3s when another process uses one of its ports', async () => {
     const root = await fresh('k3s.start')
     const row =
       '   0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0 100 0 0 10 0'
@@ -143,7 +143,7 @@ describe('k3s.start', () => {
       fatal('failed to validate server configuration: critical configuration value mismatch between servers'),
     ],
     ['k3s.unreached', fatal('failed to get CA certs: dial tcp 10.0.0.9:6443: connect: no route to host')],
-  ])("fails with %s and k3s's log line, then stops and disables k3s", async (code, line) => {
+  ])('a fatal k3s log line fails the step with code %s, and k3s is stopped and disabled', async (code, line) => {
     const root = await fresh('k3s.start')
     setStartFault(root, line)
     const end = await executeTestOrder({ root, order: order() })
@@ -153,7 +153,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${root}/var/lib/drover/k3s-started.json`)).toBe(false)
   })
 
-  it('recovers from an interrupted first start by moving the empty data away once and restarting', async () => {
+  it('k3s.start recovers from an interrupted first start by moving the unusable data away', async () => {
     const root = await fresh('k3s.start')
     setStartFault(root, INTERRUPTED_BOOTSTRAP)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -182,7 +182,7 @@ describe('k3s.start', () => {
     ).toEqual([])
   })
 
-  it('never resets the data of a joining server', async () => {
+  it("the k3s.start step never moves a joining server's data away to recover from a failed start", async () => {
     const root = await fresh('k3s.start')
     writeDropIn(root, JOIN)
     setStartFault(root, INTERRUPTED_BOOTSTRAP)
@@ -250,7 +250,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${root}${file}`)).toBe(type === 'FAILED')
   })
 
-  it('saves the token list to the datastore when k3s changed it during a restart', async () => {
+  it("the k3s.start step saves k3s's cred/passwd file to the datastore if the restart changed it", async () => {
     const root = await fresh('k3s.rotate')
     writeDropIn(root, 'node-name: one\nnode-ip: 10.0.0.12\n')
     const saved: string[] = []
@@ -281,7 +281,7 @@ describe('k3s.start', () => {
     expect(saved).toEqual(['/v1-k3s/token'])
   })
 
-  it("succeeds on etcd only once this server's member is a healthy voter", async () => {
+  it("with etcd, the k3s.start step succeeds only once this server's member is a healthy voter", async () => {
     const root = await fresh('k3s.start')
     writeDropIn(root, 'cluster-init: true\nnode-name: one\nnode-ip: 10.0.0.11\n')
     const learner = fakeHostAt(root, ({ url }) =>
@@ -308,7 +308,7 @@ describe('k3s.start', () => {
     expect(await executeTestOrder({ root, order: order({}, 3) })).toMatchObject({ type: 'DONE' })
   })
 
-  it('finishes a first-start recovery that was itself interrupted', async () => {
+  it("k3s.start finishes moving a failed first start's data away if that move was interrupted", async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })
@@ -319,7 +319,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${server}/tls.aside-${order().id}`)).toBe(true)
   })
 
-  it('finishes a first-start recovery after a power cut, even though k3s started at boot on half-moved data', async () => {
+  it('k3s.start stops a k3s that booted on half-moved data, then moves the rest and starts it again', async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })

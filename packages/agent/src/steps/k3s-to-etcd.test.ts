@@ -155,7 +155,7 @@ describe('k3s.to-etcd', () => {
       'k3s.to-etcd',
     ],
     ['there is no datastore', (root) => rmSync(`${root}${SERVER}/db/state.db`), {}, {}, 'k3s.to-etcd'],
-  ])('refuses without stopping k3s when %s', async (...[, damage, change, calls, code]) => {
+  ])('the migration to etcd is refused without stopping k3s when %s', async (...[, damage, change, calls, code]) => {
     const root = await fresh('k3s.to-etcd')
     damage(root)
     const ledger = k3sLedgerOf(root)
@@ -214,7 +214,7 @@ describe('k3s.to-etcd', () => {
     await expectAsBefore(root, before)
   })
 
-  it('compares the objects as migrated, ignoring later deletions by controllers', async () => {
+  it("the migration's object count check ignores objects that controllers delete afterwards", async () => {
     const root = await fresh('k3s.to-etcd')
     const host = fakeHostAt(root, ({ url, body = '{}' }) => {
       const request = JSON.parse(body) as { revision?: string }
@@ -228,7 +228,7 @@ describe('k3s.to-etcd', () => {
     })
   })
 
-  it('never boots on a partly migrated etcd, but restores the backup and migrates again', async () => {
+  it('after a power cut mid-migration, k3s stays stopped and the migration restarts from the backup', async () => {
     const root = await fresh('k3s.to-etcd')
     const { atBoot, end } = await cutPowerAt(root, (name) => name === 'units.start')
     expect([atBoot, end.type]).toEqual(['inactive false', 'DONE'])

@@ -47,7 +47,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
     '/var/lib/kubelet',
     '/run/k3s',
     `${DATA}/server/db`,
-  ])("empties the link's target and keeps the link: %s", async (folder) => {
+  ])('uninstalling k3s empties the target of the symlink %s and keeps the link', async (folder) => {
     const root = await fresh('k3s.uninstall')
     if (folder === '/var/lib') renameSync(`${root}/var/lib/drover`, `${root}/var/drover`)
     moveAndLink(root, folder, '/disk/there')
@@ -92,7 +92,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
     ['/home/anna', '/home/anna'],
     ['/disk/../var/lib', '/var/lib'],
   ])(
-    'refuses before changing anything when the link points to a directory shared with the system: %s',
+    'uninstalling k3s is refused when one of its directories is a symlink to the shared directory %s',
     async (to, real) => {
       const root = await fresh('k3s.uninstall')
       mkdirSync(`${root}/home/anna`, { recursive: true })
@@ -121,7 +121,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
   })
 
   it.each(['agent/images', 'server/manifests', 'server/db/snapshots'])(
-    "leaves a linked directory untouched if it is meant for the user's own files: %s",
+    "uninstalling k3s doesn't touch the target of a symlink at %s, which may hold the user's files",
     async (name) => {
       const root = await fresh('k3s.uninstall')
       put(root, '/nas/etcd-snapshot-one-1')
@@ -137,7 +137,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
 })
 
 describe('k3s.uninstall with a mount under the k3s data directory', () => {
-  it('empties the mount, keeps it and reports it', async () => {
+  it('uninstalling k3s empties a mount under its data directory, and reports the mount point as kept', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/pvc-1_default_data/file`)
     mkdirSync(`${root}${DATA}/storage/lost+found`)
@@ -151,7 +151,7 @@ describe('k3s.uninstall with a mount under the k3s data directory', () => {
     expect(filesBelow(root, DATA)).toEqual([])
   })
 
-  it('leaves a mount untouched if k3s did not create that directory, such as a NAS among its volumes', async () => {
+  it("uninstalling k3s doesn't touch a mount that k3s didn't create, such as a NAS among its volumes", async () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/nas/film`)
     updateHostState(root, (state) => state.mounts.push(`${DATA}/storage/nas`))
@@ -174,7 +174,7 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
   const TOOLS = `${DATA}/data/current/bin/aux`
   const isPacketTool = (tool: string): boolean => /^ip6?tables|^nft$/.test(tool)
 
-  it("removes the rules with k3s's bundled tools when the host has none", async () => {
+  it("uninstalling k3s removes its iptables and nft rules with k3s's own tools if the host has none", async () => {
     const root = await fresh('k3s.uninstall')
     for (const tool of ['iptables-save', 'iptables-restore', 'nft']) put(root, `${TOOLS}/${tool}`)
     updateHostState(root, (state) => state.nftTables.push('ip kube-proxy', 'ip6 kube-proxy', 'inet mine'))
@@ -193,7 +193,7 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
     })
   })
 
-  it('keeps the data directory, with the bundled tools, when rules cannot be removed', async () => {
+  it("uninstalling k3s fails and keeps the data directory when its nftables rules can't be removed", async () => {
     const root = await fresh('k3s.uninstall')
     updateHostState(root, (state) => state.nftTables.push('ip kube-proxy'))
     const real = fakeHostAt(root)

@@ -11,7 +11,7 @@ const fresh = createPreparedHostFactory()
 const order = (place = 0): TypedOrder => orderForCase('k3s.uninstall', place)
 
 describe('k3s.uninstall', () => {
-  it("keeps and reports the user's files next to k3s's own", async () => {
+  it("the k3s.uninstall step keeps the user's files in k3s's config directory and lists them", async () => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/etc/rancher/k3s/registries.yaml`, 'mirrors: {}\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'debug: true\n')
@@ -41,7 +41,7 @@ describe('k3s.uninstall', () => {
   it.each([
     ['of another cluster', '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['that cannot be read', '{'],
-  ])('refuses a host with a claim %s', async (_name, claim) => {
+  ])('the k3s.uninstall step refuses a host with a cluster membership record %s', async (_name, claim) => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/var/lib/drover/claim.json`, claim)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({

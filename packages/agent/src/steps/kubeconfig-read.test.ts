@@ -13,7 +13,7 @@ const order = (answerTo: string | null = toBase64Url(pair.publicKey)): TypedOrde
 const FILE = '/etc/rancher/k3s/k3s.yaml'
 
 describe('kubeconfig.read', () => {
-  it("seals the rewritten kubeconfig to the requester's key, bound to this request", async () => {
+  it('the kubeconfig is returned with the public server URL, encrypted for this one request', async () => {
     const root = await fresh('kubeconfig.read')
     const end = await executeTestOrder({ root, order: order() })
     const sealed =
@@ -48,7 +48,7 @@ describe('kubeconfig.read', () => {
           ),
         ),
     ],
-  ])('refuses when the kubeconfig file %s', async (_name, change) => {
+  ])('the kubeconfig.read step fails when the kubeconfig file %s', async (_name, change) => {
     const root = await fresh('kubeconfig.read')
     change(`${root}${FILE}`)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -58,7 +58,7 @@ describe('kubeconfig.read', () => {
     })
   })
 
-  it('refuses an order without a key to seal to', async () => {
+  it('the kubeconfig.read step fails when it is given no public key to encrypt the result with', async () => {
     const root = await fresh('kubeconfig.read')
     expect(await executeTestOrder({ root, order: order(null) })).toMatchObject({
       type: 'FAILED',

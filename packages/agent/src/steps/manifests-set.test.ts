@@ -26,7 +26,7 @@ it('downloads a manifest by its digest and installs it as a root-only file', asy
   ])
 })
 
-it("changes nothing when the coordinator does not have a manifest's content", async () => {
+it("the manifests.set step changes nothing when a manifest can't be downloaded from the coordinator", async () => {
   const root = await fresh('manifests.set')
   const files = [WEB, { name: 'other', sha256: 'a'.repeat(64) }]
   expect(await executeTestOrder({ root, order: order({ files }) })).toMatchObject({
@@ -36,7 +36,7 @@ it("changes nothing when the coordinator does not have a manifest's content", as
   expect(existsSync(`${root}${manifestPath('web')}`)).toBe(false)
 })
 
-it('removes a manifest with its Addon object, and keeps the file for a retry if that deletion fails', async () => {
+it('removing a manifest deletes its Addon object, and keeps the file for a retry if that fails', async () => {
   const root = await fresh('manifests.set')
   await executeTestOrder({ root, order: order() })
   const gone = { files: [{ name: 'web', sha256: null }] }
@@ -60,7 +60,7 @@ it('removes a manifest with its Addon object, and keeps the file for a retry if 
   expect(kubectlCalls.at(-1)).toBe('delete addons.k3s.cattle.io drover-web -n kube-system --ignore-not-found')
 })
 
-it('refuses an order for another cluster', async () => {
+it('the manifests.set step fails when the host belongs to another cluster', async () => {
   const root = await fresh('manifests.set')
   expect(await executeTestOrder({ root, order: order({ cluster: 'other' as never }) })).toMatchObject({
     type: 'FAILED',

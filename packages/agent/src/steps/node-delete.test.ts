@@ -45,7 +45,7 @@ describe('node.delete', () => {
     })
   })
 
-  it("fails with kubectl's error message", async () => {
+  it("the node.delete step fails with kubectl's error message when the deletion fails", async () => {
     const root = await fresh('node.delete')
     const stderr = 'error: timed out waiting for the condition on nodes/two\n'
     const host = withHostOverrides(fakeHostAt(root), {

@@ -42,7 +42,7 @@ describe('node.drain', () => {
     expect(readHostState(root).nodes).toEqual({ two: true })
   })
 
-  it('retries while a PodDisruptionBudget blocks a pod, and reports both', async () => {
+  it('a drain retries while a PodDisruptionBudget blocks a pod, and reports the budget and the pod', async () => {
     const root = await fresh('node.drain')
     updateHostState(root, ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB))
     const progress: string[] = []
@@ -58,7 +58,7 @@ describe('node.drain', () => {
     )
   })
 
-  it('fails after five minutes and names the blocking budget and pods', async () => {
+  it('a blocked drain fails after five minutes and names the PodDisruptionBudget and its pods', async () => {
     const root = await fresh('node.drain')
     updateHostState(
       root,
@@ -96,7 +96,7 @@ describe('node.drain', () => {
     expect(cordons(root)).toEqual(['cordon two', 'uncordon two'])
   })
 
-  it('leaves an already cordoned Node cordoned, without the label that would uncordon it later', async () => {
+  it("a failed drain leaves an already cordoned Node cordoned and doesn't label it as drained", async () => {
     const root = await fresh('node.drain')
     updateHostState(
       root,
@@ -109,7 +109,7 @@ describe('node.drain', () => {
     expect(readHostState(root)).toMatchObject({ nodes: { two: true }, marked: [] })
   })
 
-  it('labels a Node that will return before cordoning it, and removes the label if the drain fails', async () => {
+  it('a drain for an upgrade labels the Node before cordoning it, and removes the label on failure', async () => {
     const root = await fresh('node.drain')
     expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'DONE',
@@ -121,7 +121,7 @@ describe('node.drain', () => {
     expect(readHostState(other)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
-  it('succeeds when the Node does not exist', async () => {
+  it("the node.drain step succeeds when the Node doesn't exist", async () => {
     const root = await fresh('node.drain')
     updateHostState(root, (state) => void (state.nodes = {}))
     expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
@@ -129,7 +129,7 @@ describe('node.drain', () => {
     })
   })
 
-  it('fails when the API server does not respond', async () => {
+  it("the node.drain step fails when the API server doesn't respond", async () => {
     const root = await fresh('node.drain')
     simSystemctl(root, 'stop', 'k3s')
     expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({

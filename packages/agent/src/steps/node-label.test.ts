@@ -43,7 +43,7 @@ describe('node.label', () => {
     })
   })
 
-  it('does nothing when the Node does not exist', async () => {
+  it("the node.label step succeeds without a patch when the Node doesn't exist", async () => {
     const root = await fresh('node.label')
     updateHostState(root, (state) => void (state.nodes = {}))
     expect(await executeTestOrder({ root, order: orderForCase('node.label') })).toMatchObject({

@@ -20,7 +20,7 @@ const pinnedTokens = (ca: string): readonly string[] => [
 const factsOf = async (root: string) =>
   (await readFacts({ host: fakeHostAt(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
 
-it('k3s.start pins the CA hash in the token files before k3s reads them, and undo removes it', async () => {
+it('k3s.start adds the CA hash to the token files, and removes it again if the start fails', async () => {
   const root = await fresh('k3s.start')
   const before = captureHostState(root)
   updateHostState(root, (state) => void (state.startFault = 'level=fatal msg="no"'))
@@ -36,7 +36,7 @@ it('k3s.start pins the CA hash in the token files before k3s reads them, and und
   expect(tokens(root)).toEqual(pinnedTokens(CA))
 })
 
-it('k3s.config pins another CA without a restart, and older snapshots stay restorable', async () => {
+it('k3s.config changes the CA hash in the token files without a restart or invalidating snapshots', async () => {
   const root = await fresh('snapshot.delete')
   mkdirSync(`${root}${K3S_LAYOUT.data}/server`, { recursive: true })
   writeFileSync(`${root}${K3S_LAYOUT.data}/server/token`, pinnedTokens(CA)[0] ?? '')

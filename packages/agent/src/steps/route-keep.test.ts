@@ -13,7 +13,7 @@ const fresh = createPreparedHostFactory()
 const order = orderForCase('route.keep')
 
 describe('route.keep', () => {
-  it('creates the routes and enables the unit that restores them at boot', async () => {
+  it('the route.keep step adds a fallback default route and enables a unit that restores it at boot', async () => {
     const root = await fresh('route.keep')
     expect(await executeTestOrder({ root, order })).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
     expect(readFileSync(`${root}${FALLBACK_ROUTE.unitFile}`, 'utf8')).toBe(
@@ -33,7 +33,7 @@ describe('route.keep', () => {
     expect(captureHostState(root)).toEqual(before)
   })
 
-  it('yields to a real default route that appears during the step', async () => {
+  it('the route.keep step adds no fallback route if the host gets its own default route meanwhile', async () => {
     const root = await fresh('route.keep')
     const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name === 'units.start') addRoute(root, SYSTEM_DEFAULT_ROUTE)
@@ -64,7 +64,7 @@ describe('route.keep', () => {
     expect(readFileSync(`${named}${FALLBACK_ROUTE.unitFile}`, 'utf8')).toBe('[Service]\n')
   })
 
-  it('rolls back when the route unit fails', async () => {
+  it('the route.keep step is rolled back when the systemd unit that adds the route fails', async () => {
     const root = await fresh('route.keep')
     const before = captureHostState(root)
     const real = fakeHostAt(root)

@@ -32,7 +32,7 @@ describe('schedule.set', () => {
     expect(await readSchedule(fakeHostAt(root))).toMatchObject({ fired: {} })
   })
 
-  it('keeps the effective time for unchanged schedules and resets it when they change', async () => {
+  it("the schedules' start time stays when they are set again unchanged, and resets when they change", async () => {
     const root = await fresh('schedule.set')
     await executeTestOrder({ root, order: order() })
     await executeTestOrder({ root, order: order({}, 1, 2000) })
@@ -41,7 +41,7 @@ describe('schedule.set', () => {
     expect(await readSchedules(fakeHostAt(root))).toMatchObject({ since: 3000, schedules: [{ keep: 3 }] })
   })
 
-  it('replaces a corrupt file, and removes all files when there are no schedules', async () => {
+  it('the schedule.set step replaces a corrupt schedule file, and removes it for an empty list', async () => {
     const root = await fresh('schedule.set')
     const before = captureHostState(root)
     writeFileSync(`${root}${DROVER_LAYOUT.schedules}`, '{')
@@ -60,7 +60,7 @@ describe('schedule.set', () => {
     ['a zone that is none', { schedules: one({ timeZone: 'Europe/Nowhere' }) }, 'schedule.unknown'],
     ['an expression that is none', { schedules: one({ cron: 'never' }) }, 'schedule.unknown'],
     ['another cluster', { cluster: ClusterNameSchema.parse('other') }, 'order.claim'],
-  ] as const)('refuses %s', async (_name, change, code) => {
+  ] as const)('the schedule.set step refuses %s and writes no schedule file', async (_name, change, code) => {
     const root = await fresh('schedule.set')
     expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
@@ -70,7 +70,7 @@ describe('schedule.set', () => {
     expect(existsSync(`${root}${DROVER_LAYOUT.schedules}`)).toBe(false)
   })
 
-  it('has its schedule file removed by k3s.uninstall', async () => {
+  it('the k3s.uninstall step removes the schedule file that schedule.set wrote', async () => {
     const root = await fresh('k3s.uninstall')
     await executeTestOrder({ root, order: order() })
     expect(readFileSync(`${root}${DROVER_LAYOUT.schedules}`, 'utf8')).toContain('home')

@@ -44,7 +44,7 @@ describe('snapshot.copy', () => {
       { cluster: 'other' as typeof SNAPSHOT.cluster },
       'snapshot.exists',
     ],
-  ])('refuses when the snapshot %s', async (...[, change, params, code]) => {
+  ])('a backup upload is refused when the snapshot %s', async (...[, change, params, code]) => {
     const root = await fresh('snapshot.copy')
     change(root)
     expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
@@ -54,7 +54,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it('fails with copy.unreached when no coordinator address responds', async () => {
+  it('a backup upload fails with code copy.unreached when no coordinator address responds', async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.unreached', '10.0.0.1:8443: no answer'))
     const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
@@ -65,7 +65,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it("fails with the coordinator's error", async () => {
+  it("a backup upload fails with the coordinator's own error when the coordinator rejects it", async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.space', '3 MB are free'))
     const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
@@ -76,7 +76,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it('verifies with the coordinator that the upload is complete', async () => {
+  it("a backup upload fails if the coordinator doesn't have the whole file afterwards", async () => {
     const root = await fresh('snapshot.copy')
     const host = withHostOverrides(fakeHostAt(root), { net: { upload: async () => ({ sent: 1 }) } })
     expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({

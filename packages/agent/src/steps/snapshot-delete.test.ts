@@ -37,7 +37,7 @@ describe('snapshot.delete', () => {
     expect(existsSync(`${root}${AT}/older/meta.json`)).toBe(true)
   })
 
-  it('does not count a degraded snapshot as good', async () => {
+  it("the last consistent snapshot isn't deleted when the only other one is degraded", async () => {
     const root = await fresh('snapshot.delete')
     const file = `${root}${AT}/first/meta.json`
     writeFileSync(file, readFileSync(file, 'utf8').replace('"consistent"', '"degraded"'))

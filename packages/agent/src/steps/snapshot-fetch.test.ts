@@ -17,7 +17,7 @@ const order = (change: Partial<StepParams<'snapshot.fetch'>['snapshot']> = {}): 
   }) as TypedOrder
 
 describe('snapshot.fetch', () => {
-  it("downloads the snapshot with the order's ticket and stores it for root only", async () => {
+  it('the snapshot.fetch step downloads the backup with its access ticket and stores it root-only', async () => {
     const root = await fresh('snapshot.fetch')
     const downloads: DownloadRequest[] = []
     const real = fakeHostAt(root)
@@ -43,7 +43,7 @@ describe('snapshot.fetch', () => {
     ).toEqual([0o700, 0o600, 0o600])
   })
 
-  it('names the file after the datastore', async () => {
+  it('a downloaded etcd snapshot is stored as etcd.db', async () => {
     const root = await fresh('snapshot.fetch')
     expect(await executeTestOrder({ root, order: order({ datastore: 'etcd' }) })).toMatchObject({
       type: 'DONE',

@@ -61,7 +61,7 @@ describe('snapshot.take', () => {
     expect(readdirSync(`${root}${SNAPSHOTS}/first`)).toEqual(['meta.json', 'state.db'])
   })
 
-  it('marks the snapshot as degraded and uses the installed version when the API does not respond', async () => {
+  it('a snapshot taken while the API server is down is marked degraded, with the installed version', async () => {
     const root = await fresh('snapshot.take')
     expect(await executeTestOrder({ root, order: order(), host: withApi(root, () => null) })).toMatchObject({
       type: 'DONE',
@@ -69,7 +69,7 @@ describe('snapshot.take', () => {
     })
   })
 
-  it('removes incomplete snapshots', async () => {
+  it('taking a snapshot removes incomplete snapshot directories', async () => {
     const root = await fresh('snapshot.take')
     mkdirSync(`${root}${SNAPSHOTS}/torn`, { recursive: true })
     writeFileSync(`${root}${SNAPSHOTS}/torn/state.db`, 'half')
@@ -79,7 +79,7 @@ describe('snapshot.take', () => {
     expect(readdirSync(`${root}${SNAPSHOTS}`)).toEqual(['first'])
   })
 
-  it('reports missing disk space before writing anything', async () => {
+  it("the snapshot.take step fails before writing anything when there isn't enough disk space", async () => {
     const root = await fresh('snapshot.take')
     const end = await executeTestOrder({
       root,
@@ -130,7 +130,7 @@ describe('snapshot.take', () => {
   it.each<[string, Partial<StepParams<'snapshot.take'>>, string]>([
     ['another cluster', { cluster: ClusterNameSchema.parse('other') }, 'order.claim'],
     ['another incarnation', { incarnation: 2 }, 'order.claim'],
-  ])('refuses an order for %s', async (_, change, code) => {
+  ])('the snapshot.take step fails when the request is for %s', async (_, change, code) => {
     const root = await fresh('snapshot.take')
     expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
@@ -139,7 +139,7 @@ describe('snapshot.take', () => {
     })
   })
 
-  it('refuses when there is no datastore', async () => {
+  it('the snapshot.take step fails when the host has no datastore', async () => {
     const root = await fresh('snapshot.take')
     rmSync(`${root}${STATE_DB}`)
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({
@@ -174,7 +174,7 @@ describe('snapshot.take', () => {
     expect(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')).toBe(before)
   })
 
-  it('leaves the datastore unchanged', async () => {
+  it('taking a snapshot leaves the SQLite datastore unchanged', async () => {
     const root = await fresh('snapshot.take')
     const before = readFileSync(`${root}${STATE_DB}`)
     await executeTestOrder({ root, order: order() })

@@ -26,7 +26,7 @@ describe('snapshot.tidy', () => {
     ])
   })
 
-  it('follows the symlink of a rollback copy on another disk, unless it points to the live datastore', async () => {
+  it("cleanup empties a symlinked rollback copy's target, unless that is the live datastore", async () => {
     const root = await fresh('snapshot.tidy')
     renameSync(`${root}${SERVER}/db.before-2`, `${root}/ssd`)
     symlinkSync(`${root}/ssd`, `${root}${SERVER}/db.before-2`)
@@ -52,7 +52,7 @@ describe('snapshot.tidy', () => {
     expect([snapshots(root).length, folders(root).length]).toEqual([3, 3])
   })
 
-  it("ages a rollback copy by its newest file, not by the directory's mtime", async () => {
+  it("cleanup takes a rollback copy's age from its newest file, not from the directory's mtime", async () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(`${root}${SERVER}/db.before-2/state.db-wal`, '')
     utimesSync(`${root}${SERVER}/db.before-2`, 1, 1)
@@ -62,7 +62,7 @@ describe('snapshot.tidy', () => {
     })
   })
 
-  it('keeps the rollback copy of a restore in progress, and refuses an order for another cluster', async () => {
+  it("cleanup keeps the rollback copy of a restore in progress, and fails on another cluster's host", async () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(
       `${root}/var/lib/drover/claim.json`,

@@ -16,7 +16,7 @@ const before = (root: string): unknown =>
   JSON.parse(readFileSync(`${root}${DROVER_LAYOUT.sysctlBefore}`, 'utf8'))
 
 describe('sysctl.set', () => {
-  it('sets the values that differ, persists them across boots, and records the originals', async () => {
+  it('the sysctl.set step sets the sysctls that differ, persists them, and records the originals', async () => {
     const root = await fresh('sysctl.set')
     setValue(root, 'kernel/panic', 60)
     const end = await executeTestOrder({ root, order: order() })
@@ -38,7 +38,7 @@ describe('sysctl.set', () => {
     })
   })
 
-  it('keeps the first recorded originals when it runs again after a manual change', async () => {
+  it('a second sysctl.set keeps the original values that it first recorded, despite a manual change', async () => {
     const root = await fresh('sysctl.set')
     setValue(root, 'kernel/panic', 60)
     await executeTestOrder({ root, order: order() })
@@ -61,7 +61,7 @@ describe('sysctl.set', () => {
     expect(existsSync(`${root}${DROVER_LAYOUT.sysctlBefore}`)).toBe(false)
   })
 
-  it('rolls back when a value does not take effect', async () => {
+  it("the sysctl.set step is rolled back when a value doesn't take effect", async () => {
     const root = await fresh('sysctl.set')
     const host = fakeHostAt(root)
     const refusing = withHostOverrides(host, {
@@ -82,7 +82,7 @@ describe('sysctl.set', () => {
     ).toEqual([])
   })
 
-  it('names the value that the kernel rejects', async () => {
+  it("setSysctl's error names the sysctl and the value that the kernel rejects", async () => {
     const root = await fresh('sysctl.set')
     const path = `${root}/proc/sys/kernel/panic`
     rmSync(path)
@@ -95,7 +95,7 @@ describe('sysctl.set', () => {
 })
 
 describe('sysctls on k3s.uninstall', () => {
-  it('restores the original sysctls, except those changed manually since', async () => {
+  it('uninstalling k3s restores the original sysctls, except those changed manually since', async () => {
     const root = await fresh('k3s.uninstall')
     setValue(root, 'kernel/panic', 60)
     expect(await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })).toMatchObject({
@@ -109,7 +109,7 @@ describe('sysctls on k3s.uninstall', () => {
     ).toEqual([])
   })
 
-  it('restores the original sysctls even if k3s itself was never installed', async () => {
+  it('the k3s.uninstall step restores the original sysctls even if k3s was never installed', async () => {
     const root = await fresh('sysctl.set')
     await executeTestOrder({ root, order: order() })
     const end = await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })

@@ -86,7 +86,7 @@ describe('vip.set', () => {
     expect(await readVip(fakeHostAt(root))).toMatchObject({ text: null })
   })
 
-  it('reports whether the host holds a pod-managed virtual IP, using the address in its manifest', async () => {
+  it("the agent detects that it holds kube-vip's virtual IP, using the address in the manifest", async () => {
     const root = await fresh('vip.set')
     const path = `${root}${manifestPath(VIP_SETTINGS.manifest)}`
     mkdirSync(dirname(path), { recursive: true })
@@ -105,7 +105,7 @@ describe('vip.set', () => {
     expect(await readVip(fakeHostAt(root))).toMatchObject({ text: null, holds: false })
   })
 
-  it('names missing packages, and does not overwrite a unit that Drover did not write', async () => {
+  it("the vip.set step fails if keepalived is missing or its unit wasn't written by Drover", async () => {
     const root = await fresh('vip.set')
     rmSync(`${root}/usr/sbin/keepalived`)
     expect(await readVip(fakeHostAt(root))).toMatchObject({ lacks: 'keepalived' })

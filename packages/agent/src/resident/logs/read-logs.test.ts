@@ -32,7 +32,7 @@ describe('readLogs', () => {
     }
   })
 
-  it("limits the number and length of lines, and returns journalctl's error output", async () => {
+  it('readLogs limits the number and length of lines, and returns stderr if journalctl fails', async () => {
     const [chunk] = await readLogs(hostWithOutput(`${'x'.repeat(9000)}\nlast\n`), {
       id: 'q',
       unit: 'k3s',

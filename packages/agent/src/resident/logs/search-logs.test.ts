@@ -66,7 +66,7 @@ describe('searchLogs', () => {
     expect(ages((await search(host, { bytes: 1 })).lines)).toEqual([60])
   })
 
-  it('reports where the journal starts if that is later than the requested range', async () => {
+  it("a log search reports where journald's logs begin if that is after the requested start", async () => {
     const begin = (why: string) => ({ more: false, begins: { at: NOW - 90_000, why } })
     expect((await search(hostWith(journal), { sinceS: 3600 })).end).toEqual(begin('age'))
     expect((await search(hostWith(journal), { sinceS: 75 })).end).toEqual({ more: false, begins: null })
@@ -75,7 +75,7 @@ describe('searchLogs', () => {
     expect((await search(lost, { sinceS: 3600 })).end).toEqual(begin('boot'))
   })
 
-  it('masks secrets, including the middle lines of a PEM key, and splits long logs into frames', async () => {
+  it('a log search masks secrets, including PEM key lines, and returns long logs in full', async () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj'
     const texts = [etcd(`token=K10${'a'.repeat(64)}::server:verysecret`), key]
     const { lines } = await search(hostWith(texts.map((text, at) => [9 - at, text] as const)))

@@ -42,7 +42,7 @@ it('ignores datagrams with the wrong probe key', async () => {
   expect((await probe(randomUUID()))?.ports).toEqual(['open', 'timeout'])
 })
 
-it("does not bind k3s's ports if k3s has run or an order is open, and reports ports that it released early", async () => {
+it("the prober doesn't bind k3s's ports if k3s has run or a step is pending, nor list closed ports", async () => {
   expect((await listen(createRemoteProber({ hasK3s: async () => true }))).ports).toEqual([])
   expect((await listen(createRemoteProber(), 20_000, false)).ports).toEqual([])
   const prober = createRemoteProber()
@@ -51,7 +51,7 @@ it("does not bind k3s's ports if k3s has run or an order is open, and reports po
   expect((await listen(prober, 0)).ports).toEqual([])
 })
 
-it('finds the exact MTU of a path that drops packets silently, and prefers a lower MTU reported by a router', async () => {
+it("the prober finds the MTU of a path that drops large packets, or uses a router's lower MTU", async () => {
   const narrow = createSocket('udp4').on('message', (data, from) => {
     if (data.length + 28 <= 1_397) narrow.send(data.subarray(0, 38), from.port, from.address)
   })

@@ -90,7 +90,7 @@ describe('startFactsReporter', () => {
     expect(sent.at(-1)).toEqual({ ageMs: 0, ...ready })
   })
 
-  it('sends facts at the requested interval until the observation ends', async () => {
+  it("the facts reporter uses the coordinator's requested interval until the requested period ends", async () => {
     reporter.observe({ everyMs: 1_000, forMs: 5_000 })
     await advance(4_500)
     expect(sent.length).toBe(6)
@@ -98,7 +98,7 @@ describe('startFactsReporter', () => {
     expect([reads, sent.length]).toEqual([7, 6])
   })
 
-  it('bypasses the cache at startup and on request, but not on regular polls', async () => {
+  it('the facts reporter bypasses the cache at startup and on request, but not on regular polls', async () => {
     reporter.observe({ everyMs: 250, forMs: 60_000 })
     await advance(500)
     expect(bypassedCache).toEqual([true, false, false, false])
@@ -113,14 +113,14 @@ describe('startFactsReporter', () => {
     expect(sent.length).toBe(2)
   })
 
-  it('reads again when a report is requested during a read', async () => {
+  it('the facts reporter reads again when a report is requested during a read', async () => {
     reporter.observe({ everyMs: 60_000, forMs: 60_000 })
     reporter.now()
     await advance(1)
     expect(reads).toBe(3)
   })
 
-  it('does not queue unsent facts, and sends on request once the session is back', async () => {
+  it('facts that fail to send are dropped, and fresh ones are sent on request after a reconnect', async () => {
     isOpen = false
     await advance(60_000)
     expect([sent.length, errors.length]).toEqual([1, 3])
@@ -141,7 +141,7 @@ describe('startFactsReporter', () => {
     expect([reads, sent.at(-1)]).toEqual([3, { ageMs: 0, ...ready }])
   })
 
-  it('sends the node list before the facts that refer to it, and resends it only on change, on request and every 30 s', async () => {
+  it('the node list is sent before the facts, and again only on change, on request or after 30 s', async () => {
     facts = readingWithNodes('one', 'two')
     reporter.observe({ everyMs: 1_000, forMs: 600_000 })
     await advance(0)
@@ -160,7 +160,7 @@ describe('startFactsReporter', () => {
     expect(parts.length).toBe(4)
   })
 
-  it('does not refer to a partly sent node list, and resends all of its chunks next time', async () => {
+  it('after a partly sent node list, facts are held back until the whole list has been resent', async () => {
     facts = readingWithNodes(
       ...Array.from({ length: 600 }, (_, index) => `${String(index)}-${'x'.repeat(150)}`),
     )

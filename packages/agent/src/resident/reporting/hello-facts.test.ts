@@ -6,7 +6,7 @@ import { helloFactsSchema } from '@drover/protocol/wire'
 import { expect, it } from 'vitest'
 import { createHelloFacts, sanitizeHostname } from './hello-facts.ts'
 
-it('returns valid HELLO facts, including digests of the bundle and the policy', async () => {
+it("the handshake's HELLO data is valid and has SHA-256 hashes of the agent bundle and policy file", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-hello-'))
   try {
     const bundle = join(folder, 'agent.cjs')

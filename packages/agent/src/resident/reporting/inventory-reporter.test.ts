@@ -63,7 +63,7 @@ describe('startInventoryReporter', () => {
     }
   })
 
-  it("measures a section's age from the start of its collection", async () => {
+  it("an inventory section's age is measured from the start of its collection", async () => {
     collectResult = async (names) => {
       await new Promise((resolve) => void setTimeout(resolve, 700))
       return line(names)
@@ -97,14 +97,14 @@ describe('startInventoryReporter', () => {
     expect(requests.at(-1)).toEqual({ sections: [], fresh: true })
   })
 
-  it('resends cached sections with their age when a session opens', async () => {
+  it('cached inventory sections are resent with their age when the agent reconnects', async () => {
     await advance(20_000)
     reporter.resend()
     await advance(0)
     expect(sent.at(-1)?.ageMs).toEqual({ hardware: 20_000, network: 20_000, state: 20_000 })
   })
 
-  it("stays within the coordinator's rate limit without losing updates", async () => {
+  it("the inventory reporter stays within the coordinator's rate limit without losing updates", async () => {
     for (let round = 0; round < 30; round += 1) {
       reporter.collect(['network'])
       await advance(1_000)
@@ -116,7 +116,7 @@ describe('startInventoryReporter', () => {
     expect(sent.at(-1)?.ageMs['network']).toBeGreaterThan(0)
   })
 
-  it('keeps unsent sections for the next session', async () => {
+  it('inventory sections that fail to send are sent after the agent reconnects', async () => {
     isOpen = false
     reporter.collect(['state'])
     await advance(0)
@@ -126,7 +126,7 @@ describe('startInventoryReporter', () => {
     expect(Object.keys(sent.at(-1)?.sections ?? {}).toSorted()).toEqual([...all])
   })
 
-  it('logs failed sections, keeps the others, and continues after the child process fails', async () => {
+  it('the inventory reporter logs failed sections and a failed child process, and keeps reporting', async () => {
     collectResult = async () => ({ sections: line(['network']).sections, failed: { hardware: 'no answer' } })
     reporter.collect([])
     await advance(0)
@@ -140,7 +140,7 @@ describe('startInventoryReporter', () => {
     expect(Object.keys(sent.at(-1)?.sections ?? {})).toContain('state')
   })
 
-  it('serves requests queued during a failed collection, and retries failures with backoff', async () => {
+  it("a failed inventory collection is retried with backoff and doesn't block queued requests", async () => {
     const gate = Promise.withResolvers<InventoryOutput>()
     collectResult = () => gate.promise
     reporter.collect([], true)
@@ -167,7 +167,7 @@ describe('startInventoryReporter', () => {
     ])
   })
 
-  it('continues after a child process hangs', async () => {
+  it('the inventory reporter times out a hung child process and serves the next request', async () => {
     collectResult = () => new Promise(() => undefined)
     reporter.collect([])
     await advance(120_000)

@@ -23,7 +23,7 @@ describe('readMachineHashes', () => {
     expect(readMachineHashes(root)).toEqual({ machineId: null, productUuid: null, macs: null })
   })
 
-  it('distinguishes machines without revealing their identifiers', () => {
+  it("machine hashes are SHA-256 values that change with the machine-id but not with the UUID's case", () => {
     put('etc/machine-id', 'e33f0c7a8fbb4b0a8d3a4f7f1c0d2e5b')
     put('sys/class/dmi/id/product_uuid', '4C4C4544-0000')
     const one = readMachineHashes(root)

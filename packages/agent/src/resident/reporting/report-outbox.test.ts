@@ -25,7 +25,7 @@ const makeOutbox = () => {
 }
 
 describe('createReportOutbox', () => {
-  it('waits for acknowledgement of final results only', async () => {
+  it("the outbox waits for acknowledgement of a step's final result, but not of its progress reports", async () => {
     const { acknowledged, sent, outbox } = makeOutbox()
     outbox.deliver(progress)
     outbox.deliver(done)
@@ -38,7 +38,7 @@ describe('createReportOutbox', () => {
     expect(acknowledged).toEqual([done])
   })
 
-  it('resends a result in the next session, but not twice in the same one', async () => {
+  it('the outbox resends a step result after a reconnect, but never twice on one connection', async () => {
     const { acknowledged, sent, outbox } = makeOutbox()
     outbox.deliver(done)
     outbox.resend()

@@ -16,7 +16,7 @@ const open = () => {
   return { path, lines, clock, heads: openAuditHeadStore(path, log, () => clock.now) }
 }
 
-it('stores each audit log head once and always retains the first of each day', async () => {
+it('each audit log hash is stored once, and the first of each day is always retained', async () => {
   const { heads, clock } = open()
   for (const seq of [1, 1, 2]) await heads.keep(headOf(seq))
   expect(await heads.read()).toEqual([headOf(1), headOf(2)])
@@ -26,7 +26,7 @@ it('stores each audit log head once and always retains the first of each day', a
   expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + AUDIT_HEAD_RETENTION.newest])
 })
 
-it('drops the oldest audit log head after a year, so that all retained heads fit in one message', async () => {
+it('the oldest audit log hash is dropped after a year, so that the rest fit in one message', async () => {
   const { heads, clock, path } = open()
   const year = Array.from({ length: AUDIT_HEAD_RETENTION.days }, (_, day) => ({ ...headOf(day + 1), day }))
   writeFileSync(path, JSON.stringify({ heads: year }))
@@ -40,7 +40,7 @@ it('drops the oldest audit log head after a year, so that all retained heads fit
   expect(JSON.stringify(message).length).toBeLessThan(49_152)
 })
 
-it('renames a corrupt audit heads file and starts a new one', async () => {
+it('a corrupt audit hash file is renamed to .damaged and a new one is started', async () => {
   const { heads, path, lines } = open()
   writeFileSync(path, '{"heads":[')
   await heads.keep(headOf(7))

@@ -31,7 +31,7 @@ it("counts each boot once, even when boots share the kernel's boot id", () => {
   }
 })
 
-it('still returns a boot count when it cannot be written, so that a full disk does not take the agent offline', () => {
+it("countBoot still returns a count when it can't write the counter file", () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-boot-'))
   const paths = {
     count: join(folder, 'not there/boot.json'),

@@ -29,7 +29,7 @@ const open = (by = coordinator): ReturnType<typeof openCoordinatorIdentity> => {
   })
 }
 
-it("uses the coordinator's newest succession record, also after a restart", () => {
+it("the agent trusts the TLS pin from the coordinator's newest key rotation, also after a restart", () => {
   const first = open()
   expect([
     first.current().pin,
@@ -44,7 +44,7 @@ it("uses the coordinator's newest succession record, also after a restart", () =
   )
 })
 
-it('ignores succession records older than the last seen epoch', () => {
+it('the agent ignores a key rotation older than the last coordinator start that it has seen', () => {
   fixture.epoch = 7
   const identity = open()
   expect([
@@ -53,7 +53,7 @@ it('ignores succession records older than the last seen epoch', () => {
   ]).toEqual([false, true])
 })
 
-it('discards succession records of a previous coordinator, and a corrupt file', () => {
+it('the stored key rotations are discarded if they are corrupt or from another coordinator', () => {
   open().applySuccession([successionRecord(1, 'B')])
   expect(open(signingKeyFromSeed(new Uint8Array(32).fill(2))).current().pin).toBe(pin('A'))
   expect(existsSync(join(fixture.folder, 'succession.json'))).toBe(false)

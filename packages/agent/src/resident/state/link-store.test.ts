@@ -29,7 +29,7 @@ const acceptedBy = (key = coordinatorKey, more: Partial<AcceptedEnrolment> = {})
   }
 }
 
-describe('openLinkStore', () => {
+describe('openEnrolmentStore', () => {
   let folder: string
   const open = (): ResidentStore => {
     const coordinator = toVerifyKey(coordinatorKey.publicKey)
@@ -51,7 +51,7 @@ describe('openLinkStore', () => {
     expect([await open().entry(), await open().endpoints(), open().epoch()]).toEqual([null, [], 0])
   })
 
-  it('enrols with the join token, deletes it, and then resumes with the enrolment record', async () => {
+  it('the store offers the join token until the host is enrolled, then deletes it and uses the record', async () => {
     const token = generateToken('join')
     putToken(`${formatToken(token)}\n`)
     const store = open()
@@ -70,7 +70,7 @@ describe('openLinkStore', () => {
     expect(statSync(join(folder, 'enrolment.json')).mode & 0o777).toBe(0o600)
   })
 
-  it('keeps the last good endpoints and the highest epoch, and skips writes that change nothing', async () => {
+  it('the store keeps the last known URLs and highest coordinator epoch, and skips unchanged writes', async () => {
     const store = open()
     await store.accepted(acceptedBy())
     const { ino } = statSync(join(folder, 'enrolment.json'))
@@ -106,7 +106,7 @@ describe('openLinkStore', () => {
   })
 
   it.each(['', '{"nodeId":"h-a"', '{"nodeId":"h-a","new":1}'])(
-    'resumes with the host key alone when the enrolment record is corrupt: %j',
+    'the host reconnects with its key alone when its enrolment record is corrupt: %j',
     async (text) => {
       const record = join(folder, 'enrolment.json')
       writeFileSync(record, text, { mode: 0o600 })

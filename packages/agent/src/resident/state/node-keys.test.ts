@@ -47,7 +47,7 @@ describe('openNodeKeys', () => {
     expect(made.node.publicKey).not.toEqual(made.seal.publicKey)
   })
 
-  it('completes the keys after an interrupted first start', () => {
+  it('openNodeKeys creates the missing signing key after an interrupted first start', () => {
     const { seal } = openNodeKeys(folder)
     rmSync(path('node.json'))
     writeFileSync(path('node.json.new'), '{"type"')
@@ -59,7 +59,7 @@ describe('openNodeKeys', () => {
     ['lost', () => rmSync(path('seal.json')), /seal\.json: is missing; a new key/],
     ['empty', () => writeFileSync(path('seal.json'), ''), /seal\.json: is empty; a new key/],
   ])(
-    'keeps the host identity and regenerates the seal key when that key is %s',
+    'the host keeps its signing key and regenerates its encryption key when that one is %s',
     (_what, damage, expectedLog) => {
       const { node, seal } = openNodeKeys(folder)
       damage()
@@ -121,7 +121,7 @@ describe('openNodeKeys', () => {
     ],
     ['PEM', () => writeFileSync(path('node.json'), '-----BEGIN PRIVATE KEY-----\n'), /node\.json: line 1: /],
     ['empty', () => writeFileSync(path('node.json'), ''), /node\.json: is empty/],
-  ])('rejects a key that is %s', (_, damage, reason) => {
+  ])('openNodeKeys rejects a key file that is %s', (_, damage, reason) => {
     openNodeKeys(folder)
     damage()
     expect(() => openNodeKeys(folder)).toThrow(reason)

@@ -62,7 +62,7 @@ it.each<[string, number, readonly string[]]>([
   ['host-gw', 99, []],
   ['extension', 101, []],
 ])(
-  "removes only other backends' leftovers when flannel's config names %s and has mtime %i",
+  "flannel cleanup removes other backends' links and routes only (backend %s, config mtime %i)",
   async (type, at, expected) => {
     expect(await cleanupCommands(type, at)).toEqual(expected)
   },

@@ -33,7 +33,7 @@ beforeEach(async () => {
 })
 afterEach(() => removeHostRoot(fixture.root))
 
-it("leaves the running k3s's symlinks unchanged until activation, and never replaces a user's plugin", async () => {
+it("a pre-unpacked k3s takes over the symlinks only on activation, and keeps a user's CNI plugin", async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
   rmSync(`${fixture.root}${DATA}/cni/portmap`)
   writeFileSync(`${fixture.root}${DATA}/cni/portmap`, 'their own')

@@ -106,7 +106,7 @@ describe('draining a departing host with Longhorn replicas', () => {
     ['has failed', replica('pvc-1', 'one', { failedAt: AT })],
     ['is on a Node that is down', replica('pvc-1', 'down')],
     ['is on a Node that leaves too', replica('pvc-1', 'leaving')],
-  ])('names the volume and evicts no pod, even when forced, if the other replica %s', async (_how, other) => {
+  ])('even a forced drain fails and names the Longhorn volume if its only other replica %s', async (_how, other) => {
     const { host, state } = await withLonghorn([other, replica('pvc-1', 'two'), replica('pvc-2', 'one')])
     await expect(nodeDrain.apply(host, contextOf({ force: true }), NOTES)).rejects.toMatchObject({
       code: 'node.last-replica',
@@ -131,7 +131,7 @@ describe('draining a departing host with Longhorn replicas', () => {
     expect(state.verbs).toEqual([])
   })
 
-  it('cancels the eviction request on undo, but only once no last replica is being moved', async () => {
+  it("undoing a drain cancels the Longhorn eviction, unless a volume's last replica is still moving", async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two')])
     const undo = nodeDrain.undo as Exclude<typeof nodeDrain.undo, string>
     await expect(nodeDrain.apply(host, contextOf(), NOTES)).rejects.toThrow('The eviction continues')
@@ -150,7 +150,7 @@ describe('draining a departing host with Longhorn replicas', () => {
   })
 })
 
-it('moves no replica when draining for an upgrade, and names the volumes that forcing would take offline', async () => {
+it('a drain for an upgrade moves no Longhorn replica, and names the volumes at risk if forced', async () => {
   const { root, host, state } = await withLonghorn([replica('pvc-1', 'two')])
   updateHostState(
     root,

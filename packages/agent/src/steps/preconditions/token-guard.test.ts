@@ -40,7 +40,7 @@ describe('k3s.config on a running server', () => {
   beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
 
   it.each(['server-token', 'agent-token'])(
-    'refuses a different %s of the same revision, and writes nothing',
+    'k3s.config refuses to replace a working %s without a rotation, and writes nothing',
     async (name) => {
       const before = captureHostState(host.root)
       expect(await run('k3s.config', { secrets: { [name]: 'another' } })).toMatchObject(REFUSED)
@@ -48,7 +48,7 @@ describe('k3s.config on a running server', () => {
     },
   )
 
-  it('accepts the token of a later revision, then refuses the earlier one even before k3s restarts', async () => {
+  it('k3s.config accepts a rotated token, then refuses the old one even before k3s restarts', async () => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     expect(await run('k3s.config')).toMatchObject(REFUSED)
     expect(tokenIn(K3S_LAYOUT.serverToken)).toBe('another')
@@ -65,14 +65,14 @@ describe('k3s.config on a running server', () => {
     expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
   })
 
-  it("repairs a token file that k3s doesn't run with", async () => {
+  it('k3s.config overwrites a token file that was edited and differs from the token that k3s uses', async () => {
     writeFileSync(host.root + K3S_LAYOUT.serverToken, 'edited\n')
     await run('k3s.config')
     expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
   })
 })
 
-it('k3s.config on a running k3s agent refuses a different token of the same revision', async () => {
+it("k3s.config refuses to replace a running k3s agent's token without a rotation", async () => {
   const params = { role: 'agent', config: { 'node-name': 'one', server: 'https://10.0.0.12:6443' } }
   const claim = { ...CASE_PARAMS['k3s.config'].claim, seed: 'h-bbbbbbbbbbbbbbbb' }
   await prepareHostForCase(host.root, 'k3s.config')
@@ -87,7 +87,7 @@ it('k3s.config on a running k3s agent refuses a different token of the same revi
 describe('tokens.read', () => {
   beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
 
-  it('seals the tokens of a running server to the key of the order', async () => {
+  it("the tokens.read step returns a running server's tokens, encrypted for the requester", async () => {
     const pair = generateSealPair()
     const end = await run('tokens.read', { order: { answerTo: toBase64Url(pair.publicKey) } })
     const { sealed } = (end as { result: unknown }).result as { sealed: string }
@@ -105,7 +105,7 @@ describe('tokens.read', () => {
       async () => writeFileSync(host.root + K3S_LAYOUT.serverToken, 'edited\n'),
     ],
     ['k3s is stopped', 'k3s.start', () => fakeHostAt(host.root).units.stop('k3s')],
-  ])('fails when %s', async (_, code, damage) => {
+  ])('the tokens.read step fails when %s', async (_, code, damage) => {
     await damage()
     expect(await run('tokens.read')).toMatchObject({ type: 'FAILED', code })
   })

@@ -77,7 +77,7 @@ describe('k3s.restore on etcd', () => {
     expect((await fakeHostAt(root).units.state('drover-k3s-reset-2')).load).toBe('not-found')
   })
 
-  it('writes the token file on a host that was not a server before', async () => {
+  it("an etcd restore writes the server/token file on a host that wasn't a server before", async () => {
     const root = await fresh()
     rmSync(`${root}${SERVER}/token`, { force: true })
     expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
@@ -150,7 +150,7 @@ describe('k3s.restore on etcd', () => {
   }
 
   it.each(['before', 'after', 'power'] as const)(
-    'reaches the same result when killed around any of its changes (%s)',
+    'an etcd restore resumes to the same result when killed at any of its changes (%s)',
     async (when) => {
       const changes = await countChanges()
       expect(changes).toBeGreaterThan(5)

@@ -46,7 +46,7 @@ const isTrusted = async (trusted: CaBundle, { certificates, keys }: CaBundle): P
   }
 }
 
-it('creates a CA that is mutually trusted with its predecessor, over two rotations', async () => {
+it("after each of two CA rotations, clients of the old and the new CA trust each other's servers", async () => {
   const first = await firstCa()
   const second = await next(first)
   const third = await next(second)
@@ -57,7 +57,7 @@ it('creates a CA that is mutually trusted with its predecessor, over two rotatio
   expect(await isTrusted(third, first)).toBe(false)
 })
 
-it("returns null when the old CA's root key is not available", async () => {
+it("createCrossSignedCa returns null when the old CA's root key isn't available", async () => {
   const [ca, other] = [await next(await firstCa()), await firstCa()]
   const [own = ''] = ca.keys.split(/(?<=-----END EC PRIVATE KEY-----\n)/)
   expect(

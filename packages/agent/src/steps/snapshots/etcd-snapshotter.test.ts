@@ -116,7 +116,7 @@ describe('snapshot.take on etcd', () => {
       (root) =>
         updateHostState(root, ({ units }) => void Object.assign(units['k3s'] ?? {}, { active: 'inactive' })),
     ],
-  ])('refuses when the host %s', async (_what, damage) => {
+  ])('an etcd snapshot is refused when the host %s', async (_what, damage) => {
     const root = await fresh()
     damage(root)
     expect(await executeTestOrder({ root, order })).toMatchObject({
@@ -148,7 +148,7 @@ describe('snapshot.take on etcd', () => {
     },
   )
 
-  it("reports missing disk space based on the size of etcd's database", async () => {
+  it("an etcd snapshot fails when there isn't enough disk space for etcd's database", async () => {
     const root = await fresh()
     const host = fakeHostAt(root)
     const stat: HostWriter['files']['stat'] = async (path) => {
