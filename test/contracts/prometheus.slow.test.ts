@@ -19,7 +19,10 @@ const { panels } = JSON.parse(DASHBOARD) as {
 
 const programOf = (name: string): string => `${unpackDebianPackage('prometheus')}/usr/bin/${name}`
 
-/** Starts Prometheus with the alert rules, scraping the site as the guide describes. Returns a query function. */
+/**
+ * Starts Prometheus with Drover's alert rules, scraping the test coordinator as the guide describes. Returns
+ * a query function.
+ */
 const startPrometheus = async (site: PageSite) => {
   const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
   const job = {
@@ -75,7 +78,7 @@ it.runIf(hasApt)(
     const alerts = async (): Promise<unknown> =>
       (await runQuery('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
     await expect.poll(() => runQuery('up == 1'), { timeout: 60_000 }).toHaveLength(1)
-    // Scripted hosts upload no backups.
+    // The fake hosts upload no backups, so the backup alert always fires.
     await expect.poll(alerts).toEqual(['DroverBackupOld'])
     const empty = new Map(panels.map(({ title, targets }) => [title, targets[0].expr]))
     const stillEmpty = async (): Promise<readonly string[]> => {
@@ -85,13 +88,13 @@ it.runIf(hasApt)(
     }
     await stillEmpty()
     await site.pullPlug('node-2')
-    // The dead server also holds the only snapshot.
+    // The dead server also holds the only snapshot, so the restore point alert fires too.
     await expect
       .poll(alerts)
       .toEqual(['DroverBackupOld', 'DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
     await (await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
     for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
-    // Scripted hosts don't report the data behind these panels.
+    // These panels stay empty, because the fake hosts don't report their data.
     await expect
       .poll(stillEmpty)
       .toEqual(['First certificate expires in', "etcd's share of its quota", 'Round trips between servers'])

@@ -58,7 +58,8 @@ const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
 /** The settings that k3s reads from the files that the host's adoption step writes. */
 const settingsAfterAdoption = (input: PlannerInput, name: string): EffectiveSettings => {
   const id = hostIdOf(name)
-  // The first server is adopted alone, so the agent's step is planned without it.
+  // The planner adopts the first server before any other host, so list only this host to get its step right
+  // away.
   const [action] = planRound({ ...input, settled: { ...input.settled, adopts: [id] } }).actions
   const { config, kept } = STEPS['k3s.adopt'].params.parse(action?.params)
   const files = { ...parse(renderK3sConfig(config)), ...parse(renderK3sConfig(kept)) } as Record<
@@ -93,8 +94,8 @@ const normalize = (values: readonly string[] = []): string =>
     .join('\n')
 
 /**
- * Lists the settings that are neither preserved nor mentioned in the plan. This deliberately avoids the
- * product's own comparison.
+ * Lists the k3s settings that adoption loses without a warning in the plan. It doesn't reuse Drover's own
+ * comparison, which is under test.
  */
 const silentLosses = (
   input: PlannerInput,
@@ -132,7 +133,8 @@ it('every generated setting survives adoption, or the plan warns that it is lost
       const known = [...Object.keys(intended), ...GENERATED[role].split(/\s+/)]
       const added = Object.keys(next).filter((flag) => !known.includes(flag))
       const lost = silentLosses(input, intended, next)
-      // Nothing is pending when the files, as the agent parses them, match the Node's annotations.
+      // `pending` must be undefined: the config files, as the Drover agent parses them, match the Node's
+      // annotations.
       expect({ seed, node, lost, added, pending }).toEqual({
         seed,
         node,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 import type { K3sUnderTest } from './site.ts'
 
-/** Builds the stand-in into `folder` and returns it, plus the real k3s if `K3S_BIN` is set. */
+/** Builds the fake k3s into `folder` and returns it, plus the real k3s if `K3S_BIN` is set. */
 export async function prepareK3sBinaries(
   folder: string,
   env: Readonly<Record<string, string | undefined>>,

@@ -16,8 +16,8 @@ import { secureTokensChapter } from './facts/tokens.ts'
 import type { K3sChapter } from './site.ts'
 
 /**
- * All k3s behaviour that Drover relies on. Order matters: each chapter uses the hosts as the previous one
- * left them.
+ * Checks of all k3s behaviour that Drover relies on. Order matters: each group uses the hosts as the previous
+ * group left them.
  */
 export const K3S_CHAPTERS: readonly K3sChapter[] = [
   server,

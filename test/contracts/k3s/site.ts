@@ -1,6 +1,6 @@
 import type { Host } from '../../lab/host.ts'
 
-/** The k3s that the contract runs against: the stand-in, or the real binary in `K3S_BIN`. */
+/** The k3s that the contract tests run against: the fake k3s, or the real binary in `K3S_BIN`. */
 export type K3sUnderTest = {
   readonly kind: 'stand-in' | 'k3s'
   /** Path of the executable on this machine. */
@@ -9,7 +9,7 @@ export type K3sUnderTest = {
   readonly images: string | undefined
 }
 
-/** The hosts of the k3s contract: a server, its agent, and a spare host for failure cases. */
+/** The hosts that the k3s contract tests use: a server, its agent, and a spare host for failure cases. */
 export type K3sContractSite = {
   readonly subject: K3sUnderTest
   readonly server: Host

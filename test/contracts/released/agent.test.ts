@@ -12,7 +12,10 @@ import { readSchedules } from '../../../packages/agent/src/schedule/schedule-fil
 import { fakeHostAt } from '../step/step-case.ts'
 import { unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
 
-/** The archived hosts of each release, with the expected number of journaled orders and snapshot schedules. */
+/**
+ * The archived host state of each release, with the expected number of snapshot schedules and of steps in the
+ * host's journal.
+ */
 const HOSTS = [
   { version: '0d90f54', archive: 'node-1.tar.gz', orders: 22, schedules: 1 },
   { version: '0d90f54', archive: 'node-4.tar.gz', orders: 6, schedules: 0 },

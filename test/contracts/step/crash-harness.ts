@@ -11,14 +11,14 @@ import { createPreparedHostFactory } from './prepared-hosts.ts'
 import { orderForCase, type StepCase } from './step-case.ts'
 
 /**
- * Where the child process is killed: at the n-th journal hook call, or at the n-th point before or after a
- * host change. If both are omitted, it isn't killed.
+ * Where to kill the child process. Crash points lie before and after each journal append (`append`) and each
+ * change to the host (`change`), counted from 1. If both are omitted, it isn't killed.
  */
 export type CrashPoints = { readonly append?: number; readonly change?: number }
 
 /** Runs steps on fake hosts in a child process that is killed at chosen points. */
 export type StepCrashHarness = {
-  /** Creates a host that is prepared for this case. */
+  /** Creates a fake host that has the preconditions of this test case. */
   readonly fresh: (kind: StepCase) => Promise<string>
   /** Executes the step in a child process. Returns true if the child was killed before it finished. */
   readonly runUntilCrash: (root: string, kind: StepCase, crashPoints: CrashPoints) => Promise<boolean>
@@ -47,13 +47,16 @@ const dies = (snapshot: string, args: readonly string[]): Promise<boolean> =>
 
 const VOLATILE_FILES = /k3s-(?:started|installed)\.json$|meta\.json$/
 
-/** A step can't detect that k3s has already moved its certificates away, and repeating that is harmless. */
+/**
+ * Identifies a repeated "certificates aside" event, which the comparison ignores. After a crash, a step can't
+ * tell that k3s has already moved its certificates away, and doing so again is harmless.
+ */
 const isRepeat = (line: string, at: number, all: readonly string[]): boolean =>
   line === 'certificates aside' && all[at - 1] === line
 
 /**
- * Serializes a host's files, processes, mounts and k3s ledger, leaving out files that contain timestamps or
- * counters.
+ * Serializes a host's files, processes, mounts and the fake k3s's event log, leaving out files that contain
+ * timestamps or counters.
  */
 const outcome = (root: string): string => {
   const files = Object.entries(captureHostState(root, true)).filter(([path]) => !VOLATILE_FILES.test(path))
@@ -78,8 +81,8 @@ export const createStepCrashHarness = (): StepCrashHarness => {
       bundle: true,
       platform: 'node',
       format: 'cjs',
-      supported: { 'dynamic-import': false }, // A startup snapshot has `require`, but no `import()`.
-      define: { 'import.meta.url': JSON.stringify(pathToFileURL(program).href) }, // node-cron reads it.
+      supported: { 'dynamic-import': false }, // A startup snapshot supports `require` but not `import()`, so dynamic imports are disabled above.
+      define: { 'import.meta.url': JSON.stringify(pathToFileURL(program).href) }, // `import.meta.url` is defined above because node-cron reads it.
       logLevel: 'error',
     })
     execFileSync(process.execPath, ['--snapshot-blob', snapshot, '--build-snapshot', program])

@@ -24,7 +24,7 @@ afterEach(() => roots.splice(0).forEach(removeHostRoot))
 
 type Observed = { readonly facts: Readonly<Record<string, unknown>> }
 
-/** Reads the host's facts in the form that planner rules use. */
+/** Reads the host's current state (its facts) in the form that the planner uses. */
 const observe = async (root: string): Promise<Observed> => {
   const { facts } = await readFacts({
     host: fakeHostAt(root),

@@ -30,7 +30,10 @@ export type ExecuteOrderOptions = {
   readonly secrets?: Readonly<Record<string, string>>
 }
 
-/** Executes an order with the real step runner, using a real journal file next to the host's root directory. */
+/**
+ * Executes one step on a fake host with the real step runner, using a real journal file next to the host's
+ * root directory.
+ */
 export const executeTestOrder = async ({
   root,
   order,
@@ -61,15 +64,15 @@ export const executeTestOrder = async ({
   }
 }
 
-/** Runs the steps that must precede a case, and creates the case's other preconditions. */
+/** Runs the steps that must precede a test case, and creates its other preconditions. */
 export const prepareHostForCase = async (root: string, of: StepCase): Promise<void> => {
   for (const before of prerequisitesOf(of)) {
     const end = await executeTestOrder({ root, order: prerequisiteOrder(before, of) })
     if (end.type !== 'DONE') throw new Error(`${before} before ${of}: ${JSON.stringify(end)}`)
   }
   seedPreconditions(root, stepKindOf(of))
-  // In production the agent opens an active firewall front end for the committed rules within seconds. Do
-  // that here.
+  // In production, the Drover agent opens the committed rules' ports in ufw or firewalld within seconds. No
+  // agent runs here, so do it directly.
   if (of === 'firewall.replace') await fakeHostAt(root).firewall.align()
 }
 
@@ -90,7 +93,10 @@ const K3S_PATHS = [
   '/sys/',
   '/var/lib/drover/k3s-was-active',
 ]
-/** Rollback copies, in-flight transactions and the firewall rollback timer, which are all temporary. */
+/**
+ * Paths of the step runner's temporary state: rollback copies, in-flight transactions and the firewall
+ * rollback timer.
+ */
 const RUNNER_PATHS = ['/var/lib/drover/undo', '/run/drover', '/var/lib/drover/firewall']
 
 /** The permanent firewall rules that apply to new connections. */

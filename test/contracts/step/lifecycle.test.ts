@@ -32,7 +32,10 @@ const contextOf = (kind: StepCase): StepContext<StepKind> => {
   }
 }
 
-/** Returns the traces of an unmanaged k3s that the inventory would report for the host now. */
+/**
+ * Returns the files that would make the host's inventory report a k3s installation that Drover doesn't
+ * manage.
+ */
 const foreignOn = (root: string): readonly string[] => {
   const exists = (path: string): boolean => existsSync(`${root}${path}`)
   return findUnmanagedK3sFiles(
@@ -42,8 +45,8 @@ const foreignOn = (root: string): readonly string[] => {
 }
 
 /**
- * Runs a step and makes its `at`-th change fail, before or after the change takes effect. Checks that k3s
- * never looks unmanaged between two changes, during the undo or at the end. Also returns the number of
+ * Runs a step and makes its `at`-th change to the host fail, before or after the change takes effect. Asserts
+ * that k3s never looks like an installation that Drover doesn't manage. Returns the result and the number of
  * changes attempted.
  */
 const runWithFailure = async (root: string, kind: StepCase, fault: { at: number; after: boolean }) => {
@@ -102,7 +105,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
       for (let at = 1; at <= counted.changes; at += 1) {
         const root = await fresh(kind)
         const { end } = await runWithFailure(root, kind, { at, after })
-        if (end.type === 'DONE') continue // The step tolerates this failure, for example in a cleanup.
+        if (end.type === 'DONE') continue // The step succeeded despite the injected failure, for example because it hit a cleanup.
         expect({ at, after, end: end.type, left: await afterFailure(root, kind) }).toEqual({
           at,
           after,

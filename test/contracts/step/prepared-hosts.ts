@@ -4,8 +4,8 @@ import { copyHost, prepareHostForCase } from './execute-order.ts'
 import { removeHostRoot, createHostRoot, type StepCase } from './step-case.ts'
 
 /**
- * Returns a factory for hosts that are prepared for a case. Each case is prepared once and then copied, and
- * all hosts are removed after the tests.
+ * Returns a factory for fake hosts that have the preconditions of a step test case. Each case is prepared
+ * once and then copied, and all hosts are removed after the tests.
  */
 export const createPreparedHostFactory = (): ((kind: StepCase) => Promise<string>) => {
   const templates = new Map<StepCase, string>()

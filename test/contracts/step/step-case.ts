@@ -33,7 +33,7 @@ import { writeDamagedSettings, makeK3sUnmanaged } from '../../kit/fake-host/unma
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 
-/** The host that all cases run on. */
+/** The host that all step test cases run on. */
 export const CASE_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
 /** Another host of the cluster, and its Node. */
 const OTHER: HostId = HostIdSchema.parse('h-bbbbbbbbbbbbbbbb')
@@ -52,7 +52,7 @@ const OLDER = new TextEncoder().encode('an older snapshot')
 
 const MANIFEST = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
 
-/** The secrets that the orders of these cases carry. */
+/** The secrets that are sent with the steps in these tests. */
 export const CASE_SECRETS = {
   'server-token': 'server-token-of-the-case',
   'agent-token': 'agent-token-of-the-case',
@@ -254,7 +254,10 @@ export const JOINING_MEMBER = { id: '14335973555231798580', name: 'two-f4edddc2'
 const ANSWER_TO = toBase64Url(generateSealPair().publicKey)
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 
-/** Builds the order for a case. Pass a different `index` to get another order ID. */
+/**
+ * Builds the order (the message that tells a host to run a step) for a test case. Pass a different `index` to
+ * get another order ID.
+ */
 export const orderForCase = (of: StepCase, index = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
@@ -338,7 +341,7 @@ const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
   'snapshot.take on etcd',
 ])
 
-/** Builds the order for a step that must run before a case. */
+/** Builds the message that tells a host to run `before`, a prerequisite step of the test case `of`. */
 export const prerequisiteOrder = (before: StepKind, of: StepCase): TypedOrder =>
   NEEDS_ETCD.has(of) && (before === 'k3s.config' || before === 'k3s.start')
     ? ({ ...orderForCase(before), params: ON_ETCD[before] } as TypedOrder)

@@ -250,7 +250,8 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     forward()
     const store = half.onMessage.store
     let left = 2
-    // Counted as each session opens: by the time that this test polls, the next parts may have arrived.
+    // Record the counter as each session opens, because later parts of the Node list may arrive before this
+    // test polls.
     const leftAtOpen: number[] = []
     const open = half.onOpen.call
     half.onOpen.call = (opened) => {

@@ -57,7 +57,10 @@ const hostAt = (url: string, options: Partial<LinkedHostOptions> = {}): LinkedHo
 const firstWait = async (linked: LinkedHost): Promise<LinkState> =>
   eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
 
-/** An impostor that presents `key` in its challenge and replies to HELLO with the result of `answer`. */
+/**
+ * Acts as a fake coordinator: presents `key` in its challenge, and replies to the host's HELLO with the
+ * result of `answer`.
+ */
 const answering =
   (key: SigningKey, answer: (socket: WebSocket, transcript: Uint8Array, nodePub: Uint8Array) => Uint8Array) =>
   (socket: WebSocket): void => {

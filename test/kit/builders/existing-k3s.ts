@@ -14,7 +14,7 @@ export const existingServer: ExistingK3s = {
   managers: [],
 }
 
-/** The report of an unmanaged k3s agent named `two` that belongs to `existingServer`. */
+/** The report of an unmanaged k3s agent named `two` that has joined the server above. */
 export const existingAgent: ExistingK3s = {
   role: 'agent',
   version: 'v1.36.2+k3s1',

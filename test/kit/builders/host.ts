@@ -60,7 +60,7 @@ export type HostPatch = {
   readonly facts?: Partial<HostFacts>
 }
 
-/** Builds a host as planner rules see it, with all facts observed at `now` (default 0). */
+/** Builds a host as the planner sees it, with its state last observed at `now` (default 0). */
 export const buildHost = (patch: HostPatch): HostView => {
   const {
     name,

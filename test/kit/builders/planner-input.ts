@@ -14,7 +14,7 @@ import {
 import { hostIdOf } from './host-id.ts'
 import { buildSpec } from './spec.ts'
 
-/** Options for `buildPlannerInput`. Facts are set on the hosts. */
+/** Options for `buildPlannerInput`. To set a host's reported state, set it on that entry of `hosts`. */
 export type PlannerInputOptions = {
   readonly hosts: readonly HostView[]
   readonly spec?: ClusterSpec
@@ -39,7 +39,10 @@ export const buildView = (cluster: string, hosts: readonly HostView[]): View => 
   facts: {},
 })
 
-/** Resolves the config for the given hosts, and returns the planner input together with the resolver's result. */
+/**
+ * Chooses roles and addresses for the given hosts with `resolveConfig`, and returns its result together with
+ * the planner input.
+ */
 export const buildPlannerInput = (
   patch: PlannerInputOptions,
 ): ResolveResult & { readonly input: PlannerInput } => {

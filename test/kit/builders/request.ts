@@ -16,7 +16,10 @@ const EXAMPLES: { readonly [K in RequestKind]: object } = {
   rotate: { what: 'certificates', revision: 1 },
 }
 
-/** Builds an open request that was created at time 0. `id` is one letter, which is repeated to form the ID. */
+/**
+ * Builds a pending request for a one-time operation, such as a snapshot, created at time 0. `id` is one
+ * letter, which is repeated to form the ID.
+ */
 export const buildRequest = <K extends RequestKind>(
   kind: K,
   params: Partial<RequestParams<K>> = {},

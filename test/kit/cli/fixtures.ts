@@ -88,7 +88,7 @@ const WAIT = {
   since: NOW - 4000,
 } as unknown as RunResponse['waits'][number]
 
-/** A run in progress, with one finished order, one running order and a wait. */
+/** A plan being executed, with one finished step, one running step and a wait for a Node. */
 export const SAMPLE_RUN = {
   id: SAMPLE_IDS.run,
   cluster: 'home',

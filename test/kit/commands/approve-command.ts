@@ -3,8 +3,8 @@ import { clusterNamed, nextId } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /**
- * Approves the most recent plan. This assigns the hosts to the cluster and starts a run, which supersedes the
- * previous run.
+ * Approves the most recent plan. This assigns the hosts to the cluster and starts executing the plan in place
+ * of any earlier one.
  */
 export const approveCommand: ScenarioCommand = {
   name: 'approve',

@@ -19,8 +19,8 @@ const paramsOf = (
 }
 
 /**
- * Stores a request, and prints its plan if it needs approval. A restore is planned as the cluster's next
- * incarnation.
+ * Requests a one-time operation, such as a snapshot, and prints its plan if it needs approval. A restore is
+ * planned with the cluster's restore generation (incarnation) raised by one.
  */
 export const askCommand: ScenarioCommand = {
   name: 'ask',

@@ -2,7 +2,9 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
-/** Cancels the run. In-flight orders finish, and no new ones are sent. */
+/**
+ * Cancels the execution of the approved plan. Steps already sent to hosts finish, and no new ones are sent.
+ */
 export const cancelCommand: ScenarioCommand = {
   name: 'cancel',
   example: 'cancel home',

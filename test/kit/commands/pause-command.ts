@@ -2,7 +2,10 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
-/** Pauses the run. In-flight orders finish, and no new ones are sent until `retry`. */
+/**
+ * Pauses the execution of the approved plan. Steps already sent to hosts finish, and no new ones are sent
+ * until `retry`.
+ */
 export const pauseCommand: ScenarioCommand = {
   name: 'pause',
   example: 'pause home',

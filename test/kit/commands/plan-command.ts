@@ -4,7 +4,10 @@ import { plannerInputOf } from '../planner-harness/observe.ts'
 import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
-/** Prints the actions and waits of the approved cluster's next round. */
+/**
+ * Runs the planner once on an approved cluster, and prints the steps that it would send next and what it
+ * waits for.
+ */
 export const planCommand: ScenarioCommand = {
   name: 'plan',
   example: 'plan home',

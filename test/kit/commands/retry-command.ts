@@ -2,7 +2,10 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
-/** Resumes a run that was cancelled, failed or needs attention. All wait timers restart. */
+/**
+ * Resumes a plan's execution that was cancelled, failed or needs attention. The timeouts of all its waits
+ * restart.
+ */
 export const retryCommand: ScenarioCommand = {
   name: 'retry',
   example: 'retry home',

@@ -2,7 +2,9 @@ import type { ToAgentBody } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
-/** Answers all pending probe requests to a scripted host, using the host's scripted outcomes. */
+/**
+ * Answers the coordinator's pending requests for a fake host to probe ports, using the host's `probeOutcome`.
+ */
 export const answerProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return

@@ -5,7 +5,9 @@ import {
 } from '../../../packages/agent/src/resident/state/audit-heads.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** Makes a connected host store audit log heads in the file `path`, like a Drover agent. */
+/**
+ * Makes a connected fake host store the audit log's latest hashes in the file `path`, as a Drover agent does.
+ */
 export const enableAuditHeads = (
   { hub, handlers }: TestCoordinator,
   id: HostId,

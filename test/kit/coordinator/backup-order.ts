@@ -35,9 +35,12 @@ export const snapshotOfBytes = (
   }
 }
 
-/** An in-flight order to transfer a backup, with the authorization header and URL path that its host uses. */
+/**
+ * A backup transfer step already sent to a host, with the authorization header and URL path that the host
+ * uses for it.
+ */
 export type TicketOrder = { readonly id: OrderId; readonly authorization: string; readonly path: string }
-/** An order to upload a snapshot, with the sealer that its host encrypts it with. */
+/** An upload step already sent to a host, with the encryptor that the host applies to the snapshot. */
 export type BackupOrder = TicketOrder & { readonly sealer: BackupEncryptor }
 
 const send = async (

@@ -11,8 +11,8 @@ const RESTART_GAP_MS = 100_000
 
 /**
  * Runs a full cluster lifecycle in a data directory: enrols two hosts, approves a plan, brings the cluster
- * up, reads its kubeconfig and deletes it. Resumes if an earlier process was killed midway. Returns the
- * orders that the hosts executed.
+ * up, reads its kubeconfig and deletes it. Resumes if an earlier process was killed midway. Returns the steps
+ * that the hosts executed.
  */
 export const runClusterLifecycle = async (
   root: string,

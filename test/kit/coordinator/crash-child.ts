@@ -3,7 +3,7 @@
 import { flushCompileCache } from 'node:module'
 import { runClusterLifecycle } from './cluster-lifecycle.ts'
 
-// Node writes its compile cache at exit, which a killed process never reaches.
+// Write the compile cache now. Node normally does so at exit, which a killed process never reaches.
 flushCompileCache()
 
 const [root = '', number = '0'] = process.argv.slice(2)

@@ -20,7 +20,7 @@ export const createDataDirTemplate = async (): Promise<string> => {
 }
 
 /**
- * Runs the cluster lifecycle uninterrupted. Returns the number of crash points and the orders that the hosts
+ * Runs the cluster lifecycle uninterrupted. Returns the number of crash points and the steps that the hosts
  * executed.
  */
 export const runWithoutCrash = async (
@@ -36,8 +36,8 @@ export const runWithoutCrash = async (
 }
 
 /**
- * Kills a coordinator with SIGKILL at a crash point and lets a new one finish the lifecycle. Returns the
- * signal and the orders that the hosts executed.
+ * Kills a coordinator with SIGKILL at a crash point and lets a new one finish the cluster lifecycle. Returns
+ * the signal and the steps that the hosts executed.
  */
 export const crashAndResume = async (
   template: string,

@@ -52,12 +52,12 @@ export const enrolLargeSite = async (coordinator: TestCoordinator): Promise<Scri
   return { hosts: [...hosts, ...more], nodes }
 }
 
-/** Connects all hosts of the site, as happens after a coordinator restart. */
+/** Connects all the fake hosts, as happens after a coordinator restart. */
 export const connectSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
   for (const host of site.hosts) await connectHost(coordinator, host, site.nodes)
 }
 
-/** Advances one second: the coordinator reconciles, and then the hosts execute their orders. */
+/** Advances one second: the coordinator reconciles, and then the hosts execute the steps that it sent. */
 export const tickSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
   coordinator.clock.advance(1000)
   await coordinator.plan()

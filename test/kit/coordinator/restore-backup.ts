@@ -6,7 +6,10 @@ import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import type { SiteFixture } from './use-site.ts'
 
-/** Copies the database without the marker that Drover's own database backups have, and returns the path. */
+/**
+ * Copies the database directly, so that nothing in the copy identifies it as one of Drover's own backups.
+ * Returns the path.
+ */
 export const copyDatabaseUnmarked = async ({
   coordinator: { root, context },
 }: SiteFixture): Promise<string> => {

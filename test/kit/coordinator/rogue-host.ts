@@ -18,7 +18,9 @@ export type RoguePair = { readonly host: ScriptedHost; readonly victim: Scripted
 
 const OTHER = 'e'.repeat(64)
 
-/** A false value for each fact. The type forces every new fact to add one. */
+/**
+ * A false value for each part of a host's reported state. The type makes it a compile error to leave one out.
+ */
 export const FORGED_FACTS: {
   readonly [Name in OwnFactName]: (rogue: RoguePair) => ReportedFacts[Name]
 } = {
@@ -93,7 +95,7 @@ export const reportForgedFacts = async (
   await coordinator.handlers.facts(sessionOf(coordinator, rogue), body as ToCoordinatorBody<'facts'>, arrival)
 }
 
-/** Returns the IDs of a host's orders. */
+/** Returns the IDs of the step orders sent to a host. */
 const ordersOf = ({ context }: TestCoordinator, host: HostId): readonly OrderId[] =>
   [...context.state.orders.values()].filter((order) => order.host === host).map(({ id }) => id as OrderId)
 
@@ -139,7 +141,9 @@ const answerForOthers: Forgery = async (coordinator, rogue) => {
   }
 }
 
-/** A forged version of each message. The type forces every new message to add one. */
+/**
+ * A forged version of each message that a host can send. The type makes it a compile error to leave one out.
+ */
 export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   heartbeat: async (coordinator, rogue) =>
     coordinator.handlers.heartbeat(

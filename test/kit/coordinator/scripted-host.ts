@@ -27,7 +27,7 @@ import { executeScriptedOrder } from './scripted-orders.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
 
 /**
- * A fake host that executes orders by applying their predicted effects, and reports the results. Its state
+ * A fake host that executes steps by applying their predicted effects, and reports the results. Its state
  * survives coordinator restarts.
  */
 export type ScriptedHost = {
@@ -37,9 +37,9 @@ export type ScriptedHost = {
   readonly labels: Readonly<Record<string, string>>
   readonly ip: string
   facts: OwnFacts
-  /** Every order that the host has started, once each and in order. */
+  /** Every step that the host has started, listed once each, oldest first. */
   readonly ledger: Order[]
-  /** Order results, which are resent until the coordinator has stored them. */
+  /** Step results, which are resent until the coordinator has stored them. */
   readonly outbox: Map<string, OrderReport>
   /** Returns the outcome when the host is asked to probe a port. Null means the host never answers. */
   probeOutcome: (target: {
@@ -59,7 +59,7 @@ export type ScriptedHost = {
   /** The IDs of the probes that the host has answered. */
   readonly probed: Set<string>
   /**
-   * Called before each order is executed. Returning a report makes the order fail with it, and null lets it
+   * Called before each step is executed. Return a failure report to make the step fail, or null to let it
    * succeed.
    */
   script: (order: Order) => Partial<Extract<OrderReport, { state: 'failed' }>> | null
@@ -119,7 +119,7 @@ export const enrolWithToken = async (
 
 const arrival = (id: string): MessageArrival => ({ id, waitedMs: 0 })
 
-/** Opens the host's session and sends its inventory, pending order results and facts. */
+/** Opens the host's session and sends its inventory, pending step results and current state. */
 export const connectHost = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -144,7 +144,10 @@ export const disconnectHost = async (coordinator: TestCoordinator, host: Scripte
   await coordinator.context.withLock(() => Promise.resolve())
 }
 
-/** Executes the host's new orders, reports their results and its facts, and answers probes. */
+/**
+ * Executes the steps newly sent to the host, reports their results and the host's state, and answers port
+ * probes.
+ */
 export const processOrders = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -157,7 +160,7 @@ export const processOrders = async (
   await answerProbes(coordinator, host)
 }
 
-/** Executes the host's new orders and puts their results in the outbox. */
+/** Executes the steps newly sent to the host, and queues their results in its outbox. */
 export const executeNewOrders = (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -168,7 +171,7 @@ export const executeNewOrders = (
   for (const order of newOrders(coordinator, host)) executeScriptedOrder(host, order, nodes)
 }
 
-/** Returns the orders that were sent to the host and that it hasn't started yet. */
+/** Returns the step orders that were sent to the host and that it hasn't started yet. */
 export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Order[] => {
   const messages = (coordinator.hub.sent.get(host.id) ?? []).filter((message) => message.t === 'order')
   const orders = messages.map(
@@ -182,7 +185,7 @@ export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Ord
   )
 }
 
-/** Reports all pending order results and, like a real agent, forgets each once it is accepted. */
+/** Reports all pending step results and, like a real Drover agent, forgets each once it is accepted. */
 export const flushOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
@@ -259,19 +262,25 @@ const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
   }
 }
 
-/** Drops the facts that steps predict but that only other hosts can report. */
+/**
+ * Keeps only the state that a host reports about itself. A step's predicted effect also includes state that
+ * only other hosts can observe.
+ */
 const selfReportedFacts = (facts: OwnFacts): OwnFacts =>
   Object.fromEntries(
     Object.entries(facts).filter(([name]) => Object.hasOwn(DEFAULT_REPORTED_FACTS, name)),
   ) as OwnFacts
 
-/** Builds a host's facts message. A server's message refers to the node list that it sent before. */
+/**
+ * Builds the message in which a host reports its state. A server's message refers to the Node list that it
+ * sent before.
+ */
 export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> => {
   const own = selfReportedFacts(host.facts)
   const { k3s, snapshots, schedule, etcd } = own
   const isServer = k3s?.role === 'server'
   const facts: ReportedFacts = {
-    ...DEFAULT_REPORTED_FACTS, // The wire schema fills in the same defaults for facts that an older agent doesn't report.
+    ...DEFAULT_REPORTED_FACTS, // Overlay the host's state on the defaults, as the wire schema does for fields that an older Drover agent omits.
     ...own,
     k3s: k3s === null ? null : { restarts: 0, lastFatal: null, ...k3s },
     snapshots: Object.entries(snapshots)

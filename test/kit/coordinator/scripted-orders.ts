@@ -10,7 +10,7 @@ import { effectOf } from '../../../packages/coordinator/src/core/planner/actions
 import { effectOnMember, isJoiningStart } from '../planner-harness/effects.ts'
 import type { ScriptedHost, ScriptedNodes } from './scripted-host.ts'
 
-/** Returns the name of the Node that an order targets, or an empty string. */
+/** Returns the name of the Node that a step acts on, or an empty string. */
 const nodeNameOf = ({ params }: Order): string => (params as { readonly node?: string } | null)?.node ?? ''
 
 const viewOf = (host: ScriptedHost): View =>
@@ -45,7 +45,10 @@ const updateOwnNode = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): 
   }
 }
 
-/** Applies the effects that the planner harness applies. Scripted Nodes are never cordoned. */
+/**
+ * Applies a step's predicted effect to the fake host and to the cluster's Nodes. These Nodes are never
+ * cordoned.
+ */
 const applyOrder = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
   const action = { kind: order.kind, host: host.id, params: order.params } as Action
   const joins = isJoiningStart(action) && host.facts.etcd === 'none'
@@ -65,8 +68,8 @@ const updateTargetNode = (action: Action, name: string, nodes: ScriptedNodes): v
 }
 
 /**
- * Executes an order, or fails it if the host's script says so, and puts the result in the outbox. A promotion
- * doesn't start until its learner has joined.
+ * Executes a step, or fails it if the host's `script` says so, and queues the result in the outbox. An
+ * etcd.promote step doesn't start until its learner has joined.
  */
 export const executeScriptedOrder = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
   if (order.kind === 'etcd.promote' && nodes[nodeNameOf(order)] === undefined) return

@@ -1,13 +1,13 @@
 import { type Order, type OrderReport, tokensSealContextOf } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 
-/** Seals tokens for the coordinator, as a server does in an order's result. */
+/** Encrypts k3s tokens for the coordinator, as a server does when it returns them in a step's result. */
 export const sealTokens = async (order: Order, tokens: object | null): Promise<string> => {
   const key = fromBase64Url(order.answerTo ?? '') ?? new Uint8Array()
   return toBase64Url(await sealSecret(utf8(JSON.stringify(tokens)), tokensSealContextOf(order), key))
 }
 
-/** Adds the cluster's sealed tokens to a report if it completes the adoption of the first server. */
+/** Adds the cluster's encrypted k3s tokens to a step's report if that step adopted the first server. */
 export const withAdoptedTokens = async (
   ledger: readonly Order[],
   report: OrderReport,

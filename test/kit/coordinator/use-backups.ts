@@ -16,13 +16,16 @@ export type BackupFixture = {
   readonly takeSnapshot: (name: string, hosts: readonly ScriptedHost[], at?: number) => void
   /** Removes snapshots from a server. */
   readonly dropSnapshots: (host: ScriptedHost, ...names: readonly string[]) => void
-  /** Advances time and completes the ordered uploads, unless the host's script fails them. */
+  /**
+   * Advances time and completes the backup uploads that the coordinator requests, unless the host's `script`
+   * fails them.
+   */
   readonly advanceSeconds: (seconds: number) => Promise<void>
   /** Sends an API request with a fresh admin token, so it works however far the clock has advanced. */
   readonly api: (line: Parameters<typeof callApi>[1], body?: unknown) => Promise<TestResponse>
-  /** Returns cluster `home` as status, the web page and the metrics see it. */
+  /** Returns the overview of cluster `home` that `drover status`, the web page and the metrics use. */
   readonly live: () => Promise<ClusterOverview | undefined>
-  /** Returns all clusters and hosts as status sees them. */
+  /** Returns the overview of all clusters and hosts that `drover status` uses. */
   readonly overview: () => Promise<Overview>
 }
 

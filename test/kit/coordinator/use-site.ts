@@ -12,13 +12,16 @@ export type SiteFixture = {
   readonly approve: (plan: TestResponse) => Promise<TestResponse>
   /** Plans and approves `SMALL_SPEC`, and returns the run's ID. */
   readonly startRun: () => Promise<string>
-  /** Advances the site until the latest run is in this state. */
+  /** Advances time until the cluster's latest plan execution (run) is in this state. */
   readonly until: (state: string) => Promise<void>
-  /** Lists the orders that the hosts have started, grouped by host. */
+  /** Lists the steps that the hosts have started, grouped by host. */
   readonly ledger: () => string[]
 }
 
-/** Creates a site before each test of the calling file and removes it afterwards. `enrol` adds its hosts. */
+/**
+ * Starts a test coordinator with fake hosts before each test of the calling file, and removes it afterwards.
+ * `enrol` adds the hosts.
+ */
 export const useSite = (
   enrol: (coordinator: TestCoordinator) => Promise<ScriptedSite> = enrolSite,
 ): SiteFixture => {

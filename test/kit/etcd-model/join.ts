@@ -4,8 +4,8 @@ import { ETCD_REFUSALS } from './refusals.ts'
 export type JoiningServer = { readonly node: string; readonly name: string; readonly ip: string }
 
 /**
- * Decides how a joining k3s reads the member list: it is already a `member` (as after an interrupted start),
- * another member has a `duplicate` node name, or it is `new` and asks to be added.
+ * Classifies a joining k3s server from the etcd member list. `member`: it is already listed, as after an
+ * interrupted start. `duplicate`: another member has its node name. `new`: it asks to be added.
  */
 export const classifyJoin = (
   members: readonly Pick<EtcdMember, 'name' | 'ip'>[],

@@ -13,7 +13,7 @@ export const K3S_ETCD_LOG = {
     'tombstone file has been detected but --server is empty: backup and delete ${datadir}/server/db to create a new cluster, or set --server to rejoin the cluster',
   /** Logged when a first start was interrupted before the cluster's certificates were saved. */
   cut: 'failed to reconcile with local datastore: no bootstrap data found in datastore - check server token value and verify datastore integrity',
-  /** Follows the file names when a server's disk has newer bootstrap data than its datastore. */
+  /** Logged after a list of file names, when a server's disk has newer bootstrap data than its datastore. */
   newer:
     'newer than datastore and could cause a cluster outage. Remove the file(s) from disk and restart to be recreated from datastore.',
   resets: 'Starting etcd for new cluster, cluster-reset=true',

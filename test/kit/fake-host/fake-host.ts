@@ -242,8 +242,8 @@ export const setStartFault = (root: string, line: string | null): void =>
   })
 
 /**
- * Ends the firewall trial, either by the kernel expiring the staged rules or by systemd running the rollback
- * timer.
+ * Rolls back uncommitted firewall rules as if their confirmation deadline had passed: either the kernel
+ * expires them, or systemd runs the rollback timer.
  */
 export const expireFirewallTrial = (root: string, by: 'kernel' | 'timer'): void =>
   updateHostState(root, (state) => {

@@ -19,9 +19,9 @@ import { readK3sSetting } from '../host-model/k3s.ts'
 import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
 /**
- * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server that appears after
- * `looks` polls and is in sync after `refusals` refused promotions. `cut` is true if k3s died while migrating
- * objects to etcd.
+ * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server: it is listed after
+ * `looks` polls of the member list, and catches up after `refusals` refused promotions. `cut` is true if k3s
+ * died while migrating objects to etcd.
  */
 export type SimEtcd = {
   id: string

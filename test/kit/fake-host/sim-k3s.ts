@@ -12,7 +12,10 @@ const put = (root: string, path: string, text: string): void => {
   writeFileSync(`${root}${path}`, text, { mode: 0o600 })
 }
 
-/** Loads SQLite on first use, because the step crash child's V8 startup snapshot can't contain it. */
+/**
+ * Loads SQLite on first use. The crash tests bundle this module into a V8 startup snapshot, which can't
+ * contain SQLite.
+ */
 const openDatabase = (path: string): DatabaseSync =>
   new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path)
 
@@ -63,8 +66,8 @@ const makeDatabase = (folder: string): void => {
 const DB = `${K3S_LAYOUT.data}/server/db`
 
 /**
- * Completes k3s's migration from SQLite: all objects are in etcd and the SQLite file is renamed. An
- * interrupted migration is never resumed.
+ * Completes k3s's migration from SQLite by moving all objects to etcd and renaming the SQLite file. Like k3s,
+ * it doesn't resume an interrupted migration.
  */
 const finishMigration = (root: string, state: FakeHostState): void => {
   if (state.etcd === null || !existsSync(`${root}${DB}/state.db`) || !existsSync(`${root}${DB}/etcd/member`))
@@ -81,7 +84,10 @@ const finishMigration = (root: string, state: FakeHostState): void => {
 const LIVE =
   "SELECT DISTINCT name FROM kine AS k WHERE name LIKE '/registry/%' AND (SELECT deleted FROM kine WHERE name = k.name ORDER BY id DESC LIMIT 1) = 0"
 
-/** Marks a running migration as interrupted. The next start treats the incomplete etcd as complete. */
+/**
+ * Marks a running SQLite-to-etcd migration as interrupted. The next start uses the incomplete etcd as if the
+ * migration had finished.
+ */
 export const interruptEtcdMigration = (root: string, state: FakeHostState): void => {
   if (state.etcd !== null && existsSync(`${root}${DB}/state.db`)) state.etcd.cut = true
 }
@@ -109,8 +115,8 @@ export const beginK3sStart = (root: string, state: FakeHostState, name: string):
 }
 
 /**
- * Simulates k3s becoming ready: writes its kubeconfig, its runtime files and the marker from the unit's
- * ExecStartPost.
+ * Simulates k3s becoming ready: writes its kubeconfig, its runtime files, and the file with which the unit's
+ * ExecStartPost records that k3s has been active.
  */
 export const finishK3sStart = (root: string, state: FakeHostState, name: string): void => {
   if (name === 'k3s') {
@@ -122,8 +128,8 @@ export const finishK3sStart = (root: string, state: FakeHostState, name: string)
 }
 
 /**
- * True if the injected start fault stops k3s from starting. An interrupted first start recovers once its data
- * has been moved away.
+ * True if the failure that the test injected stops k3s from starting. A "no bootstrap data" failure, as after
+ * an interrupted first start, ends once the data has been moved away.
  */
 export const isK3sStartBlocked = (root: string, state: FakeHostState): boolean => {
   if (state.startFault === null) return false

@@ -41,7 +41,10 @@ export const runSimKubectl = (root: string, args: readonly string[]): RunResult 
   return args[0] === 'version' ? toRunResult(0, 'Client Version: v1.36.2+k3s1\n') : runVerb(root, args)
 }
 
-/** One pod, one exhausted budget and one budget with room, in the columns that the drain step requests. */
+/**
+ * `kubectl get` output in the columns that the drain step requests: one pod, one PodDisruptionBudget that
+ * allows no disruption, and one that allows one.
+ */
 const LISTS: Readonly<Record<string, string>> = {
   pods: 'default/web-1\tRunning\tReplicaSet\tcache\t\t{"app":"web"}\n',
   poddisruptionbudgets:

@@ -45,7 +45,10 @@ const approve = async (coordinator: TestCoordinator, token: string, cluster: Fle
   if (answer.status !== 201) throw new Error(`${cluster.name}: ${answer.text}`)
 }
 
-/** Every second, reconciles each unfinished cluster and lets its hosts execute their orders. */
+/**
+ * Advances second by second until all clusters are up: reconciles each unfinished cluster, and lets its hosts
+ * execute their steps.
+ */
 const driveToCompletion = async (
   coordinator: TestCoordinator,
   all: readonly FleetCluster[],

@@ -7,7 +7,10 @@ const DAY_MS = 86_400_000
 const WEEKS = 52
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
 
-/** Saves the rows of each cluster's first run as templates to copy from. */
+/**
+ * SQL that copies each cluster's first plan, its execution and its steps into temporary tables, as templates
+ * for the generated history.
+ */
 const TEMPLATE_TABLES = [
   'CREATE TEMP TABLE first_forecast AS SELECT * FROM forecast',
   'CREATE TEMP TABLE first_run AS SELECT * FROM run',
@@ -20,12 +23,15 @@ const TEMPLATE_TABLES = [
 
 const ORDER_COLUMNS = `request_id, cluster, host_id, kind, action_key, class, change_host, attempt, state, bytes, signature`
 
-/** The ID suffixes of one week: `of` for its runs, and `beside` for rows that belong to no run. */
+/**
+ * The ID suffixes of one week's rows: `of` for executed plans and their steps, and `beside` for rows that
+ * belong to no executed plan.
+ */
 type IdSuffixes = { readonly of: string; readonly beside: string }
 
 /**
- * Inserts a week of history per cluster, dated `to` (ms): a run that reconfigures and restarts all servers,
- * two unapproved plans, a kubeconfig request and 28 backups.
+ * Returns SQL that inserts a week of history per cluster, dated `to` (ms): an executed plan that reconfigures
+ * and restarts all servers, two unapproved plans, a kubeconfig request and 28 backups.
  */
 const weekOf = ({ of, beside }: IdSuffixes, to: number): readonly string[] => [
   `INSERT INTO forecast (id, cluster, hash, bytes, created_at, created_by, approved_at, approved_by)

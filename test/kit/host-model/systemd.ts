@@ -22,7 +22,7 @@ export const UNKNOWN_UNIT_STATE: UnitState = {
   stale: false,
 }
 
-/** What a power cut resets. Whether a unit is enabled, and its log, are on disk. */
+/** The unit fields that a power cut resets. `enabled` and `log` survive, because they are on disk. */
 export const POWERED_OFF_UNIT = { read: null, active: 'inactive', invocation: '', restarts: 0 } as const
 
 /** Creates a unit that has never been started. */

@@ -3,7 +3,7 @@ import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
-/** The k3s version that the stand-in reports, and the Node.js binary that runs it. */
+/** The k3s version that the fake k3s reports, and the Node.js binary that runs it. */
 export type StandInBuildOptions = {
   /** A k3s release such as `v1.36.2+k3s1`. */
   readonly version: string
@@ -14,7 +14,7 @@ export type StandInBuildOptions = {
 /** The path of Node.js on lab hosts. */
 export const LAB_NODE_BINARY = '/usr/lib/drover-lab/node'
 
-/** Bundles the k3s stand-in into one executable. The build is reproducible. */
+/** Bundles the fake k3s into one executable. The build is reproducible. */
 export async function buildK3sStandIn(
   outFile: string,
   options: StandInBuildOptions,
@@ -26,7 +26,7 @@ export async function buildK3sStandIn(
     bundle: true,
     write: false,
     platform: 'node',
-    format: 'cjs', // CommonJS starts faster, because an ESM import of a Node.js module loads everything that it exports.
+    format: 'cjs', // The format above is CommonJS because it starts faster: an ESM import of a Node.js module loads everything that it exports.
     target: 'node24',
     minify: true,
     legalComments: 'none',

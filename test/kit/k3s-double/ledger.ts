@@ -1,10 +1,13 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** An event that the k3s stand-in records for tests to inspect. Each is fsynced before the process continues. */
+/** An event that the fake k3s records for tests to inspect. Each is fsynced before the process continues. */
 export type LedgerEvent =
   | { readonly event: 'initialised'; readonly caHash: string; readonly datastore: 'sqlite' | 'etcd' }
-  /** etcd membership events, by member name. `reset` means that it became the only member. */
+  /**
+   * etcd membership events, by member name. `reset` means that a cluster reset left this member as the only
+   * one.
+   */
   | { readonly event: 'member-added' | 'promoted' | 'member-removed' | 'reset'; readonly name: string }
   | { readonly event: 'start'; readonly role: 'server' | 'agent'; readonly pid: number }
   | { readonly event: 'ready'; readonly role: 'server' | 'agent' }
@@ -13,10 +16,10 @@ export type LedgerEvent =
   | { readonly event: 'registered'; readonly node: string }
   | { readonly event: 'died'; readonly point: string }
 
-/** One ledger entry: an event with its time (ISO 8601, UTC) and node. */
+/** One line of the fake k3s's event log: an event with its time (ISO 8601, UTC) and node. */
 export type LedgerLine = LedgerEvent & { readonly at: string; readonly node: string }
 
-/** The path of the stand-in's ledger on a host. Uninstalling k3s doesn't remove it. */
+/** The path of the fake k3s's event log on a host. Uninstalling k3s doesn't remove it. */
 export const LEDGER_FILE = '/var/lib/k3s-double/ledger.jsonl'
 
 const EVENTS: ReadonlySet<string> = new Set([

@@ -22,7 +22,10 @@ import {
   type VerifyKey,
 } from '@drover/protocol/node'
 
-/** The coordinator's signing key and a host's sealing key, which orders need. */
+/**
+ * The keys needed to send a step to a host: the coordinator's signing key, and the host's key pair for
+ * encrypted secrets.
+ */
 export type OrderKeys = {
   readonly coordinator: SigningKey
   readonly verify: VerifyKey
@@ -36,7 +39,7 @@ export const newOrderKeys = (): OrderKeys => {
   return { coordinator, verify, seal: generateSealPair() }
 }
 
-/** Seals an order's secrets to the host and signs it, as the coordinator does. */
+/** Encrypts a step order's secrets for the host and signs the order, as the coordinator does. */
 export const sealAndSign = async (
   keys: OrderKeys,
   order: TypedOrder | Order,

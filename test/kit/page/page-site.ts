@@ -47,7 +47,7 @@ export class PageSite {
     this.#assets = assets
   }
 
-  /** Starts a site with no hosts and an admin named anna. */
+  /** Starts a coordinator with no hosts and an admin named anna. */
   static async open(now?: number): Promise<PageSite> {
     const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
     await writePageFiles(assetsFolder)
@@ -65,7 +65,9 @@ export class PageSite {
     this.#port = (this.coordinator.app.server.address() as AddressInfo).port
   }
 
-  /** Pins a snapshot's metadata to its first report. */
+  /**
+   * Returns a snapshot's metadata as it was first reported, so its timestamp stays the same in later reports.
+   */
   #stamp(snapshot: SnapshotFact): SnapshotFact {
     const first = this.#snapshots.get(snapshot.name) ?? { ...snapshot, at: this.coordinator.clock.now() }
     this.#snapshots.set(snapshot.name, first)
@@ -115,7 +117,7 @@ export class PageSite {
     }
   }
 
-  /** Advances until the run of cluster `home` is in this state. */
+  /** Advances time until the plan execution (run) of cluster `home` is in this state. */
   until(state = 'done'): Promise<void> {
     return driveUntil(this.coordinator, this.#site, {
       until: () => runStateOf(this.coordinator) === state,
@@ -123,7 +125,7 @@ export class PageSite {
     })
   }
 
-  /** Advances the clock, lets the hosts execute their orders, and reconciles. */
+  /** Advances the clock, lets the hosts execute their steps, and reconciles. */
   async advanceSeconds(seconds: number): Promise<void> {
     this.coordinator.clock.advance(seconds * 1_000)
     for (const host of this.hosts) await processOrders(this.coordinator, host, this.nodes)

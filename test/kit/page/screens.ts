@@ -3,7 +3,10 @@ import type { Page } from 'puppeteer-core'
 import { tabToAndPress, waitForText } from './browser.ts'
 import { type PageSite, pageSiteSpec } from './page-site.ts'
 
-/** Takes a site through a cluster's lifecycle and calls `onScreen` once each screen has rendered. */
+/**
+ * Visits each screen of the web page while taking a cluster through its lifecycle, and calls `onScreen` once
+ * each has rendered.
+ */
 export const visitScreens = async (
   site: PageSite,
   page: Page,
@@ -20,7 +23,7 @@ export const visitScreens = async (
   await tabToAndPress(page, /Create command/)
   await waitForText(page, /Run this join command/)
   const [line] = ROUTES['token.list'].response.parse((await site.request('GET /api/v1/tokens')).json)
-  await site.enrol(1) // This host used a different join command.
+  await site.enrol(1) // node-1 enrolled with its own join token above, so the page must list only the next two hosts for this join command.
   await site.enrol(3, line?.id)
   await visit('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)
   await site.enrol(6)

@@ -8,8 +8,8 @@ import type { PlannerHarness } from './harness.ts'
 const TICK_MS = 5_000
 
 /**
- * Advances time in 5 s ticks. In each tick orders finish, hosts report facts, and each cluster plans a round.
- * Stops early when nothing is left to do, unless `runFullTime` is set.
+ * Advances time in 5 s ticks. In each tick, due steps finish, hosts report their state, and the planner runs
+ * once per cluster. Stops early when nothing is left to do, unless `runFullTime` is set.
  */
 export const advanceHarness = (harness: PlannerHarness, ms: number, runFullTime = false): void => {
   const end = harness.now + ms

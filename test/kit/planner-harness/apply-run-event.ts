@@ -2,7 +2,10 @@ import { formatMessage } from '@drover/protocol'
 import { type RunEvent, transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
 import { type PlannerHarness, logEvent, type HarnessCluster } from './harness.ts'
 
-/** Applies an event to a cluster's run and logs the new state, except changes to running or waiting. */
+/**
+ * Applies an event to the state machine of a cluster's plan execution (run). Logs the new state unless it is
+ * `running` or `waiting`.
+ */
 export const applyRunEvent = (harness: PlannerHarness, cluster: HarnessCluster, event: RunEvent): void => {
   if (cluster.run === null) return
   const before = cluster.run.state.kind

@@ -5,8 +5,8 @@ import { plannerInputOf } from './observe.ts'
 import { type PlannerHarness, nextId, logEvent, type HarnessCluster } from './harness.ts'
 
 /**
- * Starts a run for hosts that the last run skipped and that are online again, as the coordinator does.
- * Returns true if a run started.
+ * Plans and starts updating the k3s agents that were skipped while offline and are now back, as the
+ * coordinator does. Returns true if an update started.
  */
 export const startCatchUpRun = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
   const { run, settled: resolved } = cluster

@@ -61,7 +61,10 @@ const succeed = (
   }
 }
 
-/** A request that needs no approval is completed by its order. */
+/**
+ * Marks the request that a finished step serves as done or refused, if it is a request that needs no
+ * approval, such as reading the kubeconfig.
+ */
 const completeRequest = (
   harness: PlannerHarness,
   cluster: HarnessCluster,
@@ -127,7 +130,10 @@ const applyManifests = (harness: PlannerHarness, host: HarnessHost): void => {
   if (!host.late) logEvent(harness, `${host.name}: ${done.map(([name]) => name).join(', ')} ready`)
 }
 
-/** Finishes the due orders on connected hosts, and advances kubelets, manifests and firewall trials. */
+/**
+ * Finishes the steps that are due on connected hosts. Also advances kubelet readiness, manifest deployment
+ * and unconfirmed firewall rules.
+ */
 export const executeDueOrders = (harness: PlannerHarness): void => {
   for (const cluster of harness.clusters.values()) {
     for (const order of cluster.open.filter((one) => isDue(harness, one)))

@@ -1,8 +1,8 @@
 import { type PlannerHarness, logEvent, type HarnessHost } from './harness.ts'
 
 /**
- * Advances a firewall trial: either a probe gets through, or the trial expires and the host rolls back
- * automatically.
+ * Advances the test of a host's new firewall rules: either a probe from outside gets through, or time runs
+ * out and the host rolls the rules back.
  */
 export const advanceFirewallTrial = (harness: PlannerHarness, host: HarnessHost): void => {
   const { staged } = host.facts.firewall

@@ -21,19 +21,19 @@ export type HarnessHost = {
   arch: HostView['arch']
   state: HostView['state']
   online: boolean
-  /** The host is connected but reports no facts. */
+  /** The host is connected but doesn't report its state. */
   silent: boolean
   seenAt: Time
   cluster: string | null
   measured: HostMeasurements
-  /** The host's actual facts. The planner sees them as of `seenAt`. */
+  /** The host's actual state. The planner only sees `seen`, the copy reported at `seenAt`. */
   facts: HostFacts
   seen: HostFacts
   /** When the kubelet becomes Ready, or null if it hasn't been started. */
   readyAt: Time | null
   /** The kubelet does not become Ready. */
   late: boolean
-  /** When the staged firewall rules roll back, or null if there is no trial. */
+  /** When the unconfirmed firewall rules roll back, or null if there are none. */
   trialEnds: Time | null
   /** Probes from outside can't reach the host. */
   unreachable: boolean
@@ -43,7 +43,7 @@ export type HarnessHost = {
   leads: boolean
 }
 
-/** An in-flight order. It finishes at `endsAt` unless its host is offline. */
+/** A step already sent to a host. It finishes at `endsAt` unless the host is offline. */
 export type HarnessOrder = Action & { readonly endedAt: Time | null; readonly endsAt: Time }
 
 export type HarnessCluster = {

@@ -17,11 +17,11 @@ import {
 export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost | undefined =>
   [...harness.hosts.values()].find((host) => host.id === id)
 
-/** Returns the order if it starts a server that joins etcd, and null otherwise. */
+/** Returns the step if it starts a server that joins etcd for the first time, and null otherwise. */
 const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null =>
   order.kind === 'k3s.start' && isJoiningStart(order) && host.facts.k3s?.wasActive !== true ? order : null
 
-/** Returns the host whose etcd member or Node is the target of an order that runs on another host. */
+/** Returns the host whose etcd member or Node a step targets. The step itself runs on another host. */
 const memberOf = (harness: PlannerHarness, { params }: HarnessOrder): HarnessHost | undefined =>
   'member' in params ? findHostById(harness, params.member) : undefined
 
@@ -43,12 +43,12 @@ const CHANGES = {
   'etcd.remove': { against: checkRemoveMember, patience: 60_000 },
 } as const
 
-/** True while etcd refuses the order's membership change. */
+/** True while etcd refuses the membership change that the step requests. */
 const isRefused = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean =>
   (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
   CHANGES[order.kind].against(leaderViewOf(harness, host.cluster), order.params.member) !== null
 
-/** True if etcd has refused the order's membership change for longer than the step retries. */
+/** True if etcd has refused the step's membership change for longer than the step retries. */
 export const hasMemberChangeTimedOut = (
   harness: PlannerHarness,
   order: HarnessOrder,
@@ -59,8 +59,8 @@ export const hasMemberChangeTimedOut = (
   harness.now - order.endsAt >= CHANGES[order.kind].patience
 
 /**
- * True once an order can finish. A joining server's start needs its member to be a voter, and a membership
- * change must be accepted or time out.
+ * True once a step can finish. Starting a joining server finishes when its etcd member is a voter, and a
+ * membership change when etcd accepts it or it times out.
  */
 export const canOrderFinish = (harness: PlannerHarness, order: HarnessOrder, host: HarnessHost): boolean => {
   if (isRefused(harness, order, host)) return hasMemberChangeTimedOut(harness, order, host)

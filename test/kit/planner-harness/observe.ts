@@ -11,7 +11,7 @@ import {
 import { approvedRequests } from '../../../packages/coordinator/src/core/planner/requests.ts'
 import type { PlannerHarness, HarnessCluster, HarnessHost } from './harness.ts'
 
-/** Drops the managed labels of a Node that doesn't exist. */
+/** Returns what other hosts report about a host, without its Node labels if the Node doesn't exist. */
 const peerReportsOf = (heard: HostView['heard']): HostView['heard'] => {
   const { given: _, ...others } = heard
   return heard.node === 'absent' ? others : heard
@@ -61,7 +61,10 @@ export const reportHostFacts = (harness: PlannerHarness): void => {
   }
 }
 
-/** A finished order stays open until its host reports facts that are at least as new as the order's end. */
+/**
+ * Removes a finished step from the in-flight list once its host has reported its state at or after the step's
+ * end.
+ */
 export const closeObservedOrders = (harness: PlannerHarness): void => {
   for (const cluster of harness.clusters.values()) {
     cluster.open = cluster.open.filter(({ host: id, endedAt }) => {

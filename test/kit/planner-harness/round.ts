@@ -15,7 +15,10 @@ const send = (harness: PlannerHarness, cluster: HarnessCluster, action: Action):
   cluster.open = [...cluster.open, { ...action, endedAt: null, endsAt: harness.now + STEP_MS }]
 }
 
-/** When a run is done, completes its requests and frees the hosts that left the cluster. */
+/**
+ * When a plan has been fully executed, marks the requests that it served as done and frees the hosts that
+ * left the cluster.
+ */
 const finishRun = (
   harness: PlannerHarness,
   cluster: HarnessCluster,
@@ -31,7 +34,7 @@ const finishRun = (
     if (host.cluster === cluster.name && resolved?.roles[host.id] === undefined) host.cluster = null
 }
 
-/** Logs a change of the run's state, except changes to running or waiting. */
+/** Logs a change in the state of the plan execution (run), unless the new state is `running` or `waiting`. */
 const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: Run | null): void => {
   const state = cluster.run?.state
   if (state === undefined || state.kind === before?.state.kind) return
@@ -44,7 +47,7 @@ const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: R
   )
 }
 
-/** Runs one round of the real reconciler for a cluster. Returns true while work remains. */
+/** Runs the real reconciler once for a cluster. Returns true while work remains. */
 export const runRound = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
   if (cluster.settled === null) return false
   const before = cluster.run

@@ -9,7 +9,10 @@ import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
 import type { SimSite } from './site.ts'
 
-/** Releases the cluster so that its k3s is unmanaged, and adopts it again on a later call. */
+/**
+ * Releases the cluster, which leaves its k3s running without Drover. If it is already released, adopts it
+ * again.
+ */
 export const releaseAndAdopt = async (
   site: SimSite,
   operator: SimOperator,

@@ -5,7 +5,10 @@ import { type SimFrame, type SimLink, sendFrame } from './link.ts'
 import type { SimTask } from './timeline.ts'
 import type { SimMachine, Simulation } from './simulation.ts'
 
-/** An injected crash that kills the process or cuts the power after `left` more journal hook calls. */
+/**
+ * An injected crash that kills the process or cuts the power after `left` more crash points. There is one
+ * before and one after each journal append.
+ */
 export type CrashTrap = { left: number; readonly what: 'process' | 'power' }
 
 /**
@@ -21,9 +24,9 @@ export type SimAgent = {
   readonly dir: string
   /** Opens a session with the coordinator. Returns false if the coordinator is down. */
   readonly dial: (agent: SimAgent, link: SimLink) => Promise<boolean>
-  /** Called when a process starts executing an order, and again when it ends. */
+  /** Called when a child process starts executing a step, and again when it ends. */
   readonly onStep: (agent: SimAgent, order: string, isOver: boolean) => void
-  /** Called with the text of each order that arrives. */
+  /** Called with the text of each step order that arrives from the coordinator. */
   readonly onOrder: (text: string) => void
   /** A function to kill the child process of each running attempt. */
   readonly children: Map<string, () => void>
@@ -32,8 +35,8 @@ export type SimAgent = {
 }
 
 /**
- * The in-memory state of an agent's resident process. `lastReport` has the facts that were last sent and the
- * timer for the next poll.
+ * The in-memory state of a Drover agent's main process. `lastReport` has the host state that was last sent
+ * and the timer for the next poll.
  */
 export type SimResident = {
   readonly work: SimTask
@@ -49,7 +52,10 @@ export type SimResident = {
   sent: number
 }
 
-/** Sends a frame, or rejects if there is no session. Order reports are resent from the outbox. */
+/**
+ * Sends a frame to the coordinator, or rejects if there is no session. This doesn't retry, because the outbox
+ * resends step results.
+ */
 export const sendToCoordinator = (
   agent: SimAgent,
   resident: SimResident,

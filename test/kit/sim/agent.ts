@@ -28,7 +28,7 @@ class Killed extends Error {}
 const RESTART_DELAY_MS = { min: 500, max: 3_000 } as const
 const keyOf = ({ order, attempt }: AttemptId): string => journalName({ order, attempt })
 
-/** Kills only the agent's resident process. systemd restarts it. */
+/** Kills the Drover agent's main process but not its step processes. systemd restarts it. */
 export const killResident = (agent: SimAgent): void => {
   endResident(agent, true)
   startSoon(agent)
@@ -51,7 +51,7 @@ const startSoon = (agent: SimAgent): void => {
   })
 }
 
-/** Kills all step processes. The resident process restarts them. */
+/** Kills all step processes. The Drover agent's main process restarts them. */
 export const killChildren = (agent: SimAgent): void => {
   for (const end of agent.children.values()) end()
 }
@@ -93,7 +93,10 @@ const writeTornRecord = (agent: SimAgent, id: AttemptId, record: JournalRecord):
   )
 }
 
-/** Returns the hook that runs before and after each journal append and triggers an armed crash trap. */
+/**
+ * Returns the hook that runs before and after each journal append. It counts down an injected crash and
+ * triggers it at zero.
+ */
 const hookOf =
   (
     agent: SimAgent,
@@ -173,7 +176,10 @@ const onOrderReport = (agent: SimAgent, work: SimTask, report: OrderReport): voi
   if (isFinalReport(report)) scheduleFactsReport(agent, resident, { ms: 20, isOwed: true })
 }
 
-/** Starts the resident process, which resumes its journaled orders and dials the coordinator. */
+/**
+ * Starts the Drover agent's main process, which resumes the steps in its journal and connects to the
+ * coordinator.
+ */
 export const startSimResident = (agent: SimAgent): void => {
   const { state: sim } = agent
   mkdirSync(agent.dir, { recursive: true })

@@ -6,7 +6,10 @@ import { isNodeReady } from './outcome.ts'
 import type { SimSite } from './site.ts'
 import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
-/** If the remaining members have a quorum, each must keep working, and no learner may block other joins. */
+/**
+ * Lists what is broken in a cluster after a host is lost, such as a missing etcd leader, a leftover learner
+ * or a Node that isn't Ready. Reports nothing if the remaining voters have no quorum.
+ */
 const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
   const remaining = sim.machines.filter(({ isGone }) => !isGone)
   const voters = votersOf(store.members)
@@ -18,14 +21,17 @@ const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
     ...store.members.filter(({ learner }) => learner).map(({ machine }) => `${machine} still learns`),
     ...votes.filter((machine) => !isServed(machine)).map(({ name }) => `the API of ${name} does not answer`),
     ...remaining
-      // A cordoned Node is being removed, so its host may no longer be a member.
+      // Skip cordoned Nodes: they are being removed, so their hosts may no longer be members.
       .filter(({ name }) => store.nodes.get(name)?.cordoned === false)
       .filter((machine) => !isNodeReady(sim, store, machine))
       .map(({ name }) => `Node ${name} is not Ready`),
   ]
 }
 
-/** An unfinished run must name the permanently lost host that it waits for. */
+/**
+ * Checks that an unfinished plan execution (run) tells the operator which permanently lost host it is waiting
+ * for.
+ */
 const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimSite): readonly string[] => {
   const fleet = coordinator()?.context.state
   const run = fleet?.runs.get('home')

@@ -100,7 +100,7 @@ const openContext = async (inner: Inner): Promise<Opened | null> => {
     assetsFolder: `${options.root}/assets`,
     version: '0.1.0',
     log,
-    now: () => Math.floor(sim.timeline.now() + ahead), // Use integer milliseconds, like a real clock.
+    now: () => Math.floor(sim.timeline.now() + ahead), // `now` above is rounded down to whole milliseconds, like a real clock.
     hostWaitTimeoutMs: 0,
     freeBytes: async () => 1e12,
     onCommit,

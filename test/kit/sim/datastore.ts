@@ -23,11 +23,17 @@ export type SimK3sConfig = {
   readonly version: string
 }
 
-/** Returns the text of a host's k3s config, whether Drover manages that k3s or has released it. */
+/**
+ * Returns the text of a host's k3s config, from Drover's drop-in or from the file that Drover left when it
+ * stopped managing that k3s.
+ */
 export const readSettingsText = ({ disk }: SimMachine): string =>
   readDiskText(disk, K3S_LAYOUT.dropIn) ?? readDiskText(disk, K3S_LAYOUT.released) ?? ''
 
-/** Returns the token that k3s uses in a role, whether Drover manages that k3s or has released it. */
+/**
+ * Returns the k3s token for a role, from Drover's token file or from the file that Drover left when it
+ * stopped managing that k3s.
+ */
 export const readK3sToken = ({ disk }: SimMachine, role: 'server' | 'agent' = 'server'): string =>
   (role === 'server'
     ? (readDiskText(disk, K3S_LAYOUT.serverToken) ?? readDiskText(disk, K3S_LAYOUT.releasedServerToken))

@@ -177,7 +177,10 @@ export const createSimMember = (
   }
 }
 
-/** The member to change, and the ID of the order that requested it. */
+/**
+ * The etcd member to change, and the ID of the step order that requested the change. `by` is null if k3s did
+ * it by itself.
+ */
 type Change = { readonly id: string; readonly by: string | null }
 
 /** Promotes a learner. Returns etcd's refusal, or null on success. */

@@ -10,7 +10,10 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
-/** Reruns the story with a crash at each successive point, until the crash point is no longer reached. */
+/**
+ * Reruns a simulated scenario, crashing one point later each time, until the scenario ends before reaching
+ * the crash point.
+ */
 const crashAtEachPoint = async (
   name: string,
   disturb: (left: number) => Disturbance,
@@ -25,8 +28,8 @@ const crashAtEachPoint = async (
 }
 
 /**
- * Each story has a minimum number of journal and commit crash points. Fewer would mean that the crash isn't
- * being triggered.
+ * Each row has a scenario, its minimum number of crash points in a host's journal, and its minimum at
+ * coordinator commits. Fewer would mean that the crash isn't being triggered.
  */
 describe.each([
   ['one-to-three', 30, 120],

@@ -5,8 +5,8 @@ import { killK3s } from './systemd.ts'
 import { randomBetween, COORDINATOR_NAME, type Simulation } from './simulation.ts'
 
 /**
- * The parts of a simulation that faults act on. `trapCommit` kills the coordinator at its n-th commit hook
- * call from now.
+ * The parts of a simulation that faults act on. `trapCommit(n)` kills the coordinator at the n-th crash point
+ * from now. There is one before and one after each database commit.
  */
 export type FaultTargets = {
   readonly state: Simulation

@@ -30,7 +30,7 @@ export const checkBackupsArrive = async ({
   return ['no new snapshot reaches the coordinator within two periods']
 }
 
-/** Invariant: no order stays open. */
+/** Checks that every step sent to a host eventually ends. Returns a violation for each that stays open. */
 export const checkOrdersEnd = async ({ state: sim, coordinator }: SimSite): Promise<readonly string[]> => {
   const open = () =>
     [...(coordinator()?.context.state.orders.values() ?? [])].filter(({ endedAt }) => endedAt === null)

@@ -10,8 +10,8 @@ import type { SimSite } from './site.ts'
 const TIMEOUT_MS = 1_800_000
 
 /**
- * Cancels the run and approves deleting the cluster without its permanently lost hosts. Returns false if that
- * is refused.
+ * Cancels any unfinished plan, and approves deleting the cluster without its permanently lost hosts. Returns
+ * false if that is refused.
  */
 const approveDeletion = async ({ state: sim }: SimSite, coordinator: SimCoordinator): Promise<boolean> => {
   const { context } = coordinator
@@ -25,7 +25,10 @@ const approveDeletion = async ({ state: sim }: SimSite, coordinator: SimCoordina
   return tryApprove(coordinator, () => planClusterDeletion(context, cluster, { by: 'somebody', without }))
 }
 
-/** A running k3s that was never adopted, or was released, isn't Drover's and must stay. */
+/**
+ * True if the host runs a k3s that Drover never adopted or has released. Deleting the cluster must leave that
+ * k3s running.
+ */
 const runsUnmanagedK3s = ({ k3s, disk }: SimSite['state']['machines'][number]): boolean =>
   k3s !== null && !disk.has(DROVER_LAYOUT.claim)
 

@@ -31,8 +31,8 @@ import type { SimTask } from './timeline.ts'
 import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
 /**
- * The process that accesses a host. Its calls only complete while `work` is alive, and `by` is the ID of the
- * order that it executes.
+ * The process that accesses a simulated host. Its calls only complete while `work` is alive, and `by` is the
+ * ID of the step order that it executes.
  */
 export type Caller = { readonly work: SimTask; readonly by: string | null; readonly signal?: AbortSignal }
 
@@ -132,7 +132,10 @@ const notSimulated = async (): Promise<never> => {
   throw new DroverError('step.tool', 'not simulated')
 }
 
-/** Creates the host interface that steps and the resident process use, backed by a simulated machine. */
+/**
+ * Creates the host interface that steps and the Drover agent's main process use, backed by a simulated
+ * machine.
+ */
 export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWriter => {
   const { disk } = machine
   const { by } = caller
@@ -190,8 +193,8 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
 }
 
 /**
- * Serializes everything that can be read through `createSimHost`. A host's facts can't change while this text
- * stays the same.
+ * Serializes everything that can be read through `createSimHost`. It serves as a cache key: while it stays
+ * the same, so does the state that the host reports.
  */
 export const readableStateOf = (sim: Simulation, machine: SimMachine): string => {
   const etcd = gatewayStateOf(sim, machine)

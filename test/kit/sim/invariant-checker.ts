@@ -14,7 +14,7 @@ import { isMemberRunning, etcdLeaderOf, reachesLeader } from './etcd.ts'
 import { isLossSnapshotMissing, missingSnapshotsBeforeRestart } from './snapshot-invariants.ts'
 import { type SimEvent, machineByName, type SimMember, type SimStore, type Simulation } from './simulation.ts'
 
-/** The fields of a delivered order that the invariant checker reads. */
+/** The fields that the invariant checker reads from a step order delivered to a host. */
 export type ObservedOrder = {
   readonly id: string
   readonly kind: string
@@ -23,9 +23,9 @@ export type ObservedOrder = {
 }
 
 /**
- * Checks what etcd, k3s and the steps actually did, never what the planner believed. It reports a second
- * initialization, a repeated restore, two live clusters, a duplicate member, concurrent membership changes,
- * quorum lost through an order, and a run that stalls without a reason.
+ * Checks what etcd, k3s and the steps actually did, not what the planner believed. It reports a second
+ * initialization, a repeated restore, two live clusters, a duplicate etcd member, concurrent membership
+ * changes, a step that loses quorum, and a plan that stalls without a reason.
  */
 export type InvariantChecker = {
   readonly faults: readonly string[]
@@ -41,7 +41,10 @@ export type InvariantChecker = {
   readonly plans: (context: Context) => void
 }
 
-/** A member that was up this recently still counts as up, because the planner can't know better. */
+/**
+ * An etcd member that was up within this time still counts as up, because the planner may not have learned of
+ * its failure yet.
+ */
 const STALENESS_MS = 60_000
 
 type Inner = {
@@ -70,7 +73,10 @@ const incarnationOf = (sim: Simulation, machine: string): number =>
 const isSaved = ({ events }: Inner, store: SimStore): boolean =>
   events.some((event) => event.what === 'save' && event.store === store)
 
-/** A first start may be repeated on the same host if it was interrupted before anything was saved. */
+/**
+ * Reports a cluster that is initialized twice. The exception is a retry on the same host after an attempt
+ * that was interrupted before it saved anything.
+ */
 const checkInitialise = (inner: Inner, event: SimEvent): void => {
   const sim = inner.state()
   const before = inner.events.filter(
@@ -86,12 +92,15 @@ const checkInitialise = (inner: Inner, event: SimEvent): void => {
   }
 }
 
-/** Serving an empty datastore means that the previous one's objects were lost. */
+/** Reports a server that serves an empty datastore, which means that the cluster's objects were lost. */
 const checkServe = (inner: Inner, { machine, store }: SimEvent): void => {
   if (store?.objects.length === 0) recordViolation(inner, `${machine} serves a cluster without its objects`)
 }
 
-/** Restoring a snapshot again after the restored cluster has served requests would lose the writes since. */
+/**
+ * Reports a second restore after the restored cluster has served requests, because it would lose the writes
+ * made since.
+ */
 const checkReset = (inner: Inner, { machine, store }: SimEvent): void => {
   const made = inner.events
     .filter((event) => event.what === 'reset' && event.store !== store)
@@ -134,10 +143,16 @@ const checkQuorumKept = (inner: Inner, { machine, store, by, what }: SimEvent): 
     recordViolation(inner, `${machine}: ${what} leaves too few of ${String(voters)} members`)
 }
 
-/** Steps that end a cluster's incarnation, and with it all of its members. */
+/**
+ * Steps of a restore that discard the old etcd cluster with all its members, so they may stop a server
+ * regardless of quorum.
+ */
 const INCARNATION_ENDING_STEPS: readonly string[] = ['k3s.restore', 'k3s.set-aside']
 
-/** A running server may only be restarted once the required snapshot exists, and never for an adoption. */
+/**
+ * Reports a restart of k3s during an adoption, and a server restart before the snapshot that must precede it
+ * exists.
+ */
 const checkRestart = (inner: Inner, event: SimEvent, { params }: ObservedOrder): void => {
   const { role, ...rest } = params as { readonly role?: string; readonly certificates?: number }
   if ([...inner.orders.values()].some(({ kind }) => kind === 'k3s.adopt'))

@@ -48,7 +48,10 @@ import {
 
 const BALANCER = `${K3S_LAYOUT.data}/agent/etc/k3s-agent-load-balancer.json`
 
-/** A simulated k3s process, with callbacks to its unit and the ID of the order that started it. */
+/**
+ * A simulated k3s process, with callbacks to its systemd unit. `by` is the ID of the step order that started
+ * it.
+ */
 export type SimK3sProcess = {
   readonly state: Simulation
   readonly machine: SimMachine
@@ -74,7 +77,10 @@ export const isApiReady = (sim: Simulation, machine: SimMachine): boolean => {
   return k3s.etcd === null || reachesLeader(sim, machine)
 }
 
-/** Drover's unit writes a marker once k3s is up. The upstream installer's unit doesn't. */
+/**
+ * Writes the file that records that k3s has been up, but only if the unit is Drover's. The upstream
+ * installer's unit doesn't write it.
+ */
 const writeActiveMarker = ({ machine: { disk }, unit }: SimK3sProcess): void => {
   if (hasDroverHeader(readDiskText(disk, unitFilePath(unit)) ?? ''))
     writeDiskText(disk, DROVER_LAYOUT.wasActive, '')
@@ -165,7 +171,7 @@ const onSqlite = async (run: SimK3sProcess, config: SimK3sConfig): Promise<void>
   await serve(run, store, config)
 }
 
-/** A removed member finds out from another member, and then stays idle until it is restarted. */
+/** True if this etcd member was removed and can reach another member, which is how it finds out. */
 const hasLearnedOfRemoval = ({ state: sim, machine, k3s }: SimK3sProcess): boolean => {
   const { etcd } = k3s
   if (etcd === null || !etcd.store.gone.has(etcd.member)) return false

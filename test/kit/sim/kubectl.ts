@@ -4,7 +4,7 @@ import { removeMember } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
 import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
-/** The machine that runs kubectl, and the ID of the order that calls it. */
+/** The machine that runs kubectl, and the ID of the step order that calls it. */
 export type KubectlCaller = { readonly machine: SimMachine; readonly by: string | null }
 
 const editorOf = (

@@ -1,4 +1,6 @@
-// Replays one story and prints its trace: node test/kit/sim/main.ts STORY SEED [dice|gone|calm]
+// Replays one simulated scenario and prints its trace: node test/kit/sim/main.ts SCENARIO SEED
+// [dice|gone|calm]. `dice` injects random faults, `gone` also loses a host permanently, and `calm` injects
+// none.
 import { rmSync } from 'node:fs'
 import process from 'node:process'
 import { RANDOM_FAULTS, type Disturbance, RANDOM_FAULTS_WITH_LOST_HOST, runStory } from './run-story.ts'

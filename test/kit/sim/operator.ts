@@ -12,29 +12,32 @@ import type { FinalOperation } from './stories.ts'
 import { isAdoptionStored, releaseAndAdopt } from './adoption.ts'
 
 /**
- * A simulated operator who approves each of a story's specs in turn, performs its final operation, and
- * retries a run whenever it needs attention. `asked` collects the messages of those runs.
+ * A simulated human operator who approves each of a scenario's specs in turn, then performs its final
+ * operation, such as a restore. It retries whenever a plan fails or needs attention, and `asked` collects
+ * those messages.
  */
 export type SimOperator = {
   readonly asked: string[]
   approved: number
   askedAt: number | null
-  /** The progress of the story's final operation. */
+  /** The progress of the scenario's final operation, such as a restore or an upgrade. */
   last: 'not yet' | 'begun' | 'approved'
   /** True once the operator has stopped acting. */
   isStopped: boolean
 }
 
-/** How often the simulated operator checks the site. */
+/** How often the simulated operator checks the cluster. */
 export const OPERATOR_POLL_MS = 5_000
-/** How long the operator takes to react to a run that needs attention. */
+/** How long the operator takes to retry a plan that failed or needs attention. */
 const REACTION_MS = 30_000
 
-/** Returns the state of the latest run, or null before the first. */
+/** Returns the state of the latest plan execution (run), or null before the first. */
 export const latestRunState = (coordinator: SimCoordinator | null): RunState | null =>
   coordinator?.context.state.runs.get('home')?.state ?? null
 
-/** For each final operation: how to start it, and how to check that its approval was stored. */
+/**
+ * For each operation that can end a scenario: how to start it, and how to check that its approval was stored.
+ */
 const FINAL_OPERATIONS = {
   restore: { start: snapshotAndRestore, isDecided: isRestoreStored },
   replace: { start: replaceDeadServer, isDecided: isReplaced },
@@ -68,7 +71,7 @@ const approveNext = async (
   site.state.note(`spec ${String(operator.approved)} is approved`)
 }
 
-/** True once the operator has approved all of the story's specs and its final operation. */
+/** True once the operator has approved all of the scenario's specs and its final operation. */
 export const hasApprovedAll = ({ story }: Pick<SimSite, 'story'>, operator: SimOperator): boolean =>
   operator.approved === story.specs.length && (story.last === undefined || operator.last === 'approved')
 
@@ -118,7 +121,7 @@ const poll = async (site: SimSite, operator: SimOperator): Promise<void> => {
   else await retryIfStopped(site, operator, coordinator)
 }
 
-/** Starts a simulated operator who polls the site from now on. */
+/** Starts a simulated operator who checks the cluster periodically from now on. */
 export const startSimOperator = (site: SimSite): SimOperator => {
   const operator: SimOperator = { asked: [], approved: 0, askedAt: null, last: 'not yet', isStopped: false }
   const again = async (): Promise<void> => {

@@ -10,7 +10,7 @@ import type { SimMachine, SimStore, Simulation } from './simulation.ts'
 
 const isServer = ({ name }: SimMachine): boolean => name.startsWith('s')
 
-/** The machines that the story's last spec includes. */
+/** Returns the machines that the scenario's last spec includes. */
 const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimStory): readonly SimMachine[] =>
   machines.filter(({ name }) => !leave.includes(name))
 
@@ -44,7 +44,7 @@ export const isNodeReady = ({ timeline }: Simulation, store: SimStore, { name }:
   return node?.ready === true && timeline.now() - node.seenAt <= 40_000
 }
 
-/** True if k3s runs with the version and certificates that the story ends with. */
+/** True if the host's k3s has the version and certificates expected at the end of the scenario. */
 const isCurrent = (store: SimStore, { last }: SimStory, { name, disk }: SimMachine): boolean => {
   const version = last === 'upgrade' ? UPGRADED_K3S_VERSION : INITIAL_K3S_VERSION
   const started = JSON.parse(readDiskText(disk, DROVER_LAYOUT.started) ?? '{}') as {
@@ -53,7 +53,7 @@ const isCurrent = (store: SimStore, { last }: SimStory, { name, disk }: SimMachi
   return store.nodes.get(name)?.version === version && (last !== 'rotate' || started.certificates === 1)
 }
 
-/** Lists how the actual cluster differs from the story's last spec. */
+/** Lists how the actual cluster differs from the scenario's last spec. */
 export const differencesFromSpec = ({ state: sim }: SimSite, story: SimStory): readonly string[] => {
   const machines = remainingMachines(sim, story)
   const store = machines.find(isServer)?.k3s?.store ?? null

@@ -12,7 +12,7 @@ import type { SimOperator } from './operator.ts'
 import type { SimSite } from './site.ts'
 import { randomBetween } from './simulation.ts'
 
-/** The server that dies in this story, and its replacement. */
+/** The server that dies in this scenario, and its replacement. */
 const [DEAD, REPLACEMENT] = ['s2', 's4']
 
 const hostIn = ({ hosts }: FleetState, named: string): HostRow | undefined =>

@@ -3,10 +3,13 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
 import { createSimHost, readableStateOf, readSimClusterApi } from './host.ts'
 
-/** Reading facts costs real time in the simulation, so reports are at least this many ms apart. */
+/**
+ * The minimum intervals between a host's state reports, in ms. Reading the state costs real CPU time, so the
+ * simulation limits how often it happens.
+ */
 const REPORT_INTERVAL_MS = { observed: 1_500, rest: 15_000, silent: 30_000 } as const
 
-/** Schedules the next facts report, replacing the pending one. */
+/** Schedules the host's next state report, replacing the pending one. */
 export const scheduleFactsReport = (
   agent: SimAgent,
   resident: SimResident,
@@ -25,7 +28,10 @@ export const scheduleFactsReport = (
   })
 }
 
-/** Most polls find the host unchanged, and the agent's readers would take a third of a story's CPU time. */
+/**
+ * Reads the host's state, reusing the last result if nothing changed. Most polls find no change, and
+ * rereading would take a third of a simulation's CPU time.
+ */
 const readFactsIfChanged = async (
   { state: sim, machine }: SimAgent,
   resident: SimResident,
@@ -62,7 +68,7 @@ const reportFacts = async (agent: SimAgent, resident: SimResident, isOwed: boole
   })
 }
 
-/** The node list is sent before the facts message that refers to it. */
+/** Sends a server's Node list. It must go before the state report that refers to it. */
 const reportNodes = async (
   agent: SimAgent,
   resident: SimResident,
@@ -80,7 +86,7 @@ const reportNodes = async (
   return { ready: cluster.ready, nodes: lastReport.reading }
 }
 
-/** Builds the facts that a host sends in its HELLO. */
+/** Builds what a host reports about itself in the handshake's HELLO message. */
 export const helloFactsOf = async ({ state: sim, machine, keys }: SimAgent): Promise<HelloFacts> => {
   const host = createSimHost({ state: sim, machine, caller: { work: sim.timeline.begin(false), by: null } })
   const boots = String(machine.boots).padStart(12, '0')

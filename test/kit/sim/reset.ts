@@ -40,14 +40,17 @@ export const serializeSnapshot = ({ objects, nodes }: SimStore): string =>
 const busyFor = ({ state: sim, work }: Reset, min: number, max: number): Promise<void> =>
   sim.timeline.pause(work, randomBetween(sim, min, max) * sim.conditions.slow)
 
-/** The member exists for a while before its data is complete. */
+/**
+ * Restores a snapshot into a new single-member etcd. The member is created a while before its data is
+ * complete, so a crash can fall in between.
+ */
 const reset = async (run: Reset): Promise<void> => {
   const { state: sim, machine, unit, from, by } = run
   await busyFor(run, 600, 1_500)
   if (machine.k3s !== null) throw new SimK3sFatal('failed to lock the data: k3s runs')
   const text = readDiskText(machine.disk, from)
   if (text === null) throw new SimK3sFatal(missingSnapshotMessage(from))
-  machine.disk.delete(MEMBER_NAME_FILE) // A reset gives the member a new name.
+  machine.disk.delete(MEMBER_NAME_FILE) // The name file is deleted above because a cluster reset gives the member a new name.
   const store = createSimStore(sim, 'etcd')
   const member = createSimMember(sim, {
     machine,

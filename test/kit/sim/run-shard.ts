@@ -18,8 +18,8 @@ export const runNamedStory = async (
 }
 
 /**
- * Runs a story with `SEEDS_PER_SHARD` consecutive seeds. Returns each failure with the command that replays
- * it.
+ * Runs a simulated scenario once for each of a batch of consecutive random seeds. Returns each failure with
+ * the command that replays it.
  */
 export const runShard = async (
   options: ShardOptions,

@@ -11,8 +11,8 @@ import type { SimStory } from './stories.ts'
 import { randomBetween, COORDINATOR_NAME, type SimEvent } from './simulation.ts'
 
 /**
- * The result of a simulated story: invariant violations, the messages of runs that needed attention, the
- * trace, the simulated duration in seconds, and whether every injected crash fired.
+ * The result of a simulated scenario: invariant violations, the messages shown when the operator's attention
+ * was needed, the trace, the simulated duration in seconds, and whether every injected crash fired.
  */
 export type StoryResult = {
   readonly faults: readonly string[]
@@ -22,10 +22,10 @@ export type StoryResult = {
   readonly hasCrashed: boolean
 }
 
-/** A set of faults to inject into a site, and their maximum duration in simulated ms. */
+/** A set of faults to inject into a simulation, and their maximum duration in simulated ms. */
 export type Disturbance = { readonly ms: number; readonly begin: (site: SimSite) => void }
 
-/** The story and random seed to run. No faults are injected if `disturb` is omitted. */
+/** The scenario and random seed to run. No faults are injected if `disturb` is omitted. */
 export type StoryOptions = {
   readonly template: string
   readonly story: SimStory
@@ -35,7 +35,7 @@ export type StoryOptions = {
 
 const TIMEOUT_MS = 3 * 3_600_000
 const QUIET_MS = 45_000
-/** If a run can still make progress, it starts a step within this time. */
+/** A plan that can still make progress starts a step within this time. After that it counts as stuck. */
 const IDLE_MS = 240_000
 /** Every host has reported its inventory by this time. */
 const WARM_UP_MS = 4_000
@@ -63,7 +63,9 @@ export const RANDOM_FAULTS_WITH_LOST_HOST: Disturbance = {
   },
 }
 
-/** Kills a host's agent, or cuts its power, at a given journal hook call. */
+/**
+ * Kills a host's Drover agent, or cuts its power, at a given crash point before or after a journal append.
+ */
 export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
   ms: 0,
   begin: ({ agents }) => {
@@ -71,7 +73,7 @@ export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
   },
 })
 
-/** Kills the coordinator at a given commit hook call. */
+/** Kills the coordinator at a given crash point before or after a database commit. */
 export const crashAtCommit = (left: number): Disturbance => ({
   ms: 0,
   begin: (site) => site.trapCommit(left),
@@ -108,8 +110,8 @@ export const partitionFromCoordinator = (names: readonly string[], ms: number): 
 })
 
 /**
- * Keeps simulating after the run, to check that nothing else happens. A host that loses power during
- * background work, such as a backup upload, gets time to come back.
+ * Keeps simulating after the plan has finished, to check that nothing else happens. A host that loses power
+ * during background work, such as a backup upload, gets time to come back.
  */
 const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise<void> => {
   const { timeline, machines } = site.state
@@ -123,8 +125,8 @@ const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise
 }
 
 /**
- * Returns a predicate for whether the run has done all it can without a permanently lost host: everything
- * else has been up for a while, and no step has started.
+ * Returns a predicate that is true once a plan is stuck on a permanently lost host: everything else has been
+ * up for a while, and no step has started.
  */
 const createStuckDetector = ({
   state: { timeline, machines, cuts },
@@ -145,8 +147,8 @@ const createStuckDetector = ({
 }
 
 /**
- * True if the run is done on all hosts, including those that were offline for a time, except permanently lost
- * ones.
+ * True if the plan has finished on every host that isn't permanently lost, including hosts that were skipped
+ * while offline.
  */
 const isRunComplete = ({ coordinator, state: { machines } }: SimSite): boolean => {
   const state = latestRunState(coordinator())
@@ -167,7 +169,7 @@ const faultsAtEnd = async (site: SimSite, operator: SimOperator): Promise<readon
   ]
 }
 
-/** Runs a story in the simulator and checks its invariants. */
+/** Runs a scenario in the simulator and checks its invariants. */
 export const runStory = async ({
   template,
   story,

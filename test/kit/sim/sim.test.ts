@@ -14,7 +14,7 @@ import {
 import { createSimTemplate } from './site.ts'
 import { SIM_STORIES } from './stories.ts'
 
-vi.setConfig({ testTimeout: 300_000 }) // A story takes about a second, but much longer on a busy machine.
+vi.setConfig({ testTimeout: 300_000 }) // The timeout above is generous: a scenario takes about a second, but much longer on a busy machine.
 
 const fixture = { template: '' }
 beforeAll(async () => {
@@ -28,7 +28,7 @@ const runNamed = async (name: string, seed: number, disturb?: Disturbance): Prom
   return runStory({ template: fixture.template, story, seed, ...(disturb === undefined ? {} : { disturb }) })
 }
 
-/** Returns the command that replays a story, which is shown when a test fails. */
+/** Returns the command that replays a scenario, which is shown when a test fails. */
 const replayCommand = (name: string, seed: number): string =>
   `replay with: node test/kit/sim/main.ts ${name} ${String(seed)}`
 

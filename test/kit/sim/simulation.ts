@@ -79,8 +79,8 @@ export type SimMachine = {
 }
 
 /**
- * An action of etcd, k3s or systemd, recorded for the invariant checker. `by` is the ID of the order that
- * caused it, or null if Drover didn't.
+ * An action of etcd, k3s or systemd, recorded for the invariant checker. `by` is the ID of the step order
+ * that caused it, or null if Drover didn't.
  */
 export type SimEvent = {
   readonly at: number

@@ -18,7 +18,9 @@ import { daemonReload } from './systemd.ts'
 import { createTimeline } from './timeline.ts'
 import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
-/** A simulated site: hosts with their agents, and a coordinator that restarts whenever it dies. */
+/**
+ * A simulated installation: hosts with their Drover agents, and a coordinator that restarts whenever it dies.
+ */
 export type SimSite = {
   readonly state: Simulation
   readonly story: SimStory
@@ -98,14 +100,14 @@ type SiteState = {
   readonly trace: string[]
 }
 
-/** Creates a simulated site whose hosts are all enrolled and connected, with no k3s installed. */
+/** Creates a simulated installation whose hosts are all enrolled and connected, with no k3s installed. */
 export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> => {
   const { template, story, seed } = options
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
   cpSync(template, `${root}/home`, { recursive: true, preserveTimestamps: true })
   const siteState: SiteState = { coordinator: null, trap: 0, isRemoved: false, trace: [] }
   const timeline = createTimeline(START_TIME)
-  // The agent's code dates snapshots by the host's clock.
+  // Point `Date.now` at the simulated clock, because the Drover agent's real code uses it to date snapshots.
   const realNow = Date.now
   Date.now = () => Math.floor(timeline.now())
   const hosts = namesOf(story).map(([name, lastOctet]) => {
@@ -186,7 +188,10 @@ type Starting = {
   readonly root: string
 }
 
-/** Starts the coordinator, kills it at the trapped commit if there is one, and restarts it after a delay. */
+/**
+ * Starts the coordinator, kills it at a database commit if a crash was injected there, and restarts it after
+ * a delay.
+ */
 const superviseCoordinator = async (of: Starting): Promise<void> => {
   const { state: sim, held: siteState, checker, root } = of
   const scheduleRestart = (): void => {

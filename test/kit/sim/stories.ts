@@ -10,13 +10,13 @@ export const FAKE_BINARIES: Readonly<Record<string, string>> = {
 }
 const hashOf = (version: string): string => createHash('sha256').update(binaryOf(version)).digest('hex')
 
-/** The operation that the operator performs on the running cluster at the end of a story. */
+/** The operation that the simulated operator performs on the running cluster at the end of a scenario. */
 export type FinalOperation = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'adopt'
 
 /**
- * A simulation scenario: its hosts, and the specs that the operator approves in turn, each after the previous
- * run is done. `leave` lists the servers that the last spec drops. `last` is the final operation, which
- * delays faults until it is approved, and `jumps` enables jumps of the coordinator's clock.
+ * A simulation scenario: its hosts, and the specs that the operator applies one after another. `leave` lists
+ * the servers that the last spec drops. `last` is the final operation, and no faults are injected until it is
+ * approved. `jumps` enables jumps of the coordinator's clock.
  */
 export type SimStory = {
   readonly name: string

@@ -24,8 +24,8 @@ export type Timeline = {
   /** Suspends a task for `ms`, or until the signal aborts. */
   readonly pause: (work: SimTask, ms: number, signal?: AbortSignal) => Promise<void>
   /**
-   * Starts a task that counts as busy. A task that does several things concurrently must be unwatched, and
-   * may only await the timeline.
+   * Starts a task. If it is `watched`, simulated time stands still until it pauses. A task that does several
+   * things concurrently must not be watched, and may only await the timeline.
    */
   readonly begin: (watched?: boolean) => SimTask
   /** Marks a task as finished or killed. */

@@ -2,10 +2,16 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import type { AuthenticatedHello } from '@drover/protocol/node'
 import type { TestHost } from './identity.ts'
 
-/** Overrides for the host's source address, wall clock (ms) and HELLO facts. */
+/**
+ * Overrides for the host's source address, its wall clock (ms), and what it reports about itself in the
+ * handshake.
+ */
 type GreetingOptions = { readonly from?: string; readonly wallTime?: number; readonly facts?: HelloFacts }
 
-/** Builds the greeting of a connecting host, as the coordinator sees it before deciding whether to admit it. */
+/**
+ * Builds the handshake HELLO of a connecting host, as the coordinator sees it before deciding whether to
+ * admit the host.
+ */
 export const greetingOf = (
   { node, sealPub, facts: own }: TestHost,
   { from = '10.0.0.11', wallTime = 0, facts = own }: GreetingOptions = {},

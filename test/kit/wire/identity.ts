@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol/node'
 import type { HelloFacts } from '@drover/protocol/wire'
 
-/** A test host's keys and HELLO facts. */
+/** A test host's keys, and what it reports about itself in the handshake. */
 export type TestHost = {
   node: SigningKey
   sealPub: Uint8Array
@@ -39,7 +39,7 @@ export const verifyKeyOf = (key: SigningKey): VerifyKey => {
   return found
 }
 
-/** The HELLO facts of a new host with no history or machine identifiers. */
+/** What a new host with no history or machine identifiers reports about itself in the handshake. */
 export const DEFAULT_HELLO_FACTS: HelloFacts = {
   agentVersion: '0.1.0',
   bundleSha256: null,

@@ -32,7 +32,7 @@ export const noteFrame = (body: unknown = 1): FrameContent => ({
   body: jsonBytes(body),
 })
 
-/** Connects and receives CHALLENGE. Returns the matching HELLO without sending it. */
+/** Connects and receives the handshake's CHALLENGE. Returns the HELLO that answers it, without sending it. */
 export const startRawHandshake = async (coordinator: WireCoordinator, host: TestHost = createTestHost()) => {
   const raw = await openRawSocket(coordinator.port)
   const challenge = await raw.next()

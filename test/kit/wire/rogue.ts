@@ -7,7 +7,7 @@ import type { Certificate } from '../../../packages/coordinator/src/hub/index.ts
 /** A loopback server that impersonates a coordinator. */
 export type RogueServer = { url: string; stop: () => Promise<void> }
 
-/** Starts a TLS server that never responds. `heard` collects the decrypted bytes that it receives. */
+/** Starts a TLS server that never responds, and collects the decrypted bytes that it receives. */
 export const startRecordingTlsServer = async (
   certificate: Certificate,
   maxVersion: SecureVersion = 'TLSv1.3',

@@ -125,7 +125,7 @@ const deleted: K3sFact = {
   name: 'a Node that is deleted while its agent runs stays absent until the agent restarts',
   check: async ({ agent, server }) => {
     const before = await waitForReadyNode(server, agent.name)
-    // The kubelet updates its Node every ten seconds.
+    // The kubelet updates its Node every ten seconds, so watch for slightly longer than that.
     const staysAway = (): Promise<boolean> =>
       assertNeverHappens('the Node comes back', () => findNode(server, agent.name), 12_000).then(
         () => true,

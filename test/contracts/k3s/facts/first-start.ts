@@ -148,7 +148,10 @@ const portUsed: K3sFact = {
   },
 }
 
-/** Checks interrupted first starts, and datastores that outlive their server directory. */
+/**
+ * Checks how k3s recovers from an interrupted first start, and how it starts from a datastore without the
+ * rest of its server directory.
+ */
 export const firstStartChapter: K3sChapter = {
   title: 'failed first starts',
   facts: [waits, setAside, copyIsEnough, otherToken, kernel, portUsed],

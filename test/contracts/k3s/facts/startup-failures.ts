@@ -72,7 +72,7 @@ const CASES: readonly Case[] = [
     exit: 1,
   },
   {
-    // The server doesn't join. It creates its own cluster instead.
+    // Without a token, the server creates its own cluster instead of joining.
     name: 'a joining server without a token',
     args: 'server',
     config: server,

@@ -6,14 +6,14 @@ import type { Log } from './log.ts'
 import type { Paths } from './paths.ts'
 import type { CrashPoint, StandInSettings } from './settings.ts'
 
-/** The context that is shared by all parts of a running stand-in server or agent. */
+/** The context that is shared by all parts of a running fake k3s server or agent. */
 export type StandInContext = {
   readonly version: string
   readonly node: string
   readonly paths: Paths
   readonly settings: StandInSettings
   readonly log: Log
-  /** Appends an event to the ledger and fsyncs it. */
+  /** Appends an event to the fake k3s's event log and fsyncs it. */
   readonly note: (event: LedgerEvent) => void
   /** Kills the process if the test's settings name this crash point. */
   readonly reached: (point: CrashPoint) => void
@@ -26,7 +26,10 @@ export type StandInContext = {
 /** The commit hash that the real k3s release reports. */
 export const K3S_COMMIT = 'af977adfe73957fa0dd678056876b9c18b201eab'
 
-/** `v1.36.2+k3s1 (af977adf)`, as every start and `--version` print it. */
+/**
+ * Formats a version with its commit, such as `v1.36.2+k3s1 (af977adf)`, as k3s prints it at startup and for
+ * `--version`.
+ */
 export const longVersion = (version: string): string => `${version} (${K3S_COMMIT.slice(0, 8)})`
 
 export function createStandInContext(from: Omit<StandInContext, 'note' | 'reached'>): StandInContext {

@@ -1,6 +1,6 @@
 /**
- * All paths that the stand-in uses. They are prefixed with `root`, which is empty on a lab host and a
- * temporary directory in local tests.
+ * All paths that the fake k3s uses. They are prefixed with `root`, which is empty on a container test host
+ * and a temporary directory in local tests.
  */
 export type Paths = ReturnType<typeof makePaths>
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { LEARNER_CHECK_INTERVAL_MS } from '../../etcd-model/learners.ts'
 
-/** The points at which a test can make the stand-in crash, as in a power cut. */
+/** The points at which a test can make the fake k3s crash, as in a power cut. */
 export const CRASH_POINTS = [
   'unpacked',
   'datastore-made',
@@ -15,7 +15,7 @@ export const CRASH_POINTS = [
 
 export type CrashPoint = (typeof CRASH_POINTS)[number]
 
-/** Test settings for the stand-in, read from `/etc/k3s-double.json`. Times are in milliseconds. */
+/** Test settings for the fake k3s, read from `/etc/k3s-double.json`. Times are in milliseconds. */
 export type StandInSettings = {
   readonly unpackMs: number
   readonly apiMs: number
@@ -83,7 +83,7 @@ const readJson = (file: string): Record<string, unknown> => {
   }
 }
 
-/** Reads the stand-in's settings. Throws on an unknown key or wrong type, so typos in tests are noticed. */
+/** Reads the fake k3s's settings. Throws on an unknown key or wrong type, so typos in tests are noticed. */
 export function readSettings(file: string): StandInSettings {
   const overrides = readJson(file)
   for (const [key, value] of Object.entries(overrides)) {

@@ -1,4 +1,4 @@
-/** A resource that the stand-in stores. */
+/** A Kubernetes resource type that the fake k3s stores. */
 export type Resource = {
   readonly kind: string
   readonly apiVersion: string
@@ -20,7 +20,7 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'etcdsnapshotfiles',
 ])
 
-/** All resources that the stand-in can read and write. Any other resource returns 404. */
+/** All resource types that the fake k3s can read and write. Any other returns 404. */
 export const RESOURCES: readonly Resource[] = [
   row('v1', 'nodes', 'Node'),
   row('v1', 'namespaces', 'Namespace'),

@@ -45,7 +45,7 @@ it('writes a config with a stable member name, in which etcd-arg overrides the d
     { cluster: [`${name}=https://10.0.0.1:2380`], state: 'new' },
   )
   const written = readFileSync(file, 'utf8')
-  // The stand-in listens on that port itself.
+  // etcd must leave port 2382 free, because the fake k3s listens on it.
   expect(written).not.toContain(':2382')
   expect(parse(written)).toMatchObject({
     name,

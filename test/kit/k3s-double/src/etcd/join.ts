@@ -49,7 +49,10 @@ async function addLearner({ context, ip }: LocalMember, members: readonly Listed
   throw isRetryableJoinError(text) ? new RetryableJoinError(joinWaitingMessage(text)) : last
 }
 
-/** @throws RetryableJoinError, or another error that ends the process */
+/**
+ * Makes one attempt to join the etcd cluster. @throws RetryableJoinError, or another error that ends the
+ * process
+ */
 async function attempt(self: LocalMember, access: ServerAccess): Promise<EtcdStartOptions> {
   const { context, name, ip } = self
   const members = await fetchMembers(access)

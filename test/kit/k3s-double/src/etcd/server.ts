@@ -100,7 +100,8 @@ export function etcdServer(
     context.onStop(etcd.stop)
     const peers = watchPeers(context, api, self.ip)
     void etcd.ended.then(async (code) => {
-      // A SIGTERM for the whole unit reaches etcd first.
+      // Wait briefly before treating the exit as a failure, because a SIGTERM for the whole unit reaches etcd
+      // before this process.
       await pause(context, 500)
       const removed = await markIfRemoved(context, self.name, [...peers(), ...others])
       if (!removed) reject(new FatalError(`etcd exited: ${code === null ? 'signal' : `exit status ${code}`}`))

@@ -5,7 +5,7 @@ import { setCordon } from './change.ts'
 import { kubectlRequest, KubectlError } from './connect.ts'
 import { findResource, resourcePath, type KubectlSession } from './session.ts'
 
-/** Roughly how long quickly terminating pods take to be evicted. */
+/** Roughly how long a drain takes to evict pods that terminate quickly. */
 const EVICTION_MS = 1_500
 
 const listOf = async (session: KubectlSession, type: string, query = ''): Promise<KubeObject[]> => {

@@ -92,7 +92,7 @@ function print(session: KubectlSession, args: KubectlArgs, items: readonly Item[
   session.out(formatTable(args.flags.has('no-headers') ? rows.slice(1) : rows))
 }
 
-/** `kubectl get TYPE [NAME…] [-o json|yaml|name|wide|jsonpath=…] [-n NS|-A] [-l a=b]`. */
+/** Implements `kubectl get TYPE [NAME…] [-o json|yaml|name|wide|jsonpath=…] [-n NS|-A] [-l a=b]`. */
 export async function getObjects(session: KubectlSession, args: KubectlArgs): Promise<void> {
   const { items, single } = await readAll(session, args)
   const [first] = items

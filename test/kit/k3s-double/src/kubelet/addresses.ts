@@ -19,7 +19,7 @@ export function defaultDevice(table: string): string | undefined {
     .sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0]
 }
 
-/** @throws FatalError if the interface in `flannel-iface` doesn't exist */
+/** Checks that the interface named by the `flannel-iface` option exists. @throws FatalError if it doesn't */
 export function checkFlannelInterface(options: K3sOptions): void {
   const device = options.one('flannel-iface') ?? ''
   if (device !== '' && networkInterfaces()[device] === undefined)

@@ -17,7 +17,7 @@ export type LocalNode = {
 const now = (): string => `${new Date().toISOString().slice(0, 19)}Z`
 const arch = process.arch === 'arm64' ? 'arm64' : 'amd64'
 
-/** `key=value` pairs as a record. */
+/** Parses `key=value` pairs into a record. */
 export const parseLabels = (pairs: readonly string[]): Record<string, string> =>
   Object.fromEntries(
     pairs
@@ -25,7 +25,7 @@ export const parseLabels = (pairs: readonly string[]): Record<string, string> =>
       .map((pair) => [pair.split('=')[0] ?? '', pair.split('=').slice(1).join('=')]),
   )
 
-/** `key=value:Effect` or `key:Effect` as taints. */
+/** Parses `key=value:Effect` or `key:Effect` strings into taints. */
 export const parseTaints = (given: readonly string[]): Json[] =>
   given.map((text) => {
     const [left = '', effect = ''] = text.split(':')
@@ -49,7 +49,7 @@ const VOTER = condition('EtcdIsVoter', 'True', [
   'Node is a voting member of the etcd cluster',
 ])
 
-/** The kubelet's four conditions. */
+/** Builds the four Node conditions that the kubelet reports. */
 export function conditions(ready: boolean): Json[] {
   return [
     condition('MemoryPressure', 'False', [
@@ -107,7 +107,7 @@ function annotations(self: LocalNode): Json {
   }
 }
 
-/** The labels every node gets, and those of `node-label`. */
+/** Returns the labels that every Node gets, plus those from the `node-label` option. */
 export const labels = (self: LocalNode): Json => ({
   'beta.kubernetes.io/arch': arch,
   'beta.kubernetes.io/instance-type': 'k3s',

@@ -31,8 +31,8 @@ export function unpackRelease(context: StandInContext): boolean {
 }
 
 /**
- * The iptables programs that k3s bundles. The stand-in links them to the host's xtables binary, whether or
- * not the host has these names.
+ * The iptables programs that k3s bundles. The fake k3s links each to the host's xtables binary, even if the
+ * host itself has no program of that name.
  */
 const IPTABLES = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`])
 const XTABLES = '/usr/sbin/xtables-nft-multi'

@@ -16,8 +16,8 @@ import { isIP } from 'node:net'
 import { KEY_ALGORITHM, type Key, newKey, readKey } from './keys.ts'
 
 /**
- * A certificate authority: its certificate as PEM and the key that signs. Parsing is slow, so what leaves
- * need from the certificate is stored too.
+ * A certificate authority: its certificate as PEM and its signing key. `subject` and `keyId` are cached
+ * because every leaf certificate needs them and parsing is slow.
  */
 export type Authority = {
   readonly certificate: string
@@ -50,7 +50,8 @@ const hourAgo = (): Date => new Date(Date.now() - 3_600_000)
 export async function newAuthority(prefix: string): Promise<Authority> {
   const key = await newKey()
   const subject = `CN=${prefix}@${Math.floor(Date.now() / 1000)}`
-  // Go derives key IDs with an unusual hash, and OpenSSL looks up the issuer by that ID.
+  // Any value will do as the key ID, but leaves must copy it from the CA rather than compute it: OpenSSL
+  // looks up the issuer by that ID, and Go derives it with an unusual hash.
   const keyId = createHash('sha256').update(key.pem).digest('hex').slice(0, 40)
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: subject,

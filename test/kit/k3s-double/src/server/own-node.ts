@@ -11,7 +11,7 @@ import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
 import { PACKAGED_ADD_ONS } from './supervisor.ts'
 
-/** Gets the credentials of the server's own node from its own supervisor. */
+/** Gets the kubelet credentials of this server's own node from the local k3s supervisor API. */
 export async function joinOwnCluster(state: ServerState): Promise<void> {
   const { context } = state
   const access = {

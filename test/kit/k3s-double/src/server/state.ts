@@ -20,7 +20,10 @@ export type ServerState = {
   readonly etcd: EtcdServer | undefined
   /** Whether this server runs the Node controller: always on SQLite, and only as the leader on etcd. */
   readonly leads: () => Promise<boolean>
-  /** Startup progress. The supervisor responds immediately, while the core and the API become ready later. */
+  /**
+   * Startup progress. The supervisor routes respond immediately. `core` (k3s's runtime core) and `api` (the
+   * Kubernetes API) become true later.
+   */
   readonly phase: { api: boolean; core: boolean }
 }
 

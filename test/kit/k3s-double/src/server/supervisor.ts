@@ -62,8 +62,8 @@ async function checkIdentity(
 }
 
 /**
- * Until the core is up, a server can only verify its own node's password, from the local file. The Secret is
- * created later.
+ * Verifies a node's password against its Secret. Until k3s's runtime core is up there are no Secrets, so only
+ * this server's own password can be verified, from the local file.
  */
 async function checkPassword(
   state: ServerState,
@@ -211,7 +211,7 @@ const SERVER_ROUTES: Readonly<Record<string, Route>> = {
   '/v1-k3s/cert/cacerts': replaceAuthorities,
 }
 
-/** On SQLite these routes fail the same way with or without credentials. */
+/** Handles `/db/info` and `/db/snapshot`. On SQLite both fail the same way with or without credentials. */
 async function handleEtcdRequest(
   state: ServerState,
   call: RouteRequest,
