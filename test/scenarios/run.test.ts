@@ -9,7 +9,7 @@ const isUpdate = process.env['DROVER_UPDATE_SCENARIOS'] === '1'
 
 describe('scenarios', () => {
   it.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))(
-    '%s matches its recorded output',
+    'the planner scenario %s produces its recorded output',
     (name) => {
       const path = join(folder, name)
       const recorded = readFileSync(path, 'utf8')

@@ -49,7 +49,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     await fixture.store.keep(snapshot)
   }
 
-  it('starts empty', async () => {
+  it('a new backup store has no backups and no partial uploads', async () => {
     const { store } = fixture
     expect([
       await store.list(),
@@ -62,7 +62,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     await store.remove(SNAPSHOT, 'begun')
   })
 
-  it('appends to a partial upload, and can resume from an earlier offset', async () => {
+  it('the store appends to a partial upload, and can resume it from an earlier offset', async () => {
     const { store } = fixture
     expect(await store.append(SNAPSHOT, 0, body('01', '23'))).toBe(4)
     expect(await store.uploadedBytes(SNAPSHOT)).toBe(4)
@@ -71,14 +71,14 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(await store.list()).toEqual([])
   })
 
-  it('retains the bytes received before an upload broke off, and rethrows the error', async () => {
+  it('the store retains the bytes received before an upload broke off, and rethrows the error', async () => {
     const { store } = fixture
     await expect(store.append(SNAPSHOT, 0, broken('0123'))).rejects.toThrow('the line is dead')
     expect(await store.append(SNAPSHOT, await store.uploadedBytes(SNAPSHOT), body('4567'))).toBe(8)
     expect(await textOf(SNAPSHOT, 'begun')).toBe('01234567')
   })
 
-  it('lists a backup once it is finalized, identifying it by its header', async () => {
+  it('the store lists a finalized backup under the snapshot named in its header', async () => {
     const { store } = fixture
     const before = Date.now() - 1000
     await storeBackup(SNAPSHOT, `${HEAD}sealed`)
@@ -89,7 +89,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(await textOf(SNAPSHOT, 'whole')).toBe(`${HEAD}sealed`)
   })
 
-  it('allows concurrent uploads with the same name, and the one finalized last wins', async () => {
+  it('of two concurrent uploads with the same snapshot name, the one finalized last wins', async () => {
     const { store } = fixture
     await store.append(SNAPSHOT, 0, body('one'))
     await store.append(SAME_NAME, 0, body('other'))
@@ -100,7 +100,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(await textOf(SAME_NAME, 'whole')).toBe('other')
   })
 
-  it('separates backups of two clusters with the same name, and lists their UIDs', async () => {
+  it('the store separates backups of two clusters with the same name by cluster UID', async () => {
     const { store } = fixture
     const [first, second] = [
       { ...SNAPSHOT, uid: 'home.first' },
@@ -117,7 +117,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(await textOf(first, 'whole')).toBe(`${HEAD}one`)
   })
 
-  it('assigns a UID to backups that have none, idempotently', async () => {
+  it('the store assigns a cluster UID to backups that have none, idempotently', async () => {
     const { store } = fixture
     const other = { ...SNAPSHOT, name: 'other' }
     for (const one of [SNAPSHOT, other])
@@ -132,7 +132,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(listed.toSorted((a, b) => a.name.localeCompare(b.name))).toEqual(copies)
   })
 
-  it('removes partial and complete backups independently', async () => {
+  it('removing a partial upload leaves the complete backup of the same snapshot in place', async () => {
     const { store } = fixture
     await storeBackup(SNAPSHOT, HEAD)
     await store.append(SNAPSHOT, 0, body('anew'))
@@ -142,7 +142,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
     expect(await store.list()).toEqual([])
   })
 
-  it('deletes partial uploads that were idle for a week, and retains complete backups', async () => {
+  it('the store deletes partial uploads that were idle for a week, and retains complete backups', async () => {
     const { store } = fixture
     await storeBackup(SNAPSHOT, HEAD)
     await store.append(SAME_NAME, 0, body('half'))

@@ -40,11 +40,11 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
       return { active: of, staged: null, kept: of }
     }
 
-    it('reads no rules on a fresh host', async () => {
+    it('a firewall backend finds no rules on a fresh host', async () => {
       expect(await digests(freshRoot())).toEqual(all(null))
     })
 
-    it('reads back staged rules, and staging is idempotent', async () => {
+    it('a firewall backend reads back its staged rules, even after staging them twice', async () => {
       const root = freshRoot()
       for (let time = 0; time < 2; time += 1) {
         await backend.stage(fakeHostAt(root), { ruleset: RULES, windowMs: 5_000 })
@@ -53,7 +53,7 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
     })
 
     it.each(['kernel', 'timer'] as const)(
-      'the %s alone rolls staged rules back to the committed rules, or to none',
+      'expiry in the %s alone rolls uncommitted firewall rules back to the previous state',
       async (by) => {
         const root = freshRoot()
         await backend.stage(fakeHostAt(root), { ruleset: RULES, windowMs: 5_000 })
@@ -67,7 +67,7 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
       },
     )
 
-    it('committed rules survive the end of the trial window and a power cut', async () => {
+    it('committed firewall rules survive the rollback deadline and a power cut', async () => {
       const root = await hostWithCommittedRules(RULES)
       expireFirewallTrial(root, 'kernel')
       expireFirewallTrial(root, 'timer')
@@ -85,7 +85,7 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
       expect((await backend.read(fakeHostAt(root))).generations).toHaveLength(1)
     })
 
-    it('updates member addresses in both the active and the persisted rules', async () => {
+    it('setMembers updates the node addresses in both the active and the persisted rules', async () => {
       const root = await hostWithCommittedRules(RULES)
       const members = { nodes: ['10.0.0.11', 'fd00::7'], servers: [] }
       await backend.setMembers(fakeHostAt(root), members)
@@ -93,14 +93,14 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
       expect(await digests(root)).toEqual(all({ ...RULES, ...members }))
     })
 
-    it('restores the committed rules after another program flushes them', async () => {
+    it('a firewall backend restores its committed rules after another program flushes them', async () => {
       const root = await hostWithCommittedRules(RULES)
       flushNftRuleset(root)
       await backend.restore(fakeHostAt(root))
       expect(await digests(root)).toEqual(all(RULES))
     })
 
-    it('removal leaves no firewall files or rules behind', async () => {
+    it('removing the firewall leaves none of its files or rules behind', async () => {
       const root = freshRoot()
       const before = captureHostState(root, true)
       await backend.stage(fakeHostAt(root), { ruleset: RULES, windowMs: 5_000 })

@@ -55,7 +55,7 @@ describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
     expect({ on: option.on, kind: kindOf(option.type) }).toEqual(fixtureFlags.get(name))
   })
 
-  it('every k3s flag that is not a spec option is refused with a reason', () => {
+  it("every k3s flag that a cluster spec doesn't support has a stated reason for being forbidden", () => {
     const unexplained = [...fixtureFlags.keys()].filter(
       (name) => findOption(name, VERSION) === undefined && forbiddenOptionReason(name) === undefined,
     )

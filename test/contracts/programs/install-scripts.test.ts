@@ -67,7 +67,7 @@ describe.each([
   ['install.sh', () => fixture.agent, GOOD],
   ['install-coordinator.sh', () => join(deploy, 'install-coordinator.sh'), []],
 ])('%s', (name, script, good) => {
-  it('prints help without calling sudo, even when --help follows other arguments', () => {
+  it('the install script prints help without calling sudo, even when --help follows other arguments', () => {
     for (const args of [['--help'], ['-h'], [...good, '--help'], ['--uninstall', '--help']])
       expect(run(script(), args)).toMatchObject({
         code: 0,
@@ -77,7 +77,7 @@ describe.each([
       })
   })
 
-  it('rejects an unknown argument without calling sudo', () => {
+  it('the install script rejects an unknown argument without calling sudo', () => {
     for (const args of [['--nonsense'], [...good, '--nonsense'], ['--uninstall', 'word'], [...good, '']])
       expect(run(script(), args)).toMatchObject({
         code: 2,
@@ -89,7 +89,7 @@ describe.each([
 })
 
 describe('install.sh', () => {
-  it('rejects repeated flags, except --url', () => {
+  it('install.sh rejects repeated flags, except --url', () => {
     for (const flag of ['--key', '--pin', '--proxies']) {
       const value = flag === '--key' ? KEY : fixture.agent
       expect(run(fixture.agent, [...GOOD.slice(0, 2), flag, value, flag, value])).toMatchObject({
@@ -101,7 +101,7 @@ describe('install.sh', () => {
     expect(run(fixture.agent, [...GOOD, '--url', 'https://10.0.0.12:8443']).sudo).toContain('10.0.0.12')
   })
 
-  it('passes proxy settings to root without exposing them on the command line, and removes the temporary file', () => {
+  it('install.sh passes proxy settings through sudo in a temporary file, and then removes the file', () => {
     const env = {
       HTTPS_PROXY: 'http://b',
       https_proxy: 'http://anna:se cret@proxy.example:3128',
@@ -115,7 +115,7 @@ describe('install.sh', () => {
     expect(readdirSync(fixture.folder).toSorted()).toEqual(['env', 'install.sh', 'proxies', 'sudo', 'tools'])
   })
 
-  it('creates no temporary file when there are no proxies or --proxies is given', () => {
+  it('install.sh creates no temporary file when no proxy is set or --proxies is given', () => {
     expect(run(fixture.agent, GOOD).sudo).toBe(`-- sh ${fixture.agent} ${GOOD.join(' ')}`)
     const own = join(fixture.folder, 'own')
     writeFileSync(own, 'export HTTPS_PROXY="http://proxy.example:3128"\n# mine\nno_proxy=10.0.0.0/8')

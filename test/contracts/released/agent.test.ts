@@ -23,7 +23,7 @@ const HOSTS = [
   { version: '3312bca9', archive: 'four.tar.gz', orders: 10, schedules: 0 },
 ] as const
 
-it('every release has fixtures for a server and an agent', () => {
+it('every released version has archived state of both a k3s server host and a k3s agent host', () => {
   expect(HOSTS.map(({ version }) => version)).toEqual(
     RELEASED_VERSIONS.flatMap((version) => [version, version]),
   )
@@ -36,7 +36,7 @@ describe.each(HOSTS)(
     const state = join(root, 'var/lib/drover')
     afterAll(() => rmSync(root, { recursive: true, force: true }))
 
-    it("the current agent loads the host's identity, enrolment and coordinator address", async () => {
+    it('the current Drover agent loads the keys, enrolment and coordinator URL of an older release', async () => {
       const { coordinator } = readAgentConfig(join(root, 'etc/drover/agent.json'))
       const store = openLinkStore({
         record: join(state, 'enrolment.json'),
@@ -49,7 +49,7 @@ describe.each(HOSTS)(
       expect(boot.count).toBeGreaterThan(1)
     })
 
-    it('the current agent reads every journaled order and its result', () => {
+    it("the current Drover agent reads every step and result in an older release's journal", () => {
       const entries = openJournalStore(join(state, 'journal')).all()
       expect(entries.filter(({ corrupt }) => corrupt !== null)).toEqual([])
       expect(entries.map((entry) => finalReportOf(entry)?.state)).toEqual(
@@ -57,7 +57,7 @@ describe.each(HOSTS)(
       )
     })
 
-    it('the current agent reads the fences, journal head and schedules', async () => {
+    it("the current Drover agent reads an older release's fencing counters, journal head and schedules", async () => {
       const host = fakeHostAt(root)
       const [fences, head, file] = [
         await readFences(host),

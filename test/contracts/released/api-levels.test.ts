@@ -54,7 +54,7 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
     fixture.coordinator.stop().finally(() => rmSync(fixture.root, { recursive: true, force: true })),
   )
 
-  it(`defaults to API level ${String(level)}, and its agents have that capability level`, async () => {
+  it(`an upgraded installation keeps API level ${String(level)} as default and as its hosts' capability`, async () => {
     expect((await get('/api/v1/api-level')).json).toEqual({ newest: 3, default: level, tokens: [] })
     const hosts = [...fixture.coordinator.context.state.hosts.values()].filter(
       ({ state }) => state === 'active',
@@ -98,7 +98,7 @@ describe.each(RELEASES)('a client from release $commit against a new installatio
     return (await site.coordinator.app.inject({ url, headers: all, payloadAsStream: true })).stream()
   }
 
-  it('can read a plan, a paused run, an error and the event stream', async () => {
+  it('a client from an older release can read a plan, a paused run, an error and the event stream', async () => {
     const plan = await post('clusters/home/forecast', { spec: SMALL_SPEC })
     expect(schemaErrors(api.schema('Forecast'), plan.text)).toEqual([])
     const run = await post(`forecasts/${String(plan.json['id'])}/approve`, { hash: plan.json['hash'] })
@@ -123,7 +123,7 @@ describe.each(RELEASES)('a client from release $commit against a new installatio
     expect(events.at(-1)).toContain('admin-person set the default API level to 3')
   })
 
-  it.runIf(level === 2)('can read the overview change stream', async () => {
+  it.runIf(level === 2)('a client at API level 2 can read the stream of cluster status changes', async () => {
     const { json } = await callApi(site.coordinator, 'GET /api/v1/live', { token: site.admin, headers })
     const stream = await follow(`/api/v1/live/changes?after=${String(json['seq'])}`)
     await site.startRun()

@@ -35,7 +35,7 @@ const BACKUPS: Readonly<Record<string, readonly string[]>> = {
 }
 
 describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
-  it('opens, and every route returns the response recorded from that release', async () => {
+  it("a coordinator started on an older release's data returns the API responses recorded from it", async () => {
     const { at, answers } = JSON.parse(
       readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8'),
     ) as RecordedResponses
@@ -52,7 +52,7 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     await coordinator.stop()
   })
 
-  it('every backup is attributed to the host that uploaded it and can be decrypted', async () => {
+  it('every backup from an older release names the host that uploaded it, and can be decrypted', async () => {
     const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root })
     const { context } = coordinator
@@ -75,7 +75,7 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
 describe('data directory of release 0d90f54 only', () => {
   const version = '0d90f54'
 
-  it('leaves backups readable by that release for 30 days, then re-encrypts each with its own key', async () => {
+  it("an older release's backups stay unchanged for 30 days, then each is re-encrypted with its own key", async () => {
     const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const folder = join(root, 'snapshots/home')
     const digests = (): string[] =>
@@ -100,7 +100,7 @@ describe('data directory of release 0d90f54 only', () => {
     await coordinator.stop()
   })
 
-  it('refuses key rotation and names the hosts whose Drover agents are too old to accept a new key it', async () => {
+  it('TLS key rotation is refused, naming the hosts whose Drover agents are too old to accept a new key', async () => {
     const home = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
     const before = readFileSync(home.tlsKey, 'utf8')
     await expect(runRotateCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
@@ -109,7 +109,7 @@ describe('data directory of release 0d90f54 only', () => {
     expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)
   })
 
-  it('finishes a run approved under that release without starting any step twice', async () => {
+  it('the coordinator finishes a plan that an older release began, without starting any step twice', async () => {
     const ledger = await runClusterLifecycle(unpackTemporarily(version, 'half-run.tar.gz'))
     expect(ledger).toEqual([
       ...['binary.install', 'k3s.config', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(

@@ -40,7 +40,7 @@ const backupsByCluster = async ({ context }: TestCoordinator): Promise<string[][
   )
 }
 
-it("assigns each backup to the right cluster regardless of its date, and doesn't move the current cluster's backups", async () => {
+it('an upgrade assigns backups to the right one of three same-named clusters, whatever their dates', async () => {
   await withCoordinator(async (coordinator) => {
     expect(await backupsByCluster(coordinator)).toEqual(BACKUPS)
     expect([...coordinator.context.state.backups.keys()].toSorted()).toEqual([
@@ -57,7 +57,7 @@ it("assigns each backup to the right cluster regardless of its date, and doesn't
   ])
 })
 
-it('shows the current cluster only its own history and tokens', async () => {
+it('a recreated cluster shows none of the history or tokens of deleted clusters with its name', async () => {
   await withCoordinator(async (coordinator) => {
     const token = await coordinator.token('admin', { cluster: 'home', owner: 'tenant' })
     const get = async (path: string): Promise<string> =>
@@ -74,7 +74,7 @@ it('shows the current cluster only its own history and tokens', async () => {
   })
 })
 
-it('reaches the same result when the first start failed midway through moving backups', async () => {
+it('the backup migration completes on the next start after failing midway', async () => {
   const opened = await openDatabase(dataDirAt(fixture.root), { now: NOW })
   const [first, second] = await readClusterIdentities(opened.db)
   await opened.close()
@@ -86,7 +86,7 @@ it('reaches the same result when the first start failed midway through moving ba
   expect(await withCoordinator(backupsByCluster)).toEqual(BACKUPS)
 })
 
-it('derives the same cluster UIDs again from the pre-upgrade database', async () => {
+it('repeating the upgrade from the old database assigns the backups to the same cluster UIDs', async () => {
   const [database, before] = [join(fixture.root, 'drover.db'), join(fixture.folder, 'before.db')]
   cpSync(database, before)
   await withCoordinator(backupsByCluster)
@@ -94,7 +94,7 @@ it('derives the same cluster UIDs again from the pre-upgrade database', async ()
   expect(await withCoordinator(backupsByCluster)).toEqual(BACKUPS)
 })
 
-it('finds the backups of a cluster that an older release recreated after a rollback', async () => {
+it('the coordinator finds the backups of a cluster that was recreated during a downgrade', async () => {
   writeFileSync(join(fixture.root, 'snapshots/home.owner'), 'home.1\n')
   await withCoordinator(async ({ context }) => {
     expect([...context.state.backups.keys()]).toContain('home/of-third')

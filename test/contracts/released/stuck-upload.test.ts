@@ -7,7 +7,7 @@ import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import answers from '../../fixtures/released/3312bca9/answers.json' with { type: 'json' }
 import { unpackReleaseFixture } from './unpack.ts'
 
-it('resumes backups that were blocked in release 3312bca9 by an upload from a dead server', async () => {
+it("backups resume after an upgrade from a release in which a dead server's upload blocked them", async () => {
   const folder = unpackReleaseFixture('3312bca9', 'coordinator-home.tar.gz')
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const coordinator = await startTestCoordinator({

@@ -9,7 +9,7 @@ const harness = createStepCrashHarness()
 // These tests sample the crash points. crash.slow.test.ts covers all of them.
 describe.each(STEP_CASES)('step %s', (kind) => {
   it(
-    'reaches the same result when killed at every fifth crash point around journal appends',
+    'a step killed around a journal append (every fifth point) resumes to the normal result',
     { timeout: 120_000 },
     async () => {
       const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 5)
@@ -21,7 +21,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
 
 describe.each(STEP_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it(
-    'reaches the same result when killed at every tenth crash point around host changes',
+    'a step killed around a change to the host (every tenth point) resumes to the normal result',
     { timeout: 120_000 },
     async () => {
       const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(
@@ -37,7 +37,7 @@ describe.each(STEP_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (
 
 describe('a power cut', () => {
   it.each([4, 5, 6, 7, 8, 9, 10])(
-    'at crash point %i of k3s.start still results in one initialization and a running server',
+    'after a power cut at crash point %i, the k3s.start step finishes and initializes only once',
     async (append) => {
       const root = await harness.fresh('k3s.start')
       expect(await harness.runUntilCrash(root, 'k3s.start', { append })).toBe(true)

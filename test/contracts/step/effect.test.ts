@@ -74,7 +74,7 @@ const includes = ({ facts }: Observed, patch: ViewPatch): boolean => {
 }
 
 describe.each(STEP_CASES)('step %s', (kind) => {
-  it('has the effect that its definition predicts', async () => {
+  it("running a step changes the host's reported state as the step's `effect` function predicts", async () => {
     const root = createHostRoot()
     roots.push(root)
     await prepareHostForCase(root, kind)

@@ -78,7 +78,7 @@ const afterFailure = async (root: string, kind: StepCase): Promise<unknown> =>
     : (await executeTestOrder({ root, order: orderForCase(kind, 1) })).type
 
 describe.each(STEP_CASES)('step %s', (kind) => {
-  it('its check reports it satisfied after it has run', async () => {
+  it('after a step has run, its check reports it as satisfied, except for reads and drains', async () => {
     const root = await fresh(kind)
     const end = await executeTestOrder({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
@@ -87,7 +87,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
     expect(check.is).toBe(kind.endsWith('.read') || kind === 'node.drain' ? 'needed' : 'satisfied')
   })
 
-  it('is idempotent', async () => {
+  it('running a step a second time leaves the host unchanged', async () => {
     const root = await fresh(kind)
     await executeTestOrder({ root, order: orderForCase(kind) })
     const once = { picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }
@@ -96,7 +96,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
     expect({ picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }).toEqual(once)
   })
 
-  it('leaves the host unchanged when any change fails, and never makes k3s look unmanaged', async () => {
+  it('a step that fails at any change is undone or can be rerun, and k3s never looks unmanaged', async () => {
     const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
     expect(counted.end.type).toBe('DONE')
     const wanted =

@@ -18,11 +18,11 @@ it.each([
   [['order', capabilityEntry(3)], 3],
   [[capabilityEntry(145), 'order'], 145],
   [['capability.0', 'capability.x', 'capability.1e9'], 2],
-])('a HELLO with takes=%j has capability level %i', (takes, capability) =>
+])('a handshake whose feature list is %j gives the Drover agent capability level %i', (takes, capability) =>
   expect(capabilityOf({ takes })).toBe(capability),
 )
 
-it('the agent reports its capability without a field that the coordinator of 3312bca9 would refuse', async () => {
+it('the Drover agent reports its capability level using only handshake fields that old releases accept', async () => {
   const hello = await createHelloFacts({
     version: 'test',
     bundle: '/nonexistent',
@@ -45,7 +45,7 @@ const minimumOf = (kind: StepKind, path: string): number => {
 }
 
 // The fixtures list the steps and parameters that each released agent accepts.
-it.each([1, 2])('STEP_CAPABILITIES lets through exactly what an agent of capability %i accepts', (level) => {
+it.each([1, 2])('STEP_CAPABILITIES allows exactly the step parameters that a released agent of level %i accepts', (level) => {
   const file = new URL(`../../fixtures/released/steps-of-capability-${String(level)}.json`, import.meta.url)
   const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>
   const accepted = Object.entries(released).flatMap(([kind, paths]) =>

@@ -75,7 +75,7 @@ describe('wire protocol version 1', () => {
     expect(['hubData', 'hubAck'].map((field) => host.open(bytes('frames', field)).ok)).toEqual([true, true])
   })
 
-  it('the golden enrolment record, key text and join token parse', () => {
+  it('the golden enrolment record, coordinator public key and join token still parse', () => {
     const { enrolmentRecord: record = '', enrolmentSignature: signature = '' } = stored('records')
     expect(verifyEnrolment({ record, signature }, coordinator)).toMatchObject({ serial: 1, at: GOLDEN.at })
     expect(parsePublicKey(stored('texts')['coordinatorKey'] ?? '')).toEqual(GOLDEN.coordinator.publicKey)

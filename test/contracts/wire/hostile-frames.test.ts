@@ -140,7 +140,7 @@ const FIRST_FRAMES: readonly (readonly [
 ]
 
 describe('invalid frames from an authenticated host', () => {
-  it.each(FIRST_FRAMES)('closes the session: %s', async (name, make, close) => {
+  it.each(FIRST_FRAMES)('the coordinator closes the session on an invalid frame: %s', async (name, make, close) => {
     const session = await openRawSession(coordinator)
     session.send(make(session))
     expect(await session.raw.closed).toBe(close)
@@ -148,7 +148,7 @@ describe('invalid frames from an authenticated host', () => {
     await expectUnharmed()
   })
 
-  it('closes the session on a text message', async () => {
+  it('the coordinator closes the session on a WebSocket text message', async () => {
     const session = await openRawSession(coordinator)
     session.raw.write(rawFrame(session.channel.seal(noteFrame()), { opcode: 1 }))
     expect([4400, 1007]).toContain(await session.raw.closed)
@@ -158,7 +158,7 @@ describe('invalid frames from an authenticated host', () => {
     await expectUnharmed()
   })
 
-  it('closes the session on a frame signed by another enrolled host', async () => {
+  it('the coordinator closes the session on a frame signed by another enrolled host', async () => {
     const session = await openRawSession(coordinator)
     const other = await openRawSession(coordinator)
     const forged = createFrameChannel({
@@ -173,7 +173,7 @@ describe('invalid frames from an authenticated host', () => {
     await expectUnharmed()
   })
 
-  it("closes the session when the coordinator's own frame is reflected back", async () => {
+  it("the coordinator closes the session when a host sends the coordinator's own frame back", async () => {
     const session = await openRawSession(coordinator)
     session.send(
       session.channel.seal({
@@ -187,7 +187,7 @@ describe('invalid frames from an authenticated host', () => {
     await expectUnharmed()
   })
 
-  it('closes the connection on a second HELLO, before or after ACCEPT', async () => {
+  it('the coordinator closes the connection on a second HELLO, before or after it sent ACCEPT', async () => {
     const early = await startRawHandshake(coordinator)
     early.raw.write(Buffer.concat([rawFrame(early.hello), rawFrame(early.hello)]))
     expect(await early.raw.closed).toBe(4400)
@@ -199,7 +199,7 @@ describe('invalid frames from an authenticated host', () => {
 })
 
 describe('invalid handshakes from an unauthenticated peer', () => {
-  it('rejects a frame sent before HELLO', async () => {
+  it("the coordinator rejects a frame sent before the handshake's HELLO", async () => {
     const session = await openRawSession(coordinator)
     const { raw } = await startRawHandshake(coordinator)
     raw.write(rawFrame(session.channel.seal(noteFrame())))
@@ -208,7 +208,7 @@ describe('invalid handshakes from an unauthenticated peer', () => {
     await expectUnharmed()
   })
 
-  it("rejects a HELLO with another connection's nonce", async () => {
+  it("the coordinator rejects a HELLO with another connection's nonce", async () => {
     const first = await startRawHandshake(coordinator)
     const second = await startRawHandshake(coordinator, first.host)
     second.raw.write(rawFrame(first.hello))
@@ -217,7 +217,7 @@ describe('invalid handshakes from an unauthenticated peer', () => {
     await expectUnharmed()
   })
 
-  it('rejects a HELLO whose version list was modified in transit', async () => {
+  it('the coordinator rejects a HELLO whose version list was modified in transit', async () => {
     const { raw, hello } = await startRawHandshake(coordinator)
     const text = Buffer.from(hello).toString('latin1').replace('"versions":[1]', '"versions":[ ]')
     raw.write(rawFrame(Buffer.from(text, 'latin1')))
@@ -229,14 +229,14 @@ describe('invalid handshakes from an unauthenticated peer', () => {
     ['the identity as node key', HELLO_OFFSETS.nodePub, `01${'00'.repeat(31)}`],
     ['a node key that is not canonical', HELLO_OFFSETS.nodePub, `f0${'ff'.repeat(30)}7f`],
     ['a low-order seal key', HELLO_OFFSETS.sealPub, '00'.repeat(32)],
-  ])('rejects a HELLO with %s', async (_name, offset, hex) => {
+  ])('the coordinator rejects a handshake HELLO with %s', async (_name, offset, hex) => {
     const { raw, hello } = await startRawHandshake(coordinator)
     raw.write(rawFrame(at(offset, [...Buffer.from(hex, 'hex')])(hello)))
     expect(await raw.closed).toBe(4403)
     await expectUnharmed()
   })
 
-  it('rejects a ping sent instead of HELLO', async () => {
+  it("the coordinator rejects a ping sent instead of the handshake's HELLO", async () => {
     const { raw } = await startRawHandshake(coordinator)
     raw.write(rawFrame(new Uint8Array(), { opcode: 9 }))
     expect(await raw.closed).toBe(4400)
@@ -245,7 +245,7 @@ describe('invalid handshakes from an unauthenticated peer', () => {
 })
 
 describe('replay of a recorded session', () => {
-  it('rejects the full replay, and single frames replayed into a new session of the same or another host', async () => {
+  it('the coordinator rejects a replayed session, and its frames replayed into any new session', async () => {
     const recorded = await openRawSession(coordinator)
     const frames = [recorded.channel.seal(noteFrame('a')), recorded.channel.seal(noteFrame('b'))]
     for (const frame of frames) recorded.send(frame)
@@ -267,7 +267,7 @@ describe('replay of a recorded session', () => {
   })
 })
 
-it('a frame signature covers the exact bytes of direction, session ID, head, header and body', () => {
+it("a frame's signed input is the direction label, a NUL, the session ID and the frame's bytes", () => {
   const input = signedInput(SIGNATURE_DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
   expect(Buffer.from(input).toString('latin1')).toBe(`drover1 frame a2c\0${'\0'.repeat(32)}DRV1`)
   expect(toBase64Url(createHash('sha256').update(input).digest())).toHaveLength(43)

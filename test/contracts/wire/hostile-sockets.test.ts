@@ -51,14 +51,14 @@ const BROKEN: readonly (readonly [name: string, bytes: Uint8Array, codes: readon
 ]
 
 describe('WebSocket protocol violations', () => {
-  it.each(BROKEN)('closes the connection: %s', async (_name, bytes, codes) => {
+  it.each(BROKEN)('the coordinator closes the connection on a WebSocket protocol violation: %s', async (_name, bytes, codes) => {
     const session = await openRawSession(coordinator)
     session.raw.write(bytes)
     expect(codes).toContain(await session.raw.closed)
     await expectUnharmed()
   })
 
-  it('closes early, with bounded memory, on nine fragments or an endless stream of one-byte fragments', async () => {
+  it('the coordinator closes, with bounded memory, on a message of nine or of 131,000 tiny fragments', async () => {
     const nine = await openRawSession(coordinator)
     nine.raw.write(
       Buffer.concat([
@@ -76,7 +76,7 @@ describe('WebSocket protocol violations', () => {
     await expectUnharmed()
   })
 
-  it('never negotiates compression', async () => {
+  it('the coordinator never negotiates WebSocket compression', async () => {
     const offer = upgradeRequest((lines) => [
       ...lines,
       'Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits',
@@ -88,7 +88,7 @@ describe('WebSocket protocol violations', () => {
     raw.socket.destroy()
   })
 
-  it('closes the connection on a flood of 1,000 pings', async () => {
+  it('the coordinator closes the connection on a flood of 1,000 pings', async () => {
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(noteFrame('open')))
     await eventually('open', () =>
@@ -147,19 +147,19 @@ const UPGRADES: readonly (readonly [name: string, change: (lines: string[]) => s
   ]
 
 describe('WebSocket upgrade request', () => {
-  it.each(UPGRADES)('refuses an upgrade %s', async (_name, change, status) => {
+  it.each(UPGRADES)('the coordinator refuses a WebSocket upgrade %s', async (_name, change, status) => {
     const raw = await openRawSocket(coordinator.port, upgradeRequest(change))
     expect((await raw.answer).status).toBe(status)
     await raw.closed
     await expectUnharmed()
   })
 
-  it('refuses an upgrade that is followed by data before the response', async () => {
+  it('the coordinator refuses a WebSocket upgrade if the client sends data before the response', async () => {
     const raw = await openRawSocket(coordinator.port, `${upgradeRequest()}early`)
     expect((await raw.answer).status).toBe(400)
   })
 
-  it('times out an upgrade whose headers arrive byte by byte', async () => {
+  it('the coordinator times out a WebSocket upgrade whose headers arrive byte by byte', async () => {
     const raw = await openRawSocket(coordinator.port, 'GET /agent/v1 HTTP/1.1\r\n')
     const drip = setInterval(() => raw.write('x'), 40)
     expect((await raw.answer).status).toBe(408)

@@ -15,14 +15,14 @@ const times = { ...HUB_POLICY.times, check: 10 }
 const slow = { perSecond: 0.001, burst: 0 }
 
 describe('connection timeouts', () => {
-  it('closes a connection that sends no HELLO', async () => {
+  it('the coordinator closes a connection that sends no handshake HELLO in time', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, hello: 40 } } })
     const raw = await openRawSocket(coordinator.port)
     expect(await raw.closed).toBe(4408)
     expect(coordinator.turnedAway).toMatchObject([{ close: 4408, code: null }])
   })
 
-  it('closes a connection that sends no frame after ACCEPT, without ever opening a session', async () => {
+  it('the coordinator closes a connection that sends nothing after the handshake, and opens no session', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, firstFrame: 40 } } })
     const session = await openRawSession(coordinator)
     expect(coordinator.hub.sessions()).toEqual([])
@@ -30,7 +30,7 @@ describe('connection timeouts', () => {
     expect(coordinator.opened).toEqual([])
   })
 
-  it('closes a session that goes silent and answers no pings', async () => {
+  it('the coordinator closes a session whose host sends nothing and answers no pings', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, dead: 60 } } })
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(noteFrame()))
@@ -41,7 +41,7 @@ describe('connection timeouts', () => {
 })
 
 describe('limits on unauthenticated peers', () => {
-  it('allows eight sockets per address, more if the address has a session, and frees slots on close', async () => {
+  it('the coordinator allows eight open sockets per address, and more once the address has a session', async () => {
     const coordinator = await running.coordinator()
     const eight = await Promise.all(Array.from({ length: 8 }, async () => openRawSocket(coordinator.port)))
     await Promise.all(eight.map(async ({ answer }) => answer))
@@ -59,7 +59,7 @@ describe('limits on unauthenticated peers', () => {
     for (const { socket } of twelve) socket.destroy()
   })
 
-  it('limits the bytes received before HELLO, even within an unfinished message', async () => {
+  it('the coordinator drops a connection that sends too many bytes before its handshake HELLO', async () => {
     const coordinator = await running.coordinator()
     const raw = await openRawSocket(coordinator.port)
     await raw.next()
@@ -68,7 +68,7 @@ describe('limits on unauthenticated peers', () => {
     expect(coordinator.turnedAway).toEqual([])
   })
 
-  it('rate-limits signature checks per address and globally', async () => {
+  it('the coordinator rate-limits handshake signature checks per address and globally', async () => {
     for (const signatures of [
       { perAddress: { ...slow, burst: 2 }, all: { ...slow, burst: 9 } },
       { perAddress: { ...slow, burst: 9 }, all: { ...slow, burst: 2 } },
@@ -85,7 +85,7 @@ describe('limits on unauthenticated peers', () => {
     }
   })
 
-  it('refuses a host as busy at the session limit, without consuming its join token', async () => {
+  it('at its session limit, the coordinator refuses a host as busy without consuming its join token', async () => {
     const coordinator = await running.coordinator({ policy: { maxSessions: 1 } })
     await running.openHost(coordinator)
     const second = running.host(coordinator)
@@ -96,7 +96,7 @@ describe('limits on unauthenticated peers', () => {
 })
 
 describe('per-host limits', () => {
-  it('closes a session that exceeds the rate limit for frames or pings', async () => {
+  it('the coordinator closes a session that exceeds the rate limit for frames or pings', async () => {
     const perNode = { ...HUB_POLICY.perNode, frames: { ...slow, burst: 20 } }
     const coordinator = await running.coordinator({ policy: { perNode } })
     for (const flood of ['frames', 'pings']) {
@@ -110,7 +110,7 @@ describe('per-host limits', () => {
     }
   })
 
-  it('drops, counts and acknowledges logs over the rate limit, and keeps the session open', async () => {
+  it('log messages over the rate limit are dropped, counted and acknowledged, and the session stays open', async () => {
     const perNode = { ...HUB_POLICY.perNode, logBytes: { ...slow, burst: 100 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { logs: 'log' } } })
     const linked = await running.openHost(coordinator)
@@ -121,7 +121,7 @@ describe('per-host limits', () => {
     expect(coordinator.hub.session(linked.host.nodeId)?.droppedLogs()).toBe(2)
   })
 
-  it('closes a session that sends too many inventories', async () => {
+  it('the coordinator closes a session that sends too many inventory reports', async () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 2 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { note: 'inventory' } } })
     const session = await openRawSession(coordinator)
@@ -130,7 +130,7 @@ describe('per-host limits', () => {
     expect(coordinator.received.length).toBeLessThanOrEqual(2)
   })
 
-  it("doesn't count a requested inventory against the limit", async () => {
+  it("an inventory report that the coordinator requested doesn't count against the rate limit", async () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 1 } }
     const coordinator = await running.coordinator({
       policy: { perNode, classes: { note: 'inventory' }, inventoryRequestTypes: new Set(['ping']) },
@@ -145,7 +145,7 @@ describe('per-host limits', () => {
     expect(await session.raw.closed).toBe(4429)
   })
 
-  it('closes a session whose send queue overflows because the host stops reading', async () => {
+  it('the coordinator closes a session whose send queue overflows because the host stops reading', async () => {
     const coordinator = await running.coordinator({ policy: { sendQueueBytes: 500_000 } })
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(noteFrame()))

@@ -225,7 +225,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('the planner sees all nodes, and a change to one node propagates', async () => {
+  it('the planner sees all 1,200 Nodes that a server reports, and then one of them becoming NotReady', async () => {
     forward()
     await startAgent()
     await waitForCounts({ ready: NODE_COUNT })
@@ -235,7 +235,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     expect(half.opened.length).toBe(1)
   })
 
-  it("sends the node list when the session opens, and doesn't resend it while unchanged, however often facts are polled", async () => {
+  it("the Drover agent sends the Node list when it connects, and doesn't resend an unchanged list", async () => {
     forward()
     await startAgent()
     await waitForCounts({ ready: NODE_COUNT })
@@ -246,7 +246,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
 
-  it('ignores a partial node list when the session drops between two parts, until all parts are resent', async () => {
+  it('the coordinator ignores a multi-part Node list cut off by a disconnect until it is resent', async () => {
     forward()
     const store = half.onMessage.store
     let left = 2

@@ -17,7 +17,7 @@ const loadedBy = (then: string): number =>
     }),
   )
 
-it("the agent's link module doesn't load tweetnacl until sealing is first used", () => {
+it("the Drover agent's connection module doesn't load tweetnacl until encryption is first used", () => {
   const seal = `const { encryptAtRest } = await import('@drover/protocol/node'); await encryptAtRest(new Uint8Array(1), 'row', new Uint8Array(32));`
   expect(loadedBy('')).toBe(0)
   expect(loadedBy(seal)).toBe(1)

@@ -100,7 +100,7 @@ const acceptBy =
     )
 
 describe('an impostor coordinator', () => {
-  it("receives no data if its TLS key doesn't match the pin", async () => {
+  it("a host sends no data to a coordinator whose TLS key doesn't match the pin", async () => {
     const rogue = await started(startRecordingTlsServer(other))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({
@@ -119,7 +119,7 @@ describe('an impostor coordinator', () => {
     await trustingHost.link.close()
   })
 
-  it('is refused if it has the right TLS key but another signing key, and the pinned key is unchanged', async () => {
+  it('a host refuses a coordinator with the right TLS key but another signing key', async () => {
     const rogue = await started(startImpostor(certificate, answering(rogueKey, acceptBy(rogueKey))))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'coordinator-key-mismatch' } })
@@ -131,7 +131,7 @@ describe('an impostor coordinator', () => {
     expect(linked.store.accepted).toBeNull()
   })
 
-  it("can't convince a host that it was revoked", async () => {
+  it("a host doesn't believe a \"revoked\" reply from an impostor coordinator, and retries soon", async () => {
     const refuse = (_socket: WebSocket, transcript: Uint8Array): Uint8Array =>
       encodeRefuse(
         { code: 'revoked', retryAfterMs: 0, transcriptHash: toBase64Url(transcript) },
@@ -145,14 +145,14 @@ describe('an impostor coordinator', () => {
     expect(waits[0]).toBeLessThanOrEqual(60_000)
   })
 
-  it('receives no data if it only supports TLS 1.2', async () => {
+  it('a host sends no data to a coordinator that only supports TLS 1.2', async () => {
     const rogue = await started(startRecordingTlsServer(certificate, 'TLSv1.2'))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'unreachable' } })
     expect(rogue.applySuccession).toEqual([])
   })
 
-  it('is never dialled at a non-HTTPS URL', async () => {
+  it("a host never connects to a coordinator URL that isn't HTTPS", async () => {
     const linked = hostAt('http://127.0.0.1:1')
     expect(await firstWait(linked)).toMatchObject({
       cause: { code: 'unreachable', detail: "isn't an https URL" },
@@ -247,7 +247,7 @@ describe('invalid frames from the coordinator', () => {
       },
     ],
   ] as readonly (readonly [string, number, (socket: WebSocket, channel: Channel) => void])[])(
-    'the host closes the session on: %s',
+    'the host closes the session when the coordinator sends %s',
     async (_name, code, speak) => {
       const host = createTestHost()
       const closed: number[] = []

@@ -14,7 +14,7 @@ afterEach(running.stopAll)
 const ID = '11111111-1111-4111-8111-111111111111'
 
 describe('an agent session', () => {
-  it('opens with a join token, stores the ACCEPT data, and carries messages both ways', async () => {
+  it('a host connects with a join token, stores its enrolment, and exchanges messages both ways', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     const { nodeId } = linked.host
@@ -64,7 +64,7 @@ describe('an agent session', () => {
     await sending
   })
 
-  it('send rejects if the link closes before the acknowledgement, or is already closed', async () => {
+  it('`link.send` rejects if the connection closes before the acknowledgement, or is already closed', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     coordinator.gate.wait = async () => new Promise(() => undefined)
@@ -101,7 +101,7 @@ describe('batched reads for idle hosts', () => {
     policy: { times: { ...HUB_POLICY.times, idle: -1, batch: round } },
   })
 
-  it("delivers and acknowledges an idle host's messages in order", async () => {
+  it("the coordinator delivers and acknowledges an idle host's batched messages in order", async () => {
     const coordinator = await running.coordinator(quietWithin(20))
     const linked = await running.openHost(coordinator)
     for (const body of ['one', 'two']) await linked.link.send('note', body, { ack: true })
@@ -117,7 +117,7 @@ describe('batched reads for idle hosts', () => {
     ])
   })
 
-  it('delivers all frames of a host that disconnects before the next batch', async () => {
+  it('the coordinator delivers all frames of a host that disconnects before the next batched read', async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     for (const body of ['one', 'two']) session.send(session.channel.seal(noteFrame(body)))
@@ -126,7 +126,7 @@ describe('batched reads for idle hosts', () => {
     expect(coordinator.received.map(({ body }) => body)).toEqual(['one', 'two'])
   })
 
-  it('drops buffered frames once the coordinator has closed the session', async () => {
+  it("the coordinator drops a host's buffered frames once it has closed the session", async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     // The first eight frames are read immediately and open the session. The ninth waits for the next batch.
@@ -140,7 +140,7 @@ describe('batched reads for idle hosts', () => {
 })
 
 describe('host reconnection', () => {
-  it('reconnects with its enrolment record, without a token, after a coordinator restart', async () => {
+  it('after a coordinator restart, a host reconnects with its enrolment record and no join token', async () => {
     const first = await running.coordinator()
     const linked = await running.openHost(first)
     await first.stop()
@@ -151,7 +151,7 @@ describe('host reconnection', () => {
     expect(registry.asked.enrol).toBe(1)
   })
 
-  it('reconnects to a coordinator that was restored from before its enrolment', async () => {
+  it('a host reconnects to a coordinator that was restored to a time before the host enrolled', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     coordinator.registry.forget(linked.host.nodeId)
@@ -164,7 +164,7 @@ describe('host reconnection', () => {
     })
   })
 
-  it("tries the next address when one doesn't answer, and prefers addresses from ACCEPT over those from the join command", async () => {
+  it('a host falls back to the next coordinator URL, then prefers the URLs from the handshake', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator, { urls: ['https://127.0.0.1:1', coordinator.url] })
     const tried = linked.states.flatMap((state) => (state.kind === 'connecting' ? [state.url] : []))
@@ -217,7 +217,7 @@ describe('host reconnection', () => {
     expect(coordinator.registry.enrolled.size).toBe(1)
   })
 
-  it('a host whose token is refused reports token-refused and stores nothing', async () => {
+  it('a host whose join token is refused reports token-refused and stores nothing', async () => {
     const coordinator = await running.coordinator()
     const token = coordinator.registry.token(0)
     const linked = running.host(coordinator, { token })
@@ -228,7 +228,7 @@ describe('host reconnection', () => {
 })
 
 describe('two connections from one host', () => {
-  it('closes the older with 4409 once the newer is authenticated, and reports the duplicate', async () => {
+  it('when a host connects twice, the coordinator closes the older session and reports a duplicate', async () => {
     const coordinator = await running.coordinator()
     const host = createTestHost()
     const older = await openRawSession(coordinator, host)
@@ -247,7 +247,7 @@ describe('two connections from one host', () => {
     newer.raw.socket.destroy()
   })
 
-  it("a connection that sends nothing after ACCEPT doesn't displace the open session", async () => {
+  it("a host's second connection doesn't replace its open session until it sends a frame", async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     const silent = await openRawSession(coordinator, linked.host)

@@ -34,7 +34,7 @@ const clientFor = (member: GatewayState) =>
   })
 
 describe('simulated etcd gateway', () => {
-  it('formats members like k3s v1.36, with string IDs and no empty or false fields', () => {
+  it('the etcd model lists members as k3s v1.36 does, with string IDs and no empty or false fields', () => {
     const answer = handleGatewayRequest(STATE, '/v3/cluster/member/list', '{}')
     expect(JSON.parse(answer?.body ?? '')).toEqual({
       header: { member_id: first.id },
@@ -50,7 +50,7 @@ describe('simulated etcd gateway', () => {
     })
   })
 
-  it('a voter answers everything, a learner only status and local reads, and a leaderless member reports no leader', async () => {
+  it('the etcd model limits the reads that learners, leaderless members and removed members answer', async () => {
     const readAll = async (member: GatewayState): Promise<readonly unknown[]> => {
       const etcd = clientFor(member)
       return [
@@ -67,7 +67,7 @@ describe('simulated etcd gateway', () => {
     expect(await readAll({ ...STATE, id: '3' })).toEqual([null, true, null, null, null])
   })
 
-  it("counts keys at a revision, and returns a key's creation revision", async () => {
+  it("the etcd model counts keys at a revision, and returns a key's creation revision", async () => {
     const etcd = clientFor(STATE)
     expect([await etcd.count('/registry/', 0), await etcd.count('/registry/', 2)]).toEqual([2, 1])
     expect([await etcd.createRevision('/registry/b'), await etcd.createRevision('/registry/c')]).toEqual([
@@ -76,7 +76,7 @@ describe('simulated etcd gateway', () => {
     ])
   })
 
-  it('responds to a membership change with the new member list or the refusal', () => {
+  it('the etcd model answers a membership change with the new member list or an etcd error', () => {
     expect(memberChangeResponse([first])).toMatchObject({ status: 200 })
     expect(memberChangeResponse(ETCD_REFUSALS.notInSync)).toEqual({
       status: 400,

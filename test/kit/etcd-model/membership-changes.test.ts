@@ -34,7 +34,7 @@ describe('checkAddLearner', () => {
       [voter('1'), voter('2', JUST_RECONNECTED)],
       ETCD_REFUSALS.unhealthy,
     ],
-  ])('a new learner %s', (_what, members, refusal) => {
+  ])('adding an etcd learner %s', (_what, members, refusal) => {
     expect(checkAddLearner(members)).toBe(refusal)
   })
 })
@@ -54,7 +54,7 @@ describe('checkPromoteLearner', () => {
       [voter('1'), voter('3', { name: '' }), voter('4', { name: '' }), learner('2')],
       ETCD_REFUSALS.tooFewStarted,
     ],
-  ])('a promotion %s', (_what, members, refusal) => {
+  ])('promoting an etcd member %s', (_what, members, refusal) => {
     expect(checkPromoteLearner(members, '2')).toBe(refusal)
   })
 })
@@ -75,7 +75,7 @@ describe('checkRemoveMember', () => {
     ],
     ['is refused for the last member', [voter('2')], ETCD_REFUSALS.tooFewStarted],
     ['is refused for an unknown member', [voter('1')], ETCD_REFUSALS.noMember],
-  ])('removal %s', (_what, members, refusal) => {
+  ])('removing an etcd member %s', (_what, members, refusal) => {
     expect(checkRemoveMember(members, '2')).toBe(refusal)
   })
 })

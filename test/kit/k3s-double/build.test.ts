@@ -35,7 +35,7 @@ describe('k3s stand-in binary', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('is executable and builds reproducibly', async () => {
+  it('the fake k3s binary is executable and builds reproducibly', async () => {
     expect(statSync(file).mode & 0o777).toBe(0o755)
     const again = await buildK3sStandIn(join(folder, 'again'), { version, node: process.execPath })
     expect(again).toEqual({
@@ -47,7 +47,7 @@ describe('k3s stand-in binary', () => {
     )
   })
 
-  it('prints its version in the k3s format', () => {
+  it('the fake k3s prints its version in the format of real k3s', () => {
     expect(run('--version').out).toMatch(/^k3s version v1\.36\.2\+k3s1 \(af977adf\)\ngo version go1\.\S+\n$/)
   })
 
@@ -65,7 +65,7 @@ describe('k3s stand-in binary', () => {
     })
   })
 
-  it('exits with code 3 for an unknown command', () => {
+  it('the fake k3s exits with code 3 for an unknown command', () => {
     expect(run('nosuch')).toEqual({ code: 3, out: '', err: "No help topic for 'nosuch'\n" })
   })
 })

@@ -12,7 +12,7 @@ const newFolder = (): string => {
 
 const at = '2026-11-21T09:00:00.000Z'
 
-it('reads back appended events in order', () => {
+it('readLedger returns the appended events in order', () => {
   const file = join(newFolder(), 'deep', 'ledger.jsonl')
   appendLedger(file, { at, node: 'a', event: 'start', role: 'server', pid: 7 })
   appendLedger(file, { at, node: 'a', event: 'initialised', caHash: 'ff', datastore: 'sqlite' })
@@ -22,14 +22,14 @@ it('reads back appended events in order', () => {
   ])
 })
 
-it('ignores an incomplete last line, but throws on other invalid lines', () => {
+it('parseLedger ignores an incomplete last line, but throws on other invalid lines', () => {
   const line = JSON.stringify({ at, node: 'a', event: 'ready', role: 'agent' })
   expect(parseLedger(`${line}\n{"at":"2026`)).toHaveLength(1)
   expect(() => parseLedger(`{"at":"2026\n${line}\n`)).toThrow(/JSON/)
   expect(() => parseLedger('{"at":"x","event":"made-up"}\n')).toThrow('ledger line 1 is not an event')
 })
 
-it('treats a missing file as an empty ledger, but throws on other read errors', () => {
+it('readLedger returns no events for a missing file, but throws on other read errors', () => {
   const folder = newFolder()
   expect(readLedger(join(folder, 'none'))).toEqual([])
   expect(() => readLedger(folder)).toThrow(/EISDIR/)

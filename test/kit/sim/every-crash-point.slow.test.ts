@@ -39,13 +39,13 @@ describe.each([
   ['rotate', 5, 20],
   ['adopt', 5, 20],
   ['one-replaced', 5, 20],
-] as const)('crashes in story %s', (story, records, commits) => {
+] as const)('crashes in scenario %s', (story, records, commits) => {
   const hosts = (story === 'one-replaced' ? ['s1', 's4'] : ['s1', 's2', 's3', 'w1']).flatMap((name) => [
     [name, 'process'] as const,
     [name, 'power'] as const,
   ])
   it.each(hosts)(
-    'converges when host %s loses its %s before or after any journal record',
+    'the cluster reaches its spec when host %s loses its %s before or after any journal write',
     async (name, what) => {
       const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, (left) =>
         crashAtAppend(name, { left, what }),
@@ -55,7 +55,7 @@ describe.each([
     },
   )
 
-  it('converges when the coordinator is killed before or after any commit', async () => {
+  it('the cluster reaches its spec when the coordinator is killed before or after any database commit', async () => {
     const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, crashAtCommit)
     expect(failures).toEqual([])
     expect(crashPoints).toBeGreaterThan(commits)

@@ -12,7 +12,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
 describe('random faults with one permanently lost host', () => {
-  it.each(Object.keys(SIM_STORIES))('story %s violates no invariant', async (name) => {
+  it.each(Object.keys(SIM_STORIES))('simulated scenario %s violates no invariant under random faults with one host permanently lost', async (name) => {
     const options = { template: fixture.template, name, disturb: RANDOM_FAULTS_WITH_LOST_HOST }
     expect(await runShard(options, 0, 'gone')).toEqual([])
   })

@@ -34,7 +34,7 @@ describe('random faults', () => {
     ]),
   )
   it.each(shards)(
-    'story %s violates no invariant for the batch of seeds starting at %i',
+    'simulated scenario %s violates no invariant under random faults, for the seeds from %i',
     async (name, first) => {
       const options = { template: fixture.template, name, disturb: RANDOM_FAULTS }
       expect(await runShard(options, first, 'dice')).toEqual([])

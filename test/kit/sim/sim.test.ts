@@ -32,7 +32,7 @@ const runNamed = async (name: string, seed: number, disturb?: Disturbance): Prom
 const replayCommand = (name: string, seed: number): string =>
   `replay with: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
-it('a story is deterministic for a seed, and needs no operator attention without faults', async () => {
+it('a fault-free simulation gives the same trace for the same seed and needs no operator attention', async () => {
   const [one, two] = [await runNamed('three', 3), await runNamed('three', 3)]
   expect([one.faults, one.asked]).toEqual([[], []])
   expect(one.trace).toEqual(two.trace)
@@ -58,7 +58,7 @@ describe('random faults', () => {
     // With this seed, the worker is partitioned before it has reported its inventory.
     ['one', 20] as [string, number],
   ]
-  it.each(seeds)('story %s converges to the spec with seed %i', async (name, seed) => {
+  it.each(seeds)('in simulated scenario %s, the cluster reaches its spec despite random faults (seed %i)', async (name, seed) => {
     const { faults } = await runNamed(name, seed, RANDOM_FAULTS)
     expect({ faults, again: replayCommand(name, seed) }).toEqual({
       faults: [],
@@ -74,13 +74,13 @@ describe('crashes during a run', () => {
     ['s1', 'power', 30],
     ['s2', 'power', 24],
     ['w1', 'power', 26],
-  ] as const)('converges when host %s loses its %s at journal hook call %i', async (name, what, left) => {
+  ] as const)('the cluster reaches its spec when host %s loses its %s at journal crash point %i', async (name, what, left) => {
     const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtAppend(name, { left, what }))
     expect([faults, hasCrashed]).toEqual([[], true])
   })
 
   it.each(['initialise', 'move', 'add', 'promote'] as const)(
-    'converges when a server loses power just after the %s event',
+    'the cluster reaches its spec when a server loses power just after the etcd "%s" event',
     async (what) => {
       const { faults } = await runNamed(
         what === 'initialise' ? 'one-to-three' : 'sqlite-to-three',
@@ -91,7 +91,7 @@ describe('crashes during a run', () => {
     },
   )
 
-  it.each([30, 80])('converges when the coordinator is killed at commit hook call %i', async (left) => {
+  it.each([30, 80])('the cluster reaches its spec when the coordinator is killed at commit crash point %i', async (left) => {
     const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtCommit(left))
     expect([faults, hasCrashed]).toEqual([[], true])
   })
@@ -105,7 +105,7 @@ describe('a permanently lost host', () => {
     // With this seed, an agent is lost before it is adopted.
     ['adopt', 30],
   ] as const)(
-    "doesn't affect other hosts, and the cluster can still be deleted (story %s, seed %i)",
+    "a permanently lost host harms no other host and doesn't block deletion (scenario %s, seed %i)",
     async (name, seed) => {
       const { faults } = await runNamed(name, seed, RANDOM_FAULTS_WITH_LOST_HOST)
       expect({ faults, again: `${replayCommand(name, seed)} gone` }).toEqual({
@@ -115,13 +115,13 @@ describe('a permanently lost host', () => {
     },
   )
 
-  it("doesn't block backups when it is lost during an upload", async () => {
+  it('backups continue after a host is permanently lost in the middle of an upload', async () => {
     const { faults, trace } = await runNamed('rotate', 0, powerCutAfter('upload', 100, true))
     expect(faults).toEqual([])
     expect(trace.join('\n')).toMatch(/never comes back[^]*has uploaded a snapshot/)
   })
 
-  it('is removed from etcd when it is lost as a learner, and the next server joins', async () => {
+  it('a server that is permanently lost as an etcd learner is removed, and the next server joins', async () => {
     const { faults, trace, asked } = await runNamed('three-and-one', 0, powerCutAfter('add', 100, true))
     expect(faults).toEqual([])
     const [, removed, votes] = /s2 is removed([^]*)etcd: (s3 votes)/.exec(trace.join('\n')) ?? []
@@ -133,7 +133,7 @@ describe('a permanently lost host', () => {
 })
 
 describe('restore from a snapshot', () => {
-  it('never runs the old and the restored cluster at once while the other servers are partitioned from the coordinator', async () => {
+  it("a restore never runs the old and new cluster at once while two servers can't reach the coordinator", async () => {
     const { faults, asked, seconds } = await runNamed(
       'three-back',
       0,

@@ -11,6 +11,6 @@ it.each([
     'time="2026-11-21T09:38:21Z" level=info msg=Starting logger=k3s version=v1.36.2+k3s1\n',
   ],
   ['a "b"\n', {}, 'time="2026-11-21T09:38:21Z" level=info msg="a \\"b\\"\\n"\n'],
-])('formats %j like logrus', (message, fields, line) => {
+])('formatLogLine formats the message %j as logrus does', (message, fields, line) => {
   expect(formatLogLine(at, 'info', { message, fields })).toBe(line)
 })

@@ -10,7 +10,7 @@ const newFile = (): string => {
   return join(folder, 's.json')
 }
 
-it('overrides only the settings that the file contains', () => {
+it('readSettings overrides only the defaults that the settings file names', () => {
   const file = newFile()
   const before = readSettings(file)
   writeFileSync(file, '{"apiMs":1,"dieAt":"before-ready"}')
@@ -21,7 +21,7 @@ it.each([
   ['{"apims":1}', 'unknown setting apims'],
   ['{"apiMs":"1"}', 'apiMs must be a number'],
   ['{"dieAt":"never"}', 'dieAt must be one of'],
-])('rejects the settings file %s', (text, message) => {
+])('readSettings rejects the invalid settings file %s', (text, message) => {
   const file = newFile()
   writeFileSync(file, text)
   expect(() => readSettings(file)).toThrow(message)

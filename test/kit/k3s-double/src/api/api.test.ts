@@ -11,13 +11,13 @@ it.each([
   ['/api/v1/namespaces/kube-system', '/registry/namespaces/kube-system'],
   ['/api/v1/namespaces/kube-system/secrets/x', '/registry/secrets/kube-system/x'],
   ['/apis/coordination.k8s.io/v1/namespaces/a/leases', '/registry/leases/a/'],
-])('stores API path %s under key %s', (path, key) => {
+])('the fake API server stores the object at %s under the datastore key %s', (path, key) => {
   const target = parseTarget(path)
   expect(target === undefined ? undefined : storeKey(target)).toBe(key)
 })
 
 it.each(['/api/v1/nosuch', '/api/v1/namespaces/a/nodes', '/apis/made/up'])(
-  '%s is not a known resource path',
+  'parseTarget returns undefined for the unknown resource path %s',
   (path) => {
     expect(parseTarget(path)).toBeUndefined()
   },
@@ -71,7 +71,7 @@ describe('object API', () => {
     return handleObjectRequest(objects, target, call)
   }
 
-  it('creates an object once, then reads, lists by label, patches and deletes it', async () => {
+  it('the fake API server creates an object once, then reads, lists by label, patches and deletes it', async () => {
     const made = await request('POST', '/api/v1/nodes', { metadata: { name: 'p1', labels: { a: '1' } } })
     expect([
       made.status,
@@ -91,7 +91,7 @@ describe('object API', () => {
     expect((await request('DELETE', '/api/v1/nodes/p1')).status).toBe(404)
   })
 
-  it('preserves the UID when an object is replaced', async () => {
+  it("the fake API server preserves an object's UID when the object is replaced", async () => {
     const uid = (reply: RouteResponse): string => /"uid":"([^"]+)"/.exec(reply.body)?.[1] ?? ''
     const made = await request('POST', '/api/v1/nodes', { metadata: { name: 'p2' } })
     expect(uid(await request('PUT', '/api/v1/nodes/p2', { metadata: { name: 'p2', uid: 'forged' } }))).toBe(

@@ -21,12 +21,12 @@ const rotate = (...options: readonly string[]): number | Promise<number> =>
     out: () => {},
   })
 
-it("moves a node's certificates away and leaves its CAs", () => {
+it("`certificate rotate` moves a node's certificates away and leaves its CAs", () => {
   expect(rotate('--service', 'kubelet', '--service', 'kube-proxy')).toBe(0)
   expect(readdirSync(agent()).filter((name) => name.endsWith('.crt'))).toEqual(['client-ca.crt'])
 })
 
-it('rejects a comma-separated list of services, like k3s', () => {
+it('`certificate rotate` rejects a comma-separated list of services, as real k3s does', () => {
   expect(() => rotate('--service', 'kubelet,kube-proxy')).toThrow(
     'service kubelet,kube-proxy is not recognized',
   )

@@ -30,7 +30,7 @@ function createFixture(): Fixture {
 }
 
 describe('k3s config files', () => {
-  it('are merged in name order: the last value wins, and + appends', () => {
+  it('k3s config files are merged in name order: the last value wins, and `key+` appends', () => {
     const { put, read } = createFixture()
     put('config.yaml', 'node-name: a\nnode-label: [x=1]\n')
     put('config.yaml.d/20.yaml', 'node-name: c\nnode-label+: [y=2]\n')
@@ -92,7 +92,7 @@ describe('command line and environment', () => {
     expect(read(['--node-label', 'line=1']).all('node-label')).toEqual(['file=1', 'line=1'])
   })
 
-  it('parses short flags, --flag=value and switches, and rejects unknown flags', () => {
+  it('readOptions parses short flags, --flag=value and switches, and rejects unknown flags', () => {
     const { read } = createFixture()
     const options = read(['-s', 'https://a:6443', '--node-ip=10.0.0.1', '--cluster-init'])
     expect([options.one('server'), options.one('node-ip'), options.on('cluster-init')]).toEqual([
@@ -104,7 +104,7 @@ describe('command line and environment', () => {
     expect(() => read(['--node-name'])).toThrow('flag needs an argument: --node-name')
   })
 
-  it('masks secrets in the node-args output', () => {
+  it('secrets are masked in the arguments shown in the k3s.io/node-args annotation', () => {
     const { put, read } = createFixture()
     put('config.yaml', 'token: hush\nnode-ip: 10.0.0.1\n')
     expect(read(['--agent-token', 'hush']).shown).toEqual([

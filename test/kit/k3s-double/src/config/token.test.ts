@@ -3,7 +3,7 @@ import { caHashOf, formatToken, parseToken } from './token.ts'
 
 const hash = caHashOf('pem')
 
-it('parses short and secure tokens', () => {
+it('parseToken accepts a bare secret and the K10 format with a CA hash', () => {
   expect(parseToken('bare')).toEqual({ caHash: '', user: '', secret: 'bare' })
   const token = { caHash: hash, user: 'server', secret: 'a:b' }
   expect(parseToken(formatToken(token))).toEqual(token)
@@ -14,6 +14,6 @@ it.each([
   ['K10abc::server:x', 'invalid token CA hash length'],
   [`K10${hash}::server`, 'invalid token format'],
   [`K10${hash}::server:`, 'invalid token format'],
-])('rejects the malformed token %j', (text, message) => {
+])('parseToken rejects the malformed k3s token %j', (text, message) => {
   expect(() => parseToken(text)).toThrow(message)
 })

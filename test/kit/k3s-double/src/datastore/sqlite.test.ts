@@ -11,7 +11,7 @@ const newFolder = (): string => {
   return folder
 }
 
-it('persists the latest value of each key across a reopen, in WAL mode', async () => {
+it("the SQLite datastore uses WAL mode and keeps each key's latest value across a reopen", async () => {
   const folder = newFolder()
   const store = await openSqlite(folder, () => undefined)
   await store.put('/registry/a/1', 'one')

@@ -16,7 +16,7 @@ const optionsOf = (given: readonly string[]): K3sOptions => ({
   shown: [],
 })
 
-it('parses numbers and booleans in etcd-arg', () => {
+it('numbers and booleans in etcd-arg options are converted to typed etcd config values', () => {
   expect(etcdArguments(optionsOf(['heartbeat-interval=100', '--pre-vote=true', 'log-level=warn']))).toEqual({
     'heartbeat-interval': 100,
     'pre-vote': true,
@@ -24,7 +24,7 @@ it('parses numbers and booleans in etcd-arg', () => {
   })
 })
 
-it('writes a config with a stable member name, in which etcd-arg overrides the defaults', () => {
+it('the etcd config has a stable member name, and etcd-arg options override its defaults', () => {
   const root = mkdtempSync(join(tmpdir(), 'etcd-config-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   const paths = makePaths(root, '/var/lib/rancher/k3s')

@@ -16,13 +16,13 @@ const learner: ListedMember = {
   isLearner: true,
 }
 
-it('formats member IDs as bare numbers and omits empty or false fields', () => {
+it('the /db/info response has member IDs as bare numbers and omits empty or false fields', () => {
   expect(formatDbInfo([voter, learner])).toBe(
     '{"members":[{"ID":11757004636526054976,"name":"p1-56d8ffb8","peerURLs":["https://192.168.20.21:2380"],"clientURLs":["https://192.168.20.21:2379"]},' +
       '{"ID":8245645759233721186,"peerURLs":["https://192.168.20.23:2380"],"isLearner":true}]}\n',
   )
 })
 
-it('parses 64-bit member IDs without losing precision', () => {
+it('parseDbInfo reads 64-bit etcd member IDs without losing precision', () => {
   expect(parseDbInfo(formatDbInfo([voter, learner]))).toEqual([voter, learner])
 })

@@ -12,7 +12,7 @@ const record = (key: string, value: string, changed = 2): Buffer =>
     Buffer.from(value),
   ])
 
-it('finds all bootstrap records among other bytes, including a value longer than a page', () => {
+it('bootstrapRecords finds all records among other bytes, including a value longer than a page', () => {
   const long = 'salt:'.padEnd(9000, 'A')
   const bytes = Buffer.concat([
     Buffer.alloc(5000, 7),
@@ -26,7 +26,7 @@ it('finds all bootstrap records among other bytes, including a value longer than
   ])
 })
 
-it('treats a record without a value as empty', () => {
+it('a bootstrap record without a value is read as an empty string', () => {
   expect(
     bootstrapRecords(
       Buffer.concat([
@@ -38,7 +38,7 @@ it('treats a record without a value as empty', () => {
   ).toEqual([{ key: '/bootstrap/0123456789ab', value: '' }])
 })
 
-it('returns the newest record of a key first, regardless of its position', () => {
+it('bootstrapRecords returns the newest record of a key first, wherever it is in the file', () => {
   const key = '/bootstrap/0123456789ab'
   const bytes = Buffer.concat([record(key, 'old', 2), record(key, 'new', 9), record(key, 'between', 5)])
   expect(bootstrapRecords(bytes).map(({ value }) => value)).toEqual(['new', 'between', 'old'])

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { parseKubectlArgs } from './arguments.ts'
 import { formatAge, jsonPath, nodeTable, printJson, formatTable } from './print.ts'
 
-it('parses positional arguments, flags and switches', () => {
+it('parseKubectlArgs separates positional arguments, flags and switches', () => {
   const { words, flags } = parseKubectlArgs([
     'get',
     'nodes',
@@ -31,12 +31,12 @@ it.each([
   [3600, '60m'],
   [86_400, '24h'],
   [86_400 * 3, '3d'],
-])('formats an age of %i s as %s', (seconds, text) => {
+])('formatAge formats an age of %i s as %s', (seconds, text) => {
   const now = Date.parse('2026-11-21T00:00:00Z')
   expect(formatAge(new Date(now - seconds * 1000).toISOString(), now)).toBe(text)
 })
 
-it('sorts keys and joins jsonpath values', () => {
+it("kubectl's JSON output has sorted keys, and its jsonpath output joins multiple values", () => {
   expect(printJson({ b: 1, a: [{ d: 1, c: 2 }] })).toBe(
     '{\n    "a": [\n        {\n            "c": 2,\n            "d": 1\n        }\n    ],\n    "b": 1\n}\n',
   )
@@ -50,7 +50,7 @@ it('sorts keys and joins jsonpath values', () => {
   ).toBe('a\tp\nb\tr\n')
 })
 
-it('formats the Node table like kubectl', () => {
+it('the fake kubectl formats the Node table as the real one does', () => {
   const node = {
     metadata: {
       name: 'p1',

@@ -11,7 +11,7 @@ const options = (on: boolean): K3sOptions => ({
   shown: [],
 })
 
-it('reports each wrong sysctl value, but only with protect-kernel-defaults', () => {
+it('the kubelet reports each wrong sysctl value, but only with protect-kernel-defaults', () => {
   const right = new Map(KERNEL_DEFAULTS.map(([flag, wanted]) => [`/proc/sys/${flag}`, `${wanted}\n`]))
   const read = (file: string): string | undefined => (file.endsWith('/panic') ? '0\n' : right.get(file))
   expect(kernelDefaultErrors(options(true), read)).toEqual([
@@ -21,7 +21,7 @@ it('reports each wrong sysctl value, but only with protect-kernel-defaults', () 
   expect(kernelDefaultErrors(options(false), read)).toEqual([])
 })
 
-it('refuses node labels in the reserved Kubernetes namespaces', () => {
+it('the kubelet refuses node labels in the reserved Kubernetes namespaces', () => {
   expect(
     refusedLabels([
       'a=1',
@@ -37,7 +37,7 @@ it('refuses node labels in the reserved Kubernetes namespaces', () => {
   ])
 })
 
-it('finds the device of the default route with the lowest metric', () => {
+it('the default route with the lowest metric determines the default interface', () => {
   const head = 'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask'
   const row = (device: string, destination: string, metric: number): string =>
     `${device}\t${destination}\t0100000A\t0003\t0\t0\t${metric}\t${destination === '00000000' ? '00000000' : '00FFFFFF'}`
@@ -51,7 +51,7 @@ it('finds the device of the default route with the lowest metric', () => {
   expect(defaultDevice(head)).toBeUndefined()
 })
 
-it('parses labels and taints in the k3s syntax', () => {
+it('node-label and node-taint values are parsed in the k3s syntax', () => {
   expect(parseLabels(['a=b=c', 'd', ''])).toEqual({ a: 'b=c', d: '' })
   expect(parseTaints(['k=v:NoSchedule', 'k:NoExecute'])).toEqual([
     { key: 'k', value: 'v', effect: 'NoSchedule' },
