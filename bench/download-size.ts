@@ -54,8 +54,8 @@ const rowOf = async (
 }
 
 /**
- * Checks whether the cache holds a compressed Node.js for this architecture and compression. Entries are
- * keyed by the hash of the tar entry's body.
+ * Checks whether the cache holds a compressed Node.js binary for this architecture and compression. Cache
+ * files are named after the SHA-256 of the binary's tar entry body.
  */
 const isPacked = (arch: Arch, compression: (typeof COMPRESSIONS)[number]): boolean => {
   const { version } = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), arch)

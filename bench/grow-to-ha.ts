@@ -84,7 +84,7 @@ const measureDuring = async (
     mode: 'read',
   })
   try {
-    await until('a first answer', () => (probe.times.length > 0 ? true : null)) // a gap is measured between two responses
+    await until('a first answer', () => (probe.times.length > 0 ? true : null)) // Wait for a first response, because an API outage is measured as the gap between two responses.
     const startedAt = performance.now()
     await work()
     return {

@@ -54,7 +54,7 @@ const withOutdatedFirewall = (input: PlannerInput, isCommitted: boolean): Planne
     ),
   )
 
-/** The best and median times in milliseconds, after two warm-up rounds. */
+/** The best and median times in milliseconds, excluding two warm-up calls. */
 type Times = { readonly best: number; readonly median: number }
 
 const time = (rounds: number, work: () => unknown): Times => {

@@ -12,8 +12,8 @@ import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
 const HOSTS = 1_000
 /**
- * The hub treats a host as idle, and reads its messages in batches, once nothing has been sent to it for
- * `HUB_POLICY.times.quiet`.
+ * How long to wait before measuring idle cost. Once the coordinator has sent a host nothing for
+ * `HUB_POLICY.times.idle`, it treats the host as idle and reads its messages in batches.
  */
 const SETTLE_MS = HUB_POLICY.times.idle + 15_000
 const MINUTE_MS = 60_000

@@ -118,7 +118,8 @@ const measureDuring = async (
     const { admin, probe } = await probing
     const apiGap = longestGap(probe.times, Date.now()) / 1000
     probe.stop()
-    // Use the earliest reading from any server, because a server that has just joined responds late.
+    // Measure how long etcd had only two voters. Readings from all servers are merged by time, because a
+    // server that has just joined responds late.
     const twoVoters = secondsWithVoterCount(
       voters.flatMap(({ counts }) => counts).toSorted((a, b) => a.at - b.at),
       2,
@@ -130,8 +131,8 @@ const measureDuring = async (
 }
 
 /**
- * Samples four times a second whether the run is waiting only on Drover itself. `stop` returns the fraction
- * of samples in which it was.
+ * Samples four times a second whether the run is delayed only by Drover itself rather than by work on the
+ * hosts. `stop` returns the fraction of samples in which it was.
  */
 const sampleDroverOverhead = (site: Site): { readonly stop: () => number } => {
   const child = site.lab.admin.spawn([process.execPath, watchShare, join(site.adminDir, 'profile.json')], {

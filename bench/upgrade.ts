@@ -15,8 +15,8 @@ const WEB_PORT = 8088
 /** Download speeds in Mbit/s: a typical Internet link, and unlimited (null). */
 const LINK_SPEEDS_MBIT = [100, null] as const
 /**
- * Makes the manual downgrade as much work as Drover's upgrade: stops the Drover agent and forces k3s to
- * unpack itself again.
+ * Stops the Drover agent and moves the previous k3s version's unpacked files away. The manual downgrade must
+ * then unpack k3s, as Drover's upgrade did, so their times are comparable.
  */
 const RESET_SCRIPT = `systemctl stop drover-agent
 cd /var/lib/rancher/k3s/data

@@ -43,8 +43,8 @@ const context = {
   elapsed: () => 0,
 } as unknown as StepContext<StepKind>
 const step = stepModuleOf(STEPS['snapshot.copy'].kind)
-// Every step starts with `check`. Its network request loads the TLS code, so that memory isn't counted
-// against the upload.
+// Call `check` first, as the agent does for every step. Its network request loads Node's TLS code before the
+// baseline is read, so that memory isn't counted against the upload.
 await step.check(host, context)
 const before = memoryOf(process.pid).anonymous
 process.stdout.write('begun\n')

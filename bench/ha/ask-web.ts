@@ -17,7 +17,7 @@ const request = (address: string): void => {
     socket.destroy()
   })
   socket.on('timeout', () => socket.destroy())
-  socket.on('error', () => undefined) // a failure shows up as a missing response
+  socket.on('error', () => undefined) // Ignore errors: a failed request prints nothing, so it counts toward the measured outage.
 }
 
 setInterval(() => {

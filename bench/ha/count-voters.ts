@@ -22,7 +22,7 @@ export const sampleVoterCount = (
     })
   }
   const stop = (): void => {
-    // The process has already exited if the host lost power.
+    // Kill the polling process only if it is still running. It has already exited if the host lost power.
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
       process.kill(-child.pid, 'SIGKILL')
   }

@@ -15,8 +15,8 @@ export const longestGap = (times: readonly number[], end: number): number =>
   longestGaps(times, end, 1)[0] ?? 0
 
 /**
- * Returns the longest gap that ends after `after`, which is the outage caused by a fault at that time.
- * Returns Infinity if nothing succeeded afterwards.
+ * Returns the outage caused by a fault at time `after`: the longest interval between successes that ends
+ * after it. Returns Infinity if nothing succeeded afterwards.
  */
 export const gapAround = (times: readonly number[], after: number): number => {
   const next = times.filter((time) => time > after).toSorted((a, b) => a - b)

@@ -13,8 +13,9 @@ const TIMEOUT_MS = 5000
 const [url = '', kubeconfig = '', mode = 'read', keep] = process.argv.slice(2)
 const text = readFileSync(kubeconfig, 'utf8')
 const pem = (key: string): Buffer => Buffer.from(new RegExp(`${key}: (\\S+)`).exec(text)?.[1] ?? '', 'base64')
-// When hosts lose power, each request needs a new connection, because a hang on a dead connection says
-// nothing about the cluster. Otherwise use keep-alive: thirty TLS handshakes a second take a third of a core.
+// Use keep-alive only if `keep` was passed. Benchmarks that cut power need a new connection per request,
+// because a request stuck on a dead connection would look like an outage. The others reuse connections,
+// because thirty TLS handshakes a second take a third of a core.
 const agent = new Agent({
   keepAlive: keep !== undefined,
   rejectUnauthorized: false,
@@ -38,7 +39,7 @@ const sendRequest = (): void => {
     },
   )
   req.on('timeout', () => req.destroy())
-  req.on('error', () => undefined) // a failure shows up as a missing response
+  req.on('error', () => undefined) // Ignore errors: a failed request prints nothing, so it counts toward the measured outage.
   req.end(
     mode === 'write'
       ? JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `probe-${randomUUID()}` } })

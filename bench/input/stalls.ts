@@ -64,7 +64,10 @@ const readRoutes = (plan: string): readonly string[] => [
   '/metrics',
 ]
 
-/** For each phase, the longest event-loop stall over all inputs, and the input that caused it. */
+/**
+ * Measures the coordinator's longest event-loop stall while it plans, approves, reconciles and serves large
+ * specs. Returns one row per phase, naming the input that caused the stall.
+ */
 export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => {
   const coordinator = await startTestCoordinator()
   const [site, token] = [await enrolSite(coordinator), await coordinator.token('admin')]

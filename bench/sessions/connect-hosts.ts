@@ -92,7 +92,10 @@ const sendFacts = async (link: Link, { host, nodes = {} }: BenchHost): Promise<v
 
 export type ConnectedHost = BenchHost & { readonly link: Link }
 
-/** Ignores a closed link. The host reports its facts again after it reconnects. */
+/**
+ * Ignores the error from a closed connection to the coordinator. The host reports its facts again after it
+ * reconnects.
+ */
 const ignoreLinkClosed = (error: unknown): void => {
   if (!(error instanceof LinkClosed)) throw error
 }

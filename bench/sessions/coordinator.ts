@@ -45,15 +45,15 @@ const makeTokens = async (
 }
 
 /**
- * All benchmark hosts share one address, and Drover normally admits 20 a second per address. Raise the
- * per-address limit to the global one.
+ * Raises the per-IP rate limit on host connections (normally 20 a second) to the global limit, because all
+ * simulated hosts connect from one IP address.
  */
 const policy = {
   isKnownAddress: () => true,
   signatures: { perAddress: { perSecond: 300, burst: 300 }, all: { perSecond: 300, burst: 300 } },
 }
 
-/** The benchmark sends far more API requests than a user would. */
+/** An API rate limit high enough for the benchmark, which sends far more requests than a user would. */
 const HIGH_RATE_LIMIT = { perSecond: 1_000, burst: 1_000_000, description: '' }
 
 /** Replies to each IPC message with the longest event-loop delay since the previous message. */

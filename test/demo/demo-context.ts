@@ -42,8 +42,8 @@ export const applyExample = async (
 }
 
 /**
- * Runs the k3s binary's kubectl on the admin machine, with the fetched kubeconfig. The stand-in runs on this
- * process's Node.js.
+ * Runs `k3s kubectl` on the lab's admin machine, with the fetched kubeconfig. The fake k3s is a script, so it
+ * is run with this process's Node.js.
  */
 export const kubectl = async ({ drover, k3s }: DemoContext, ...args: readonly string[]): Promise<string> => {
   const command = k3s.isReal ? [k3s.path] : [process.execPath, k3s.path]

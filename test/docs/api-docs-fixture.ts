@@ -16,7 +16,8 @@ export const apiDocBlocks = codeBlocksOf(readPage('docs/reference/api.md'))
 
 /**
  * Gives each test a listening coordinator with two hosts, and a directory with the files that the API docs
- * assume. `typed` returns the docs' code blocks of one kind, pointed at this coordinator.
+ * assume. `typed(info)` returns the docs' code blocks with that info string (such as `go`), with this
+ * coordinator's URL substituted.
  */
 export const useApiDocsFixture = (): {
   readonly folder: string

@@ -60,7 +60,7 @@ it(
 it('the OpenAPI document passes the linter', async () => {
   const config = await loadConfig({ customExtends: ['recommended'] })
   const problems = await lint({ ref: `${ROOT}openapi/openapi.json`, config })
-  // Events are sent as text, so nothing references their schema.
+  // One lint warning is expected: events are streamed as text, so no route references the `Event` schema.
   expect(problems.map(({ ruleId, message }) => `${ruleId}: ${message}`)).toEqual([
     'no-unused-components: Component: "Event" is never used.',
   ])

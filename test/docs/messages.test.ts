@@ -14,7 +14,10 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )
 
-/** These codes appear only in plans stored by 0.1.0, which must stay readable. */
+/**
+ * Message codes that the source no longer uses. They stay in the catalog because plans stored by Drover 0.1.0
+ * contain them and must stay readable.
+ */
 const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
 
 it('every message code is used in the source', () => {

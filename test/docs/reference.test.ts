@@ -37,7 +37,8 @@ const fieldsOf = (path: string): readonly string[] =>
 
 describe('reference docs', () => {
   it('the spec reference lists exactly the fields of the schema', () => {
-    // A schema with an ID is placed under `$defs`, and the root only refers to it.
+    // Read the spec's schema from `$defs`. Zod puts a schema that has an ID there, and the root only refers
+    // to it.
     const root = z.toJSONSchema(ClusterSpecSchema, { io: 'input' }) as Schema
     const schema = root.$defs?.['ClusterSpec'] ?? root
     expect(fieldsOf('docs/reference/spec.md').toSorted()).toEqual([...leavesOf(schema)].toSorted())

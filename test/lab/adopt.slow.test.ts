@@ -35,7 +35,10 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
   const argsOf = (node: string): Promise<string> =>
     kubectl('get', 'node', node, '-o', 'jsonpath={.metadata.annotations.k3s\\.io/node-args}')
 
-  /** The stand-in has no kubelet that could apply the argument, so only a real k3s shows it as capacity. */
+  /**
+   * Checks that a node was started with the kubelet's `max-pods` argument. The Node's pod capacity is checked
+   * only with real k3s, because the fake k3s has no kubelet.
+   */
   const expectMaxPods = async (node: string, pods: string): Promise<void> => {
     expect(await argsOf(node)).toContain(`"--kubelet-arg","max-pods=${pods}"`)
     if (site.k3s.isReal)
@@ -67,8 +70,8 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     )
     const output = await site.must(['apply', '-f', spec, '--yes', '--wait'], { timeoutMs: 300_000 })
     expect(output).toContain('repair kubelet-arg, max-pods in 60-adopted.yaml')
-    // A real k3s recovers automatically. The stand-in ignores the bad argument and keeps running, so it needs
-    // a restart.
+    // Restart the fake k3s so that it reads the repaired config: it ignored the bad argument and kept
+    // running. Real k3s exited, and recovers automatically.
     if (!site.k3s.isReal) await restart()
     await until(
       'k3s to run with the repaired settings',
@@ -119,7 +122,8 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     expect(await kubectl('get', 'configmap', 'before', '-n', 'default', '-o', 'name')).toContain('before')
     expect(await site.must(['snapshot', 'now', 'mine'], { timeoutMs: 120_000 })).toContain('mine')
 
-    // Any later restart must find the same settings in Drover's config files.
+    // Restart k3s to check that Drover's config files reproduce the settings that it ran with before
+    // adoption.
     const ran = await argsOf('one')
     await restart()
     const runs = [await argsOf('one'), await argsOf('two')]

@@ -154,8 +154,9 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
       ),
     ]
     await host.writeFile('/root/lines', `${lines.join('\n')}\n`)
-    // On a large disk journald allows six times the burst. It logs the dropped count before the first line
-    // after the interval.
+    // Keep logging until journald reports dropped lines, which it does only before the first line after the
+    // rate-limit interval. The input must be long, because on a large disk journald allows six times the
+    // configured burst.
     const message = 'journalctl -q -t systemd-journald | grep -q "from k3s.service"'
     const limit = '-p LogRateLimitIntervalSec=1s -p LogRateLimitBurst=50 -p SyslogIdentifier=k3s'
     await host.must(

@@ -73,7 +73,8 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
     )
     await lab.host(lost).powerCut()
     for (const name of SERVERS) if (name !== lost) await lab.host(name).must('nft delete table inet stall')
-    // The two remaining servers may need a while to elect a leader.
+    // Retry until the replacement can be planned, because the two remaining servers may need a while to elect
+    // an etcd leader.
     await until(
       'a plan that replaces it',
       async () => {

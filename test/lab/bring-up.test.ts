@@ -49,8 +49,8 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
   const text = readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION')
 
   /**
-   * Returns how often k3s was initialised and started on each host. A real k3s has no ledger, so its starts
-   * are counted from its log.
+   * Returns how often k3s was initialised and started on each host. The fake k3s records these events in a
+   * file. For real k3s, starts are counted from its log.
    */
   const startCounts = async (): Promise<number[][]> =>
     Promise.all(

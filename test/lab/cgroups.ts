@@ -13,7 +13,10 @@ export function cgroupHierarchies(): string[] {
     .filter((path) => existsSync(join(path, 'cgroup.procs')))
 }
 
-/** Returns the cgroup hierarchy that is used to find a lab's processes, which always stay in their cgroup. */
+/**
+ * Returns the cgroup hierarchy in which to look for a lab's processes. Cgroups are used for this because the
+ * processes always stay in theirs.
+ */
 export function trackingHierarchy(): string {
   const named = ['systemd', 'unified']
     .map((name) => join(CGROUP_ROOT, name))
@@ -27,8 +30,8 @@ export function cgroupPath(hierarchy: string, lab: string, group = ''): string {
 }
 
 /**
- * Creates a cgroup for processes that are started inside a host or a vantage point. Returns the path of its
- * `cgroup.procs`.
+ * Creates a cgroup for processes that are started on a lab host or on one of the lab's outside machines, such
+ * as the admin machine. Returns the path of its `cgroup.procs`.
  */
 export function createJoinableCgroup(lab: string, group: string): string {
   const folder = cgroupPath(trackingHierarchy(), lab, group)
@@ -75,7 +78,7 @@ export function signalProcess(pid: number, signal: 'SIGKILL' | 'SIGCONT' = 'SIGK
 }
 
 async function removeFolder(folder: string): Promise<void> {
-  // A cgroup stays busy briefly after its last process is reaped.
+  // Retry the removal, because a cgroup stays busy briefly after its last process is reaped.
   for (let tries = 0; tries < 100; tries += 1) {
     try {
       rmdirSync(folder)

@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('cleanup on customized hosts', () => {
     const without = { without: ['/var/lib/drover'] }
     const enrolled = await captureHostFingerprint(host(name), without)
     await site.must(['apply', '-f', site.spec(name, spec(name)), '--yes', '--wait'], { timeoutMs: 280_000 })
-    // kube-proxy creates these tables in nftables mode.
+    // Create the tables that kube-proxy creates in nftables mode, to check that they are cleaned up too.
     await host(name).must('nft add table ip kube-proxy; nft add table ip6 kube-proxy')
     expect(await host(name).must('nft list ruleset')).toContain('KUBE-')
     await site.must(['delete', 'cluster', name, '--confirm', name, '--wait'], { timeoutMs: 280_000 })

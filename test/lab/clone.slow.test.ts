@@ -9,7 +9,8 @@ import { until } from './until.ts'
 const SPEC =
   'cluster: home\nk3s: { version: VERSION }\nservers: { names: [one] }\nnetwork: { node: 10.0.0.0/24 }\n'
 
-// Slow because a clone is considered gone only after two minutes without contact.
+// This test is slow because the coordinator considers a cloned host gone only after two minutes without
+// contact.
 describe.skipIf(skipOrFail())('a cloned host', () => {
   let site: Site
   let one: Host

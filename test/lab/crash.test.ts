@@ -19,7 +19,8 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
 
   it('up succeeds after an earlier up was killed with SIGKILL, and down leaves nothing behind', async () => {
     const first = spawnUp('2')
-    // Kill it while its hosts are booting: they already have processes, but the lab isn't marked as up yet.
+    // Kill `lab up` while its hosts are booting: they already have processes, but the lab isn't marked as up
+    // yet.
     while (leftoversOf(name).processes.length < 8) await delay(10)
     first.kill('SIGKILL')
     await once(first, 'close')

@@ -21,7 +21,7 @@ agents: { names: [four] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-/** The expected end state: the same three voters, with no reinitialisation and no new member. */
+/** The expected end state: the same three etcd voters, with no reinitialisation and no new member. */
 const UNCHANGED_CLUSTER: ClusterEndState = {
   voters: 3,
   healthy: 3,

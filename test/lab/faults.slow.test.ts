@@ -18,7 +18,7 @@ const specOf = ({ cluster = 'home', k3s = 'version: VERSION', server = 'one' }):
 const REMEDY = 'drover: the plan has errors; nothing was changed\nFix them, then plan again.\n'
 const WRONG_SHA256 = 'b'.repeat(64)
 
-// Runs only with the stand-in, because every error here is reported before k3s would start.
+// Runs only with the fake k3s, because every error here is reported before k3s would start.
 describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad input and faults', () => {
   let site: Site
   let one: Host
@@ -41,7 +41,10 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     })
   const captureState = (): ReturnType<typeof captureHostFingerprint> =>
     captureHostFingerprint(one, { without: ['/var/lib/drover', '/etc/drover'] })
-  /** Captures the host's state without transient units, such as those of the inventory. */
+  /**
+   * Captures the host's state, without processes and transient systemd units such as those that collect the
+   * inventory.
+   */
   const stableState = async (): Promise<string[]> =>
     (await captureState()).filter(
       (line) => !/^unit (?:run-|drover-step-)|^process |^service (?:run-|drover-step-)|^unit k3s/.test(line),

@@ -10,8 +10,8 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 /**
- * The two-vps example, with the lab's admin machine as the admin address. Port 6443 stays open to nodes only,
- * as in both tables of the example's guide.
+ * The two-vps example spec, with the lab's admin machine as the firewall's admin address. Port 6443 is open
+ * to cluster nodes only, as the example's guide documents.
  */
 const SPEC = readFileSync(
   fileURLToPath(new URL('../../deploy/examples/two-vps.yaml', import.meta.url)),
@@ -19,7 +19,7 @@ const SPEC = readFileSync(
 )
   .replace('v1.36.2+k3s1', 'VERSION')
   .replace('203.0.113.0/24', '10.0.0.2/32')
-  // The add-ons' charts would need Internet access.
+  // Remove the add-ons, because their charts would need Internet access.
   .replace(/^addons:[^]*/m, '')
 const CLUSTER = 'two-vps'
 /** SSH, HTTP(S), etcd, the embedded registry, the API, the supervisor, the kubelet and a NodePort. */

@@ -18,7 +18,7 @@ const FRONT_ENDS = {
     reload: 'ufw reload',
   },
   firewalld: {
-    installed: ['firewalld', 'libpam-systemd'], // debootstrap doesn't resolve alternative dependencies
+    installed: ['firewalld', 'libpam-systemd'], // `libpam-systemd` is listed explicitly because debootstrap doesn't resolve alternative dependencies.
     setUp: `systemctl enable --now firewalld
       firewall-cmd --permanent --add-port=9999/tcp
       firewall-cmd --permanent --add-rich-rule='rule family=ipv4 source address=10.0.0.1 drop'

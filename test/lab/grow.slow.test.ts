@@ -24,7 +24,8 @@ const look = setInterval(() => {
   require('node:net').createServer().listen(2380, '0.0.0.0')
 }, 2)`
 
-// The stand-in's ledger records how often k3s was reinitialised. A real k3s has no ledger.
+// Reinitialisation is checked only with the fake k3s, which records such events in a ledger file. Real k3s
+// has no such record.
 describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', () => {
   let site: Site
   let one: Host

@@ -123,7 +123,10 @@ describe.skipIf(skipOrFail())(
       await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
     })
 
-    /** The server with the newest snapshot restores it, and the other two join that server. */
+    /**
+     * Works out each host's role in a restore: the server with the newest snapshot restores it, and the other
+     * two join that server.
+     */
     const rolesForRestore = async (): Promise<HostRoles> => {
       const [newest] = (await listResources(site, 'snapshots', SnapshotResponseSchema))
         .filter(
@@ -183,7 +186,7 @@ describe.skipIf(skipOrFail())(
         expect(
           await runWithInjectedFaults(site, apply(three), faultsFor(await plannedHostRoles(site, three))),
         ).toBe('done')
-        // The single initialisation is k3s's migration from SQLite to etcd.
+        // Expect etcd to have been initialised once, by k3s's migration from SQLite.
         expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
       },
     )

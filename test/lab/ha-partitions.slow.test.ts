@@ -19,8 +19,8 @@ const PARTITION_MS = 20_000
 const LIMIT = { limitMs: 240_000, everyMs: 50 } as const
 
 /**
- * Stages of a join, in order: k3s is told to start, the member is a learner, and the member votes but the
- * join hasn't finished.
+ * The points in a server's join at which the network is cut. In order: k3s is told to start, the etcd member
+ * is a learner, and the member votes but the join hasn't finished.
  */
 const JOIN_STAGES = ['a quarter', 'half', 'three quarters'] as const
 type JoinStage = (typeof JOIN_STAGES)[number]
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
     async (stage, from, direction) => {
       const since = Date.now()
       const applied = apply('one, two, three')
-      applied.catch(() => undefined) // awaited below, after the partition
+      applied.catch(() => undefined) // Avoid an unhandled rejection: the promise is awaited only after the partition has healed.
       await waitForStage(stage, since)
       const others =
         from === 'the coordinator' ? [site.lab.admin.address] : [host('one').address, host('two').address]
@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
         return status.healthy === 3 ? status : null
       })
       expect(etcd).toMatchObject({ voters: 3, tolerates: 1 })
-      // Only the stand-in keeps a ledger.
+      // Only the fake k3s records a `member-added` event, so expect none with real k3s.
       expect(ledgerOf(host('three')).filter(({ event }) => event === 'member-added')).toHaveLength(
         site.k3s.isReal ? 0 : 1,
       )

@@ -44,8 +44,8 @@ export interface HostExtra {
 }
 
 /**
- * Files that are copied into a real k3s's data directory before every start, because uninstalling k3s deletes
- * that directory.
+ * The directory whose files are copied into real k3s's data directory before every start. They are kept here
+ * because uninstalling k3s deletes its data directory.
  */
 const beforeK3s = '/usr/lib/drover-lab/k3s'
 

@@ -47,8 +47,9 @@ export function createPowerControl(host: PowerTarget): PowerControl {
   return {
     powerCut: async () => {
       const leader = host.leader()
-      // Kill parents before children, and init last. Otherwise a step would see its subprocesses fail and
-      // journal that before dying.
+      // Kill processes in PID order, so that parents die before their children, and init last. Otherwise a
+      // Drover step could see its subprocess fail and record the failure, which can't happen in a real power
+      // cut.
       const others = cgroupPids(host.lab, host.state.name)
         .filter((pid) => pid !== leader)
         .toSorted((a, b) => a - b)
@@ -84,8 +85,9 @@ export function createPowerControl(host: PowerTarget): PowerControl {
   }
 }
 
-// During shutdown, systemd stops all processes before killing them, and nsenter stops along with its child.
-// Without SIGCONT, nsenter would never reap the child and the shutdown would wait 90 s.
+// Sends SIGCONT to the `nsenter` processes that run commands in the host. During shutdown systemd sends
+// SIGSTOP to all processes before killing them, and nsenter stops along with its child. A stopped nsenter
+// never reaps the child, so the shutdown would wait 90 s.
 function resumeStoppedCommands({ lab, state }: PowerTarget): void {
   for (const pid of cgroupPids(lab, `${state.name}.exec`)) signalProcess(pid, 'SIGCONT')
 }
@@ -103,7 +105,8 @@ async function waitForBoot(host: PowerTarget, ended: () => boolean, previousInit
     try {
       if ((await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })).code === 0) return
     } catch (error) {
-      // The PID may have been nspawn during startup and not yet the host's init, so retry if it has changed.
+      // Retry if the host's init PID has changed: during startup, the PID that was found may still have been
+      // systemd-nspawn's.
       if (host.leader() === pid) throw error
     }
   }

@@ -20,7 +20,7 @@ export interface HostSpec {
   readonly machineId?: string
   /** Set to false for a host with no route out of its networks, as in an air gap. */
   readonly defaultRoute?: false
-  /** Mounts this Node.js binary and etcd in `/usr/lib/drover-lab`, for the stand-in. */
+  /** Mounts this machine's Node.js binary and etcd in `/usr/lib/drover-lab`. The fake k3s needs both. */
   readonly node?: boolean
   /** Adds what a real k3s needs in a lab host. */
   readonly k3sReal?: boolean

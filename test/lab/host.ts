@@ -132,7 +132,8 @@ async function setCable(lab: string, state: HostState, { bridge, plugged }: Cabl
   const marker = join(hostFolder(lab, state.name), `cable-out-${bridge}`)
   if (plugged) rmSync(marker, { force: true })
   else writeFileSync(marker, '')
-  // A powered-off host has no bridge port. The marker file sets the link state at its next boot.
+  // Set the link state only if the bridge port exists. A powered-off host has none, and the `cable-out-*`
+  // file handled above sets the state at its next boot.
   const set = `ip link set ${nic.port} ${plugged ? 'up' : 'down'}`
   await runInNamespace(lab, 'router', [`if ip link show ${nic.port} >/dev/null 2>&1; then ${set}; fi`])
 }

@@ -36,7 +36,7 @@ const POD = JSON.stringify({
   },
 })
 
-// Needs a real k3s, because the stand-in has no containerd.
+// Needs real k3s, because the fake k3s has no containerd.
 describe.skipIf(skipOrFail() || IMAGES === '')(
   'a host that can reach registries only through a proxy',
   () => {

@@ -30,8 +30,8 @@ const STEPS = ['binary.install', 'k3s.config', 'k3s.start'] as const
 /** Only servers get a snapshot schedule. */
 const STEPS_OF = { one: [...STEPS, 'schedule.set'], two: STEPS } as const
 
-// Only the stand-in has a ledger and configurable faults. With a real k3s, the run must still finish with
-// every step done once.
+// Only the fake k3s records its starts and can simulate faults. With real k3s, these tests check just that
+// the run finishes with every step done once.
 describe.skipIf(skipOrFail())('cluster creation converges when processes are killed', () => {
   let site: Site
   let one: Host
@@ -77,7 +77,10 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
       everyMs: 3,
       limitMs: 120_000,
     })
-  /** Returns each host's start counts from the stand-in's ledger. A real k3s has no ledger. */
+  /**
+   * Returns how often k3s was initialised, started and wiped on each host, as recorded by the fake k3s. Real
+   * k3s has no such record.
+   */
   const starts = (): ReturnType<typeof ledgerCountsOf>[] | 'no ledger' =>
     site.k3s.isReal ? 'no ledger' : [ledgerCountsOf(one), ledgerCountsOf(two)]
 
@@ -194,7 +197,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     await expectConverged(await applied)
     const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ recovered: true })
-    if (site.k3s.isReal) return // a real k3s on SQLite recovers without a repair
+    if (site.k3s.isReal) return // The remaining checks are about Drover repairing the datastore, which real k3s on SQLite doesn't need.
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ result: { cured: true } })
     expect(ledgerOf(one).filter(({ event }) => event === 'ready')).toHaveLength(1)
     expect(await one.must('cat /proc/sys/kernel/random/boot_id; ls /var/lib/rancher/k3s/server')).toMatch(

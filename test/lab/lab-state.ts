@@ -84,7 +84,8 @@ export function writeHostState(lab: string, state: HostState): void {
 
 function startTime(pid: number): string | undefined {
   try {
-    // Field 22 of proc_pid_stat(5). The process name before it may contain spaces and parentheses.
+    // Read the start time, field 22 in proc_pid_stat(5). Count from the last `)`, because the process name
+    // may contain spaces and parentheses.
     return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19]
   } catch {
     return undefined

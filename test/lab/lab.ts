@@ -30,13 +30,16 @@ export interface LabSpec {
   readonly say?: (line: string) => void
 }
 
-/** A test environment: systemd hosts, the network between them, and vantage points outside the hosts. */
+/**
+ * A test environment: systemd containers as hosts, the network between them, and an admin machine, an outside
+ * machine and a router to connect from.
+ */
 export interface Lab {
   readonly name: string
   readonly folder: string
   /** The router's address on the first bridge. */
   readonly gateway: string
-  /** The admin's machine, at address 2 of the hosts' network. */
+  /** The admin's machine, on the hosts' network (10.0.0.2 by default). */
   readonly admin: VantagePoint
   /** An outside machine on its own network behind the router: 198.51.100.9, or 2001:db8:51::9 with IPv6. */
   readonly stranger: VantagePoint

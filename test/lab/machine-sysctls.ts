@@ -2,9 +2,9 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { labsFolder } from './paths.ts'
 
-// Sysctls that aren't namespaced. k3s writes these four, the ones that `protect-kernel-defaults` covers, from
-// inside a host. The inotify limit below matters because each k3s host uses about thirty instances and the
-// kernel allows 128 in total.
+// The sysctls that k3s writes at startup (those that `protect-kernel-defaults` covers). They aren't
+// namespaced, so a lab host changes them for this whole machine. The inotify limit below is also
+// machine-wide: each k3s host uses about thirty instances, and the default allows 128.
 const K3S_SYSCTLS = ['vm.overcommit_memory', 'vm.panic_on_oom', 'kernel.panic', 'kernel.panic_on_oops']
 const inotify = 'fs.inotify.max_user_instances'
 const inotifyInstances = 8192

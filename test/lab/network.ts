@@ -21,7 +21,9 @@ export const strangerNetwork = (
     ? { gateway: '2001:db8:51::1/64', address: '2001:db8:51::9/64' }
     : { gateway: '198.51.100.1/24', address: '198.51.100.9/24' }
 
-/** Returns the admin machine's address, which is number 2 on the first bridge's network. */
+/**
+ * Returns the admin machine's address: the first bridge's address with 2 as its last part, e.g. 10.0.0.2/24.
+ */
 export const adminAddress = (bridges: readonly Bridge[]): string =>
   withHostNumber(firstBridge(bridges).address, 2)
 
@@ -80,7 +82,8 @@ async function makeNamespace(file: string): Promise<void> {
 /** Disables duplicate address detection, which would make an IPv6 address unusable for its first second. */
 const withoutDad = (address: string): string => (isIpv6(address) ? `${address} nodad` : address)
 
-// Without `forward_delay 0`, a bridge port waits 15 s before forwarding traffic.
+// Returns the commands that create a bridge. `forward_delay 0` stops a new port from waiting 15 s before it
+// forwards traffic.
 const bridgeLines = (bridge: Bridge): string[] => [
   `ip link add ${bridge.name} type bridge forward_delay 0`,
   `ip addr add ${withoutDad(bridge.address)} dev ${bridge.name}`,

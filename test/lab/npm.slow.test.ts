@@ -97,7 +97,7 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
 
     const init = `init --advertise https://${host.address}:8443`
     expect((await host.sh(`drover ${init}`)).stderr).toContain('sudo drover-coordinator install')
-    await host.must(`drover-coordinator ${init}`) // as a user might first try it manually, as root
+    await host.must(`drover-coordinator ${init}`) // Run `init` as root before installing the service, as a user might when first trying it.
     await host.must(`drover-coordinator install && drover ${init}`)
     await enrol(host, (...args) => host.must(`drover ${args.join(' ')}`))
     expect(await host.must('find /var/lib/drover-coordinator ! -user drover')).toBe('')

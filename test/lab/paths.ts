@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
- * The directory that holds one subdirectory per lab. `DROVER_LAB_DIR` overrides it. Overlay mounts require
- * ext4 or xfs.
+ * The directory that holds one subdirectory per lab. `DROVER_LAB_DIR` overrides it. It must be on ext4 or
+ * xfs, because the hosts' overlay layers are stored there.
  */
 export const labsFolder = (): string => process.env['DROVER_LAB_DIR'] ?? '/var/lib/drover-lab'
 

@@ -57,7 +57,8 @@ describe.skipIf(skipOrFail()).each([
     )
     const nodes = await kubectl('get', 'nodes')
     for (const name of ['worker', 'spare']) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
-    // A spec with one server would default to SQLite.
+    // Keep `datastore: etcd` if the cluster had several servers, because a spec with one server defaults to
+    // SQLite.
     const after = `${specOf(['spare'])}${servers.length > 1 ? 'datastore: etcd\n' : ''}`
     expect((await site.drover(['apply', '-f', site.spec('after', after)])).stdout).toContain('Nothing to do')
   })

@@ -40,8 +40,8 @@ const packages = [
 ]
 
 /**
- * Installed only to get the etcd binary for the stand-in. The binary is stored next to the image root and the
- * package is then purged.
+ * Installed only to get the etcd binary that the fake k3s runs. The binary is stored next to the image root
+ * and the package is then purged.
  */
 const ETCD_PACKAGE = 'etcd-server'
 
@@ -97,7 +97,8 @@ async function debootstrap(folder: string, suite: DebianSuite, all: readonly str
   throw new Error(`debootstrap ended with ${result.code}; its last lines:\n${log}`)
 }
 
-// Only the lock holder gets here, so any unfinished image was abandoned.
+// Deletes partly built images. The caller holds the image lock, so no other process can still be building
+// one.
 function removeUnfinished(): void {
   const names = readdirSync(labCacheFolder()).filter((name) => name.startsWith('unfinished-'))
   for (const name of names) rmSync(join(labCacheFolder(), name), { recursive: true, force: true })
@@ -106,7 +107,8 @@ function removeUnfinished(): void {
 /** Copies the etcd binary out of the image and purges its package. */
 async function extractEtcd(root: string): Promise<void> {
   copyFileSync(join(root, 'usr/bin/etcd'), etcdBinaryOf(root))
-  // Without this policy, the package's removal script would call the init system, which isn't running.
+  // Forbid service actions during the purge. Otherwise the package's removal script would call the init
+  // system, which isn't running.
   const policy = join(root, 'usr/sbin/policy-rc.d')
   writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 })
   await runOrThrow(['chroot', root, 'dpkg', '--purge', ETCD_PACKAGE])

@@ -13,7 +13,10 @@ serverOptions: { secrets-encryption: true }
 `
 const LONG_TIMEOUT = { timeoutMs: 600_000 }
 const isReal = process.env['K3S_BIN'] !== undefined
-/** The stand-in has no Secrets. */
+/**
+ * The kind of object that must survive each rotation: a Secret, or a ConfigMap with the fake k3s, which has
+ * no Secrets.
+ */
 const PROBE_RESOURCE = isReal ? ['secret', 'generic'] : ['configmap']
 
 describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {

@@ -73,7 +73,10 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await allReady()
   }
 
-  /** Starts a rotation. Retries while it is refused because a server that has just restarted isn't voting yet. */
+  /**
+   * Starts a rotation. Retries while Drover refuses it because a server that has just restarted isn't voting
+   * in etcd yet.
+   */
   const rotate = (what: string, ...args: readonly string[]): Promise<string> =>
     until(
       `a plan for ${what}`,
@@ -140,7 +143,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     const restarts = ALL.map(
       (name) => journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     )
-    // The worker restarts last. Among the servers, the etcd leader goes last.
+    // Check that the worker restarted last, after all the servers.
     expect(restarts.at(-1)).toBe(Math.max(...restarts))
     expect(new Set(restarts).size).toBe(ALL.length)
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')

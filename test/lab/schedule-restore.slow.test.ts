@@ -138,7 +138,8 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
         `cp -a ${folder}/${manual} ${folder}/${name}; sed -i 's/"${manual}"/"${name}"/; s/"at":[0-9]*/"at":${String(minor)}/' ${folder}/${name}/meta.json`,
       )
     }
-    // restored-2 counts toward the same limit, so three remain in total.
+    // Expect two `before-*` snapshots to remain: the limit is three, and the post-restore snapshot
+    // `restored-2` counts toward it.
     await until(
       'the oldest to go',
       async () => ((await one.sh(`ls ${folder}/before-v1.31.0-1`)).code === 0 ? null : true),

@@ -1,5 +1,5 @@
-// Tests in a top-level `describe` share hosts, and each builds on the previous one. After a failure the rest
-// would also fail, slowly and for misleading reasons, so they are skipped.
+// Skips the tests that follow a failed test in the same top-level `describe`. They share hosts and build on
+// each other, so they would also fail, slowly and for misleading reasons.
 import { beforeEach, type RunnerTask } from 'vitest'
 
 const skipLaterSiblings = (task: RunnerTask): void => {

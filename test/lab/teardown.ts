@@ -55,8 +55,8 @@ export async function removeAbandonedLabs(): Promise<void> {
   }
 }
 
-// Deletes nothing while mounts remain, because they lead to files that aren't ours. A directory without
-// lab.json isn't treated as a lab, so that file is removed last.
+// Deletes a lab's directory, unless something is still mounted in it, because deleting through a mount would
+// destroy files outside the lab. `lab.json` marks the directory as a lab, so it is removed last.
 function removeLabFolder(lab: string): void {
   const folder = labFolder(lab)
   if (!existsSync(folder) || mountsUnder(folder).length > 0) return

@@ -19,8 +19,8 @@ export interface Tunnel {
 const farEnd = fileURLToPath(new URL('tunnel-far-end.ts', import.meta.url))
 
 /**
- * Opens a tunnel to an address and port through a vantage point. It lasts until `close` is called or the lab
- * is torn down.
+ * Opens a tunnel to an address and port through one of the lab's machines, such as the admin machine. It
+ * lasts until `close` is called or the lab is torn down.
  */
 export async function openTunnel(
   lab: string,

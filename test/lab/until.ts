@@ -1,11 +1,16 @@
-/** On timeout, `saw` is called once and its output is added to the error for debugging. */
+/**
+ * Options for `until`. On timeout, `saw` is called once and its output is added to the error for debugging.
+ */
 type PollOptions = {
   readonly limitMs?: number
   readonly everyMs?: number
   readonly saw?: () => Promise<string>
 }
 
-/** A poll that spawns a process keeps a core busy, so slower polls are followed by longer pauses. */
+/**
+ * Returns the pause between polls: twice as long as the last poll took, from 100 ms to 1 s. Without this, a
+ * poll that spawns a process would keep a core busy.
+ */
 const pauseAfter = (pollMs: number): number => Math.min(Math.max(2 * pollMs, 100), 1000)
 
 /**

@@ -33,8 +33,8 @@ const NodesSchema = z.object({
 const VersionSchema = z.object({ gitVersion: z.string() })
 
 /**
- * Kills k3s and prints the version that the restarted process logs, while the new binary is still only
- * staged.
+ * Script that kills k3s and prints the version that the restarted process logs. It also checks that the new
+ * binary is still waiting as `k3s-next`.
  */
 const KILL_K3S_SCRIPT = `
   pid() { systemctl show --property=MainPID --value k3s-agent; }
@@ -74,8 +74,9 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
     site.kubectl(join(site.adminDir, 'upgraded.yaml'), ...args)
 
   /**
-   * Returns null while the API server is down. Its version is read last, so an upgrade between the two reads
-   * can't make a kubelet look newer.
+   * Reads the versions of the API server and the kubelets, or returns null while the API is down. The API
+   * server's version is read last, so an upgrade between the two reads can't make a kubelet look newer than
+   * it.
    */
   const readVersions = async (): Promise<Versions | null> => {
     try {
@@ -149,7 +150,8 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
         if (now !== null) seen.push(now)
       }
     })()
-    // Stopping the server's Drover agent holds back the server's upgrade, which comes before the worker's.
+    // Stop the server's Drover agent to delay its upgrade. The worker must wait for the server, so it has the
+    // new binary downloaded but not yet in use.
     await one.must('systemctl stop drover-agent')
     const killed = (async () => {
       await until(
@@ -181,7 +183,7 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
       )
   })
 
-  // The stand-in runs no pods.
+  // Needs real k3s, because the fake k3s runs no pods.
   test.runIf(process.env['K3S_BIN'])(
     'a pod that fails after the upgrade blocks the next host and is named in status',
     async () => {

@@ -16,7 +16,10 @@ export interface VantagePoint {
   spawn(argv: readonly string[], options?: SpawnOptions): ChildProcess
 }
 
-/** Creates a vantage point for one of a lab's namespaces (`admin`, `stranger` or `router`). */
+/**
+ * Creates a handle that runs commands in one of a lab's network namespaces: `admin`, `stranger` (the outside
+ * machine) or `router`.
+ */
 export function createVantagePoint(lab: string, namespace: string, address: string): VantagePoint {
   const enter = (argv: readonly string[]): string[] => [
     ...cgroupExecPrefix(createJoinableCgroup(lab, `${namespace}.exec`)),

@@ -14,7 +14,10 @@ const VIOLATIONS =
   'axe.run({ preload: false }).then(({ violations }) => violations.map(({ id, nodes }) => `${id} at ${nodes[0].html.slice(0, 120)}`))'
 const HAS_HORIZONTAL_SCROLL = 'document.documentElement.scrollWidth > document.documentElement.clientWidth'
 
-/** 320 px is also the effective width of 1,280 px at 400% zoom. */
+/**
+ * The width, colour scheme and forced-colours mode of each view to check. 320 px is also the effective width
+ * of 1,280 px at 400% zoom.
+ */
 const VIEWS = [
   [1_280, 'light', 'none'],
   [320, 'dark', 'none'],

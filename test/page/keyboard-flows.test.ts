@@ -109,7 +109,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
   it('shares one event stream between tabs, and survives closing the reading tab and a coordinator restart', async () => {
     await waitForText(page, /node-6/, 'main')
     await site.enrol(7)
-    await waitForText(page, /node-7/, 'main') // the first tab is now reading the stream
+    await waitForText(page, /node-7/, 'main') // Once this update appears, the first tab is known to be the one that reads the event stream.
     const streams: string[] = []
     site.coordinator.app.server.on(
       'request',

@@ -5,7 +5,10 @@ import { evaluateInPage, openBrowser } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
-/** The overview is rebuilt once a second, and a screen's details are refreshed after that. */
+/**
+ * How long to wait before each screenshot. The overview is rebuilt once a second, and a screen's details are
+ * refreshed after that.
+ */
 const SETTLED_MS = 2_500
 
 const [site, browser] = await Promise.all([PageSite.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])

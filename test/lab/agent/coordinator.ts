@@ -1,5 +1,5 @@
-// Runs the agent-facing half of a coordinator as a process at a vantage point. It prints its identity and
-// then each received message as JSON lines, and sends `{"t": …, "body": …}` lines from stdin to the most
+// A test program that runs the part of the coordinator that Drover agents connect to. It prints its identity
+// and then each received message as JSON lines, and sends `{"t": …, "body": …}` lines from stdin to the most
 // recently connected host. Restarting it with the same file keeps its identity.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import process from 'node:process'

@@ -111,7 +111,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
       detached: true,
     })
     closeSync(file)
-    // Starting the CLI costs far more CPU than a TCP probe, so wait for the port first.
+    // Wait for the port before trying the CLI, because starting the CLI costs far more CPU than a TCP probe.
     const isUp = async (): Promise<boolean> =>
       (await dialTcpOnce(lab.admin, lab.admin.address, 8443)) === 'open' &&
       (await drover(['get', 'hosts', '-o', 'name'])).code === 0

@@ -33,9 +33,9 @@ const importArtifact = async (
 }
 
 /**
- * Loads a spec from `deploy/examples` and adapts it to a site's network and admin address. Keeps the `wanted`
- * add-ons that can run here, served from the coordinator's cache. Disables the k3s components whose images
- * aren't available.
+ * Loads a spec from `deploy/examples` and adapts it to the lab's network and admin address. Keeps the
+ * `wanted` add-ons that can run here, served from the coordinator's cache. Disables the k3s components whose
+ * images aren't available.
  */
 export const loadExampleSpec = async (
   site: Site,

@@ -9,7 +9,7 @@ import { type InjectedFault, injectFault } from './inject-fault.ts'
 import { ledgerOf } from './ledger.ts'
 import { listResources, type Site } from './site.ts'
 
-/** The servers in the fault injection tests. Their worker is named `four`. */
+/** The names of the three servers in the fault injection tests. The worker in those tests is named `four`. */
 export const HA_SERVERS = ['one', 'two', 'three'] as const
 
 const example = fileURLToPath(new URL('../../../deploy/examples/ha-three.yaml', import.meta.url))
@@ -51,7 +51,10 @@ export const plannedHostRoles = async (site: Site, spec: string): Promise<HostRo
 
 const FINAL_RUN_STATES: readonly string[] = ['done', 'failed', 'asking', 'cancelled', 'superseded']
 
-/** Runs a command that starts a run, injects each fault at its trigger, and returns the run's final state. */
+/**
+ * Runs a `drover` command that starts a run, injects each fault when its step reaches the given point, and
+ * returns the run's final state.
+ */
 export const runWithInjectedFaults = async (
   site: Site,
   command: readonly string[],
@@ -73,8 +76,8 @@ export const runWithInjectedFaults = async (
 }
 
 /**
- * A cluster's state after a run with faults: its etcd members, and the initialisations and member additions
- * in the stand-in's ledgers.
+ * A cluster's state after a run with faults: its etcd members, and how often the fake k3s recorded
+ * initialising etcd and adding a member.
  */
 export type ClusterEndState = {
   readonly voters: number
@@ -121,8 +124,8 @@ export const waitForEndState = async (
 }
 
 /**
- * The expected end state: three voters, `initialised` initialisations and no member added twice. The counts
- * are 0 on a real k3s, which has no ledger.
+ * The expected end state: three healthy etcd voters, etcd initialised `initialised` times, and two members
+ * added. The last two counts are 0 with real k3s, because only the fake k3s records them.
  */
 export const expectedEndState = ({ k3s }: Site, initialised: number): ClusterEndState => ({
   voters: 3,
@@ -132,7 +135,7 @@ export const expectedEndState = ({ k3s }: Site, initialised: number): ClusterEnd
   added: k3s.isReal ? 0 : 2,
 })
 
-/** Deletes the stand-in's ledger on every host. */
+/** Deletes the fake k3s's event log on every host. */
 export const clearLedgers = async ({ lab }: Site): Promise<void> => {
   for (const host of lab.hosts()) await host.must(`rm -f ${LEDGER_FILE}`)
 }

@@ -8,8 +8,8 @@ import type { Host } from '../host.ts'
 export type HostFingerprint = readonly string[]
 
 /**
- * Paths that change on their own or aren't part of an installation, such as logs, the journal, timer stamps,
- * the stand-in's ledger and useradd's backups. sshd's PID file is skipped for the same reason.
+ * Paths that change on their own or aren't part of an installation, such as logs, the systemd journal, timer
+ * stamps, the fake k3s's event log and useradd's backups. sshd's PID file is skipped for the same reason.
  */
 const IGNORED_PATHS = [
   '/dev',

@@ -10,8 +10,8 @@ import type { Site } from './site.ts'
 export type FaultTarget = 'agent' | 'step' | 'coordinator' | 'k3s' | 'power'
 
 /**
- * A fault that kills `victim` as soon as `host` journals a record of this type for a step of this kind. A
- * victim that doesn't restart automatically is started again.
+ * A fault that kills `victim` as soon as the Drover agent on `host` writes a journal record of this `type`
+ * for a step of this `kind`. A victim that doesn't restart automatically is started again.
  */
 export type InjectedFault = {
   readonly host: Host
@@ -22,7 +22,10 @@ export type InjectedFault = {
 
 /** Long enough for a whole cluster creation, because a fault may come at its very end. */
 const TIMEOUT_MS = 280_000
-/** Several faults are awaited concurrently, so poll slowly enough to leave CPU for the run. */
+/**
+ * A slow poll interval. Several faults wait for their triggers at once, and must leave CPU for the cluster
+ * under test.
+ */
 const POLL_INTERVAL_MS = 20
 
 const killAndRestart = (site: Site, { host, victim }: InjectedFault): Promise<unknown> => {

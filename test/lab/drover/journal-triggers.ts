@@ -29,8 +29,8 @@ const readJournal = (path: string): OrderJournal[] => {
 }
 
 /**
- * Reads a host's order journals since a Unix time in ms, in order of arrival. Also works while the host is
- * off.
+ * Reads the journals of the steps that a host has received since a Unix time in ms, oldest first. Also works
+ * while the host is off.
  */
 export const journalsOf = (host: Host, since: number): OrderJournal[] => {
   const folder = join(host.root, 'var/lib/drover/journal')
@@ -46,8 +46,8 @@ export const journalsOf = (host: Host, since: number): OrderJournal[] => {
 }
 
 /**
- * A point in an order's execution: its first record of this type is on disk. By default it is polled every 3
- * ms for up to two minutes.
+ * A moment to wait for: the host has written the first journal record of this `type` for a step of this
+ * `kind`. By default it is polled every 3 ms for up to two minutes.
  */
 export type JournalTrigger = {
   readonly host: Host
@@ -58,7 +58,10 @@ export type JournalTrigger = {
   readonly everyMs?: number
 }
 
-/** Waits until a host journals a record of the given type for a step of the given kind. */
+/**
+ * Waits until the Drover agent on a host writes a journal record of the given type for a step of the given
+ * kind.
+ */
 export const waitForJournalRecord = ({
   host,
   kind,

@@ -4,7 +4,10 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
 
-/** The k3s binary that a demo or test runs, either real or the stand-in. `description` is for its output. */
+/**
+ * The k3s binary that a demo or test runs, either real or fake. `description` is text that tells the user
+ * which.
+ */
 export type K3sBinary = {
   readonly path: string
   readonly isReal: boolean
@@ -17,13 +20,16 @@ const NEXT_VERSION = 'v1.36.3+k3s1'
 const CHECKSUM_TIMEOUT_MS = 5_000
 const DOWNLOAD_TIMEOUT_MS = 600_000
 
-/** Returns the binary named by K3S_BIN, or builds the stand-in into `folder`. */
+/** Returns the k3s binary named by K3S_BIN, or builds the fake k3s into `folder`. */
 export const k3sBinary = async (folder: string): Promise<K3sBinary> => {
   const named = process.env['K3S_BIN'] ?? ''
   return named === '' ? buildStandIn(folder, VERSION) : real(named)
 }
 
-/** Returns a newer k3s to upgrade to: K3S_NEXT_BIN if `now` is a real k3s, and otherwise a newer stand-in. */
+/**
+ * Returns a newer k3s to upgrade to: K3S_NEXT_BIN if `now` is real k3s, and otherwise a fake k3s with a newer
+ * version.
+ */
 export const nextK3sBinary = async (folder: string, now: K3sBinary): Promise<K3sBinary> => {
   if (!now.isReal) return buildStandIn(folder, NEXT_VERSION)
   const named = process.env['K3S_NEXT_BIN'] ?? ''
@@ -44,8 +50,8 @@ const buildStandIn = async (folder: string, version: string): Promise<K3sBinary>
 }
 
 /**
- * Like `k3sBinary`, but tries to download the upstream release if K3S_BIN is unset. DROVER_K3S=stand-in skips
- * the download.
+ * Like `prepareK3sBinary`, but tries to download the upstream release if K3S_BIN is unset.
+ * DROVER_K3S=stand-in skips the download.
  */
 export const k3sBinaryOrRelease = async (folder: string): Promise<K3sBinary> => {
   const shouldDownload = (process.env['K3S_BIN'] ?? '') === '' && process.env['DROVER_K3S'] !== 'stand-in'

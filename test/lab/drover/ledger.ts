@@ -2,10 +2,10 @@ import { join } from 'node:path'
 import { LEDGER_FILE, readLedger, type LedgerLine } from '../../kit/k3s-double/ledger.ts'
 import type { Host } from '../host.ts'
 
-/** Reads the stand-in's event ledger on a host. Also works while the host is off. */
+/** Reads the events that the fake k3s has recorded on a host. Also works while the host is off. */
 export const ledgerOf = (host: Host): LedgerLine[] => readLedger(join(host.root, LEDGER_FILE))
 
-/** Counts how often the stand-in was initialised, started and wiped on a host. */
+/** Counts how often the fake k3s was initialised, started and wiped on a host. */
 export const ledgerCountsOf = (host: Host): Readonly<Record<'initialised' | 'start' | 'wiped', number>> => {
   const count = (event: LedgerLine['event']): number =>
     ledgerOf(host).filter((line) => line.event === event).length

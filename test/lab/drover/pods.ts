@@ -18,9 +18,9 @@ export type TestPodSpec = {
 }
 
 /**
- * Starts a pod with host ports. On a real k3s, the CNI portmap plugin forwards the ports. The stand-in runs
- * no pods, so there the pod is imitated with a namespace on cni0, the plugin's iptables chains and flannel's
- * masquerading.
+ * Starts a pod with host ports. With real k3s, the CNI portmap plugin forwards the ports. The fake k3s runs
+ * no pods, so there the pod is imitated with a network namespace on cni0, the plugin's iptables chains and
+ * flannel's masquerading.
  */
 export const startTestPod = async (spec: TestPodSpec): Promise<TestPod> => {
   const [ip, namespace] = spec.isReal ? await startPod(spec) : await imitatePod(spec)

@@ -6,7 +6,10 @@ import type { ExecOptions, ExecResult } from '../command.ts'
  */
 export type PortState = 'open' | 'refused' | 'filtered' | 'unreachable'
 
-/** Anything that can run commands on the lab's network: a host or a vantage point. */
+/**
+ * Anything that can run commands on the lab's network: a host, the admin machine, the outside machine or the
+ * router.
+ */
 export type CommandRunner = {
   readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult>
 }
@@ -31,7 +34,10 @@ const dial = async (from: CommandRunner, target: string, seconds: number): Promi
   return stderr.includes('refused') ? 'refused' : 'unreachable'
 }
 
-/** Opens a new TCP connection and waits 1.2 s, for tests that probe during a short firewall trial. */
+/**
+ * Tries one TCP connection with a 1.2 s timeout, for tests that must probe during the short time in which new
+ * firewall rules are on trial.
+ */
 export const dialTcpOnce = (from: CommandRunner, ip: string, port: number): Promise<PortState> =>
   dial(from, `${ip}/${String(port)}`, 1.2)
 

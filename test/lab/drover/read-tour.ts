@@ -1,6 +1,6 @@
 /**
- * A runnable block of the README tour: where it runs, the hosts on which its one-line output is then run, and
- * whether it needs the k3s binary.
+ * A runnable code block of the README tour. `on` says where it runs, `paste` lists the hosts on which the
+ * command that it prints is then run, and `needsK3s` says whether it needs the k3s binary.
  */
 export type TourBlock = {
   readonly on: string

@@ -17,15 +17,15 @@ export const SCHEDULE_POLL_OPTIONS = { limitMs: 280_000, everyMs: 50 }
 export const snapshotJournalsOf = (host: Host, since: number): readonly OrderJournal[] =>
   journalsOf(host, since).filter(({ kind }) => kind === 'snapshot.take')
 
-/** Returns an order's DONE or FAILED record, or undefined while the order is running. */
+/** Returns the DONE or FAILED record from a step's journal, or undefined while the step is running. */
 export const finalRecordOf = ({ records }: Pick<OrderJournal, 'records'>): JournalRecord | undefined =>
   records.find(({ type }) => type === 'DONE' || type === 'FAILED')
 
-/** Returns the final record type of each finished order. */
+/** Returns `DONE` or `FAILED` for each step that has finished. */
 export const finalRecordTypesOf = (journals: readonly OrderJournal[]): readonly string[] =>
   journals.flatMap((one) => finalRecordOf(one)?.type ?? [])
 
-/** Returns the results of the orders that succeeded. */
+/** Returns the results of the snapshot steps that succeeded. */
 export const snapshotResultsOf = (
   journals: readonly OrderJournal[],
 ): readonly { readonly name: string; readonly grade: string }[] =>

@@ -10,7 +10,10 @@ import { until } from '../until.ts'
 import { openDroverLab, type DroverLab } from './drover-lab.ts'
 import { k3sBinary, type K3sBinary } from './k3s-binary.ts'
 
-/** A lab with a coordinator that has k3s cached, and hosts enrolled with a `role` label. */
+/**
+ * A ready-to-use test environment: lab hosts that are enrolled with a `role` label, and a coordinator that
+ * has k3s cached.
+ */
 export type Site = DroverLab & {
   readonly k3s: K3sBinary
   /**
@@ -29,7 +32,7 @@ export type Site = DroverLab & {
 }
 
 /**
- * Options for a site. `hosts` maps each host name to its `role` label, or to null for a host that isn't
+ * Options for `openSite`. `hosts` maps each host name to its `role` label, or to null for a host that isn't
  * enrolled.
  */
 export type SiteSpec = {

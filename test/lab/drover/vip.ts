@@ -2,7 +2,10 @@ import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 import type { Site } from './site.ts'
 
-/** kube-vip needs a real k3s, because the stand-in runs no pods. */
+/**
+ * The virtual IP provider to test. It is kube-vip only with real k3s, because kube-vip runs as a pod and the
+ * fake k3s runs none.
+ */
 export const VIP_PROVIDER = process.env['K3S_BIN'] === undefined ? 'keepalived' : 'kube-vip'
 
 /** Returns the Debian packages that hosts need for a virtual IP provider. */

@@ -9,7 +9,10 @@ import type { Host } from '../host.ts'
 
 const PROGRAM = '/opt/drover/print-etcd.mjs'
 
-/** Bundles `print-etcd.ts`, which prints the `etcd` fact, and returns the bundle. */
+/**
+ * Bundles `print-etcd.ts`, which prints a host's etcd state as the Drover agent reports it, and returns the
+ * bundle.
+ */
 export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-print-etcd-'))
   try {
@@ -37,7 +40,10 @@ export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
 export const installPrintEtcd = (host: Host, program: Uint8Array): Promise<void> =>
   host.writeFile(PROGRAM, program)
 
-/** Reads a host's `etcd` fact, both as the agent reports it and as planner rules see it. */
+/**
+ * Reads a host's etcd state. `reported` is what the Drover agent would send, and `seen` is the membership
+ * status that the planner derives from it.
+ */
 export const readEtcdOn = async (
   host: Host,
 ): Promise<{ readonly reported: EtcdFact | null; readonly seen: EtcdMember }> => {

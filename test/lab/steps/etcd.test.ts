@@ -153,9 +153,12 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     expect((await listOn('one')).split(`"ID":"${reported?.id ?? ''}"`)).toHaveLength(2)
   })
 
-  /** k3s also promotes learners on its own timer, and is sometimes faster than the step. */
+  /**
+   * Collects the results of the promote steps. Not every one does the promotion, because k3s also promotes
+   * learners on its own timer and is sometimes faster.
+   */
   const receipts: unknown[] = []
-  /** Starts a server while the first server promotes it, and returns the outcome. */
+  /** Starts a server while the first server promotes it to etcd voter, and returns the outcome. */
   const joins = async (name: Server) => {
     const [started, { end, records }] = await Promise.all([start(name), promote(name)])
     const { seen, reported } = await factsOn(name)
@@ -206,7 +209,8 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
           peerURLs.includes(peer),
         )?.ID ?? null
       const member = await until('its learner', async () => idOf(await listOn('one')), { everyMs: 20 })
-      // Before it has the data it knows no peers, so it could never learn of its removal.
+      // Wait until the new member has received etcd's data before cutting its power. Until then it knows no
+      // peers, so it could never find out that it was removed.
       await until(
         'its copy of the data',
         async () =>

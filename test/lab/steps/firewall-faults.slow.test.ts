@@ -82,7 +82,8 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
       await cutPowerWhen(id, condition)
       expect(await activeRules()).toBe('old')
       expect(await executeOrder(on, id)).toMatchObject({ type: 'DONE', result: rulesetDigests(next()) })
-      // If the step finished just before the power cut, its staged rules are gone and need a new order.
+      // Stage the rules again if needed: when the step finished just before the power cut, the reboot
+      // discarded its rules and the step won't run again.
       if ((await activeRules()) === 'old') await stageRules(on, next(), 600_000)
       expect(await activeRules()).toBe('new')
       await on.host.powerCut()

@@ -73,7 +73,10 @@ export const runStep = async <K extends StepKind>(
   params: StepParams<K>,
 ): ReturnType<typeof executeOrder> => executeOrder(on, await writeSignedOrder(on, kind, { params }))
 
-/** Stages a ruleset for a trial of `windowMs`, with SSH as the port that must stay reachable. */
+/**
+ * Activates a firewall ruleset on trial: it is rolled back after `windowMs` unless it is committed. SSH is
+ * the port that must stay reachable.
+ */
 export const stageRules = (
   on: OrderHost,
   ruleset: Ruleset,
@@ -81,7 +84,10 @@ export const stageRules = (
 ): ReturnType<typeof executeOrder> =>
   runStep(on, 'firewall.stage', { ...toRulesetParams(ruleset), windowMs, keep: [{ proto: 'tcp', port: 22 }] })
 
-/** Stages and commits a ruleset, as if the probers had confirmed it. */
+/**
+ * Stages a firewall ruleset and commits it at once, skipping the test from outside that normally comes
+ * between.
+ */
 export const stageAndCommitRules = async (on: OrderHost, ruleset: Ruleset): Promise<void> => {
   for (const end of [
     await stageRules(on, ruleset),

@@ -11,7 +11,10 @@ import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrde
 import { startResidentAgent } from './resident-agent.ts'
 
 const WINDOW_MS = 5_000
-/** Commands that disable one of the two rollback mechanisms during a lockout. Every third lockout keeps both. */
+/**
+ * Commands that disable one of the two mechanisms that roll back bad firewall rules: the systemd timer or the
+ * nftables timeout. `nothing` leaves both on.
+ */
 const DISABLE_ROLLBACK_COMMANDS = {
   nothing: 'true',
   'the timer of systemd': 'systemctl stop drover-firewall-revert.timer',
@@ -52,7 +55,10 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
       ])
     ).join(' ')
   }
-  /** Nothing listens on the kubelet's port, so `refused` means that the packet got through. */
+  /**
+   * The expected probe results under the committed rules: admin to SSH, node to kubelet, outsider to SSH.
+   * Nothing listens on the kubelet's port, so `refused` means that the packet got through.
+   */
   const COMMITTED_RESULT = 'open refused filtered'
 
   it('rolls back each of 100 lockouts, even without one of the two rollback timers or the agent', async () => {

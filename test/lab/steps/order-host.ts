@@ -60,7 +60,7 @@ export const createClusterCredentials = (): ClusterCredentials => ({
   },
 })
 
-/** A lab host on which a test executes orders directly, without a coordinator or resident agent. */
+/** A lab host on which a test runs steps directly, without a coordinator or the Drover agent service. */
 export type OrderHost = {
   readonly host: Host
   readonly id: HostId
@@ -69,7 +69,7 @@ export type OrderHost = {
   readonly count: { orders: number }
 }
 
-/** Installs the step runner, agent config and keys on a host. Doesn't start the resident agent. */
+/** Installs the step runner, agent config and keys on a host. Doesn't start the Drover agent service. */
 export const prepareOrderHost = async (
   host: Host,
   site: ClusterCredentials,
@@ -111,8 +111,8 @@ const sealAll = async (
 }
 
 /**
- * Writes a signed order to the host's journal, as the resident agent does on receiving one, and returns its
- * ID.
+ * Writes a signed request to run one step (an order) to the host's journal, as the Drover agent does on
+ * receiving one. Returns the order's ID.
  */
 export const writeSignedOrder = async <K extends StepKind>(
   on: OrderHost,
@@ -153,7 +153,7 @@ export const writeSignedOrder = async <K extends StepKind>(
 }
 
 /**
- * Returns the systemd-run command that executes an order in a transient unit, as the resident agent starts
+ * Returns the systemd-run command that runs an order's step in a transient unit, as the Drover agent starts
  * it.
  */
 export const stepCommand = (id: string): readonly string[] => [
@@ -170,7 +170,7 @@ export const stepCommand = (id: string): readonly string[] => [
   '1',
 ]
 
-/** Reads the records of an order's journal on the host. */
+/** Reads the progress records that the host has written to its journal file for one step order. */
 export const readOrderRecords = async (on: OrderHost, id: string): Promise<readonly JournalRecord[]> => {
   const base64 = await on.host.must(`base64 -w0 ${JOURNAL}/${id}-1.jnl`)
   return decodeRecords(Buffer.from(base64, 'base64')).records
@@ -190,7 +190,10 @@ export const executeOrder = async (on: OrderHost, id: string): Promise<JournalRe
   return last
 }
 
-/** Returns the claim of the test cluster, given its first server. */
+/**
+ * Returns the cluster membership record (claim) for a host of the test cluster, given the cluster's first
+ * server.
+ */
 export const testClaimOf = (firstServer: OrderHost): Claim => ({
   cluster: CLUSTER,
   incarnation: 1,

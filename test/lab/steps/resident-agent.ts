@@ -8,8 +8,8 @@ import type { OrderHost } from './order-host.ts'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * Installs and starts the resident agent with an unreachable coordinator, so that it maintains the host on
- * its own. `folder` receives the build output.
+ * Installs and starts the Drover agent service with an unreachable coordinator, so that it maintains the host
+ * on its own. `folder` receives the build output.
  */
 export const startResidentAgent = async (on: OrderHost, folder: string): Promise<void> => {
   const { node } = nodeRuntimeFor(nativeArch(), {

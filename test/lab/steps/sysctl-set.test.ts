@@ -67,7 +67,7 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
 
   it('systemd reapplies the sysctls at boot', async () => {
     await one.host.powerCut()
-    await lab.router.exec(['sh', '-c', 'echo 7 >/proc/sys/kernel/panic']) // the kernel is shared with this machine, so a power cut doesn't reset its values
+    await lab.router.exec(['sh', '-c', 'echo 7 >/proc/sys/kernel/panic']) // Change a value by hand so that the boot has something to set. The host shares this machine's kernel, so a power cut doesn't reset its sysctls.
     await one.host.boot()
     expect(await values()).toEqual(KUBELET_SYSCTLS)
   })
@@ -108,7 +108,8 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
   })
 })
 
-// These sysctls belong to the whole machine. Tests that write them share this file, so they never overlap.
+// This suite changes machine-wide sysctls, like the one above. Both are in one file so that they never run at
+// the same time.
 describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
   it('are restored when the last lab goes down, even if a lab host changed them', async () => {
     const values = () =>
@@ -124,7 +125,7 @@ describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
     } finally {
       await lab.close()
     }
-    // Another lab that is or was open keeps the values until it closes.
+    // Check only if no other lab was open, because the values are restored only when the last lab closes.
     if (wasAlone && (await isAlone())) expect(values()).toEqual(before)
   })
 })
