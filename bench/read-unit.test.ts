@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { readUnitSettings } from './read-unit.ts'
 
 test.each(['drover-agent', 'drover-coordinator'] as const)(
-  "reads only the Node.js options, not the program's arguments, from the %s unit",
+  "readUnitSettings returns the Node.js options of the %s unit, without the program's arguments",
   (name) => {
     const { options } = readUnitSettings(name)
     expect(options.length).toBeGreaterThan(0)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { formatBenchTable } from './table.ts'
 
-test('pads each column to its widest cell and omits unused columns', () => {
+test('formatBenchTable pads each column to its widest cell and omits unused columns', () => {
   expect(
     formatBenchTable([
       { name: 'a', value: '1 MB', ratio: '2.00' },

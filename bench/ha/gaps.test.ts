@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { gapAround, longestGap, longestGaps } from './gaps.ts'
 
 describe('gaps between successful probes', () => {
-  test('longestGap returns the longest gap, including one that lasts until the end', () => {
+  test('longestGap returns the longest interval between successful probes, or from the last one to the end', () => {
     expect(longestGap([100, 200, 900, 1000], 1100)).toBe(700)
     expect(longestGap([200, 100], 1100)).toBe(900)
     expect(longestGap([], 500)).toBe(0)
@@ -13,12 +13,12 @@ describe('gaps between successful probes', () => {
     expect(longestGaps([], 500, 2)).toEqual([0])
   })
 
-  test('gapAround measures from the last success before the fault', () => {
+  test('longestGapAfterFault measures an outage from the last successful probe before the fault', () => {
     expect(gapAround([0, 900, 1000, 2500, 2600], 1100)).toBe(1500)
     expect(gapAround([0, 1000], 1100)).toBe(Number.POSITIVE_INFINITY)
   })
 
-  test('gapAround still finds the outage when a request in flight during the fault succeeds', () => {
+  test('longestGapAfterFault still finds the outage if a request in flight during the fault succeeds', () => {
     expect(gapAround([0, 1000, 1150, 3000, 3100], 1100)).toBe(1850)
   })
 })

@@ -60,11 +60,11 @@ const documentedCalls = readPages().flatMap((page) =>
 )
 
 describe('drover commands in the docs', () => {
-  it.each(documentedCalls)('the CLI accepts the command at $at: $args', async ({ args }) => {
+  it.each(documentedCalls)('the CLI accepts the command documented at $at: $args', async ({ args }) => {
     expect(await parseErrorOf(args)).toBeNull()
   })
 
-  it('the check covers more than 30 commands and detects invalid ones', async () => {
+  it('the docs command check finds more than 30 `drover` commands and rejects invalid ones', async () => {
     expect(documentedCalls.length).toBeGreaterThan(30)
     expect(await parseErrorOf(['aply', '-f', 'x'])).toMatch(/unknown command/)
     expect(await parseErrorOf(['apply', '-f', 'x', '--now'])).toMatch(/unknown option/)

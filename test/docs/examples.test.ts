@@ -51,11 +51,11 @@ const hostsFor = (spec: ClusterSpec): readonly HostView[] => {
 describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
   const parsed = parseSpec(readPage(path).text)
 
-  it('parses without errors', () => {
+  it('the example spec parses without errors', () => {
     expect(parsed.faults).toEqual([])
   })
 
-  it('resolves and produces a plan that starts k3s with no warnings or errors', () => {
+  it('the example spec produces a plan that starts k3s, with no warnings or errors', () => {
     if (parsed.spec === null) throw new Error('it does not parse')
     const { input, ...chosen } = buildPlannerInput({ hosts: hostsFor(parsed.spec), spec: parsed.spec })
     const plan = buildPlan(input, chosen)
@@ -76,7 +76,7 @@ describe('spec snippets in the docs', () => {
     .filter((block) => block.info === 'yaml')
     .map((block) => [`${block.page}:${String(block.line)}`, block.body.join('\n')] as const)
 
-  it.each(pieces)('the snippet at %s matches the spec schema', (_at, text) => {
+  it.each(pieces)('the YAML snippet in the docs at %s matches the spec schema', (_at, text) => {
     const fullSpec = {
       cluster: 'home',
       k3s: { version: 'v1.36.2+k3s1' },

@@ -5,7 +5,7 @@ const adding = findFiles('docs/contributing/add-a-*.md')
 const decisions = findFiles('docs/adr/*.md')
 
 describe('contributor guides', () => {
-  it('every extension point has a guide', () => {
+  it('there is a contributor guide for adding a check, fact, route, planner rule, scenario and step', () => {
     expect(adding.map((path) => path.slice('docs/contributing/add-a-'.length))).toEqual([
       'check.md',
       'fact.md',
@@ -16,7 +16,7 @@ describe('contributor guides', () => {
     ])
   })
 
-  it.each(adding)('%s fits on one screen and has at most six checklist items', (path) => {
+  it.each(adding)('the contributor guide %s has at most 50 lines and three to six checklist items', (path) => {
     const { text } = readPage(path)
     const boxes = text.match(/^- \[ \] /gm) ?? []
     expect(boxes.length).toBeGreaterThan(2)
@@ -34,7 +34,7 @@ describe('architecture decision records', () => {
     expect(decisions.filter((path) => !map.includes(`](${path.slice('docs/'.length)})`))).toEqual([])
   })
 
-  it.each(decisions)('%s is one page with Context, Decision and Consequences sections', (path) => {
+  it.each(decisions)('the ADR %s is one page with Context, Decision and Consequences sections', (path) => {
     const { text } = readPage(path)
     expect([...text.matchAll(/^## (.+)$/gm)].map(([, title]) => title)).toEqual([
       'Context',
@@ -49,7 +49,7 @@ describe('architecture decision records', () => {
 describe('the README tour', () => {
   const blocks = codeBlocksOf(readPage('README.md')).filter((block) => block.info === 'sh tour')
 
-  it('every tour block has a comment above it that says where to run it', () => {
+  it('every code block in the README tour has an HTML comment above it that says where to run it', () => {
     expect(blocks.length).toBeGreaterThan(8)
     const form =
       /^<!-- tour: (?:in the repository|on (?:one|each host)(?:, needs k3s|, paste on [a-z]+(?: [a-z]+)*)?) -->$/

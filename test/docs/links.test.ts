@@ -30,7 +30,7 @@ describe('links in the docs', () => {
     expect(linksOf(page).flatMap((link) => linkErrorOf(page, link) ?? [])).toEqual([])
   })
 
-  it('the check covers more than 50 links and detects broken ones', () => {
+  it('the link check finds more than 50 links in the docs and detects a missing file or heading', () => {
     expect(readPages().flatMap(linksOf).length).toBeGreaterThan(50)
     expect(linkErrorOf(readPage('README.md'), 'docs/nothing.md')).toBe(
       'README.md: docs/nothing.md: no such file',

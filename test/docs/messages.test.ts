@@ -20,7 +20,7 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  */
 const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
 
-it('every message code is used in the source', () => {
+it('every code in the message catalog is used in the source, except the retired ones', () => {
   const all = sources.join('\n')
   expect(Object.keys(MESSAGES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
 })

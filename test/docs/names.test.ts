@@ -21,29 +21,29 @@ const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as {
   scripts: Record<string, string>
 }
 
-describe.each(readPages().map((page) => [page.path, page] as const))('%s', (_path, page) => {
+describe.each(readPages().map((page) => [page.path, page] as const))('names mentioned in %s', (_path, page) => {
   const codes = inlineCodeOf(page)
 
-  it('mentions only repository paths that exist', () => {
+  it('the doc page mentions only repository paths that exist', () => {
     const paths = codes.filter((code) => REPO_PATH_PATTERN.test(code) && !code.includes(' '))
     expect(paths.filter((path) => !existsSync(ROOT + literalPrefixOf(path)))).toEqual([])
   })
 
-  it('mentions only source files that exist', () => {
+  it('the doc page mentions only source files that exist', () => {
     const names = codes.filter(
       (code) => SOURCE.test(code) && !PLACEHOLDER_NAMES.has(code) && !code.startsWith('coordinator.'),
     )
     expect(names.filter((name) => !baseNames.has(name))).toEqual([])
   })
 
-  it('mentions only npm scripts that exist', () => {
+  it('the doc page mentions only npm scripts that exist', () => {
     const typed = [...codes, ...codeBlocksOf(page).flatMap((block) => block.body)].flatMap((text) => [
       ...text.matchAll(/npm run ([a-z:]+)/g),
     ])
     expect(typed.map(([, name = '']) => name).filter((name) => !Object.hasOwn(scripts, name))).toEqual([])
   })
 
-  it('mentions only environment variables that the code reads', () => {
+  it('the doc page mentions only environment variables that the code reads', () => {
     const texts = [...codes, ...codeBlocksOf(page).flatMap((block) => block.body)]
     const names = new Set(texts.flatMap((text) => text.match(/\b(?:DROVER|K3S)_[A-Z0-9_]+\b/g) ?? []))
     const read = [...names].filter((name) =>

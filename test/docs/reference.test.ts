@@ -57,7 +57,7 @@ describe('reference docs', () => {
     expect([...own, ...k3s].filter((path) => !text.includes(path))).toEqual([])
   })
 
-  it('the wire reference lists every message, close code and magic prefix', () => {
+  it('the wire protocol reference lists every message type, close code and magic prefix', () => {
     const page = readPage('docs/reference/wire.md')
     const codes = new Set(inlineCodeOf(page))
     const wanted = [

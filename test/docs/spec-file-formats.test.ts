@@ -133,14 +133,14 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
   const { text } = readPage(path)
   const { spec } = parseSpec(text)
 
-  it.each(Object.entries(EQUIVALENT_FORMATS))('parses to the same spec when saved with %s', (_way, save) => {
+  it.each(Object.entries(EQUIVALENT_FORMATS))('an example spec parses to the same result when saved with %s', (_way, save) => {
     const saved = outcome(save(text))
     expect(saved.faults).toEqual([])
     expect(saved.spec).toEqual(spec)
   })
 
   it.each(Object.entries(REJECTED_FORMATS))(
-    'reports exactly one error when saved with %s',
+    'parsing an example spec saved with %s reports exactly one error',
     (_way, [save, reason]) => {
       const { faults } = outcome(save(text))
       expect(faults).toEqual([
@@ -149,7 +149,7 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
     },
   )
 
-  it('parses without errors when several formatting variants are combined', () => {
+  it('an example spec parses without errors when several formatting variants are combined', () => {
     const names = Object.keys(EQUIVALENT_FORMATS).filter(
       (name) => typeof EQUIVALENT_FORMATS[name]?.(text) === 'string',
     )
@@ -164,7 +164,7 @@ describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => 
     }
   })
 
-  it('reports at most three errors, free of library jargon, for a random typo', () => {
+  it('a random typo in an example spec gives at most three errors, free of parser jargon', () => {
     for (let seed = 1; seed <= 60; seed += 1) {
       const roll = seededRandom(seed)
       const at = roll(text.length)

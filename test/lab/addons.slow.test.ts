@@ -50,7 +50,7 @@ describe.skipIf(skipOrFail())('add-ons', () => {
       .split('\n')
       .flatMap((line) => line.split('/')[1] ?? [])
 
-  test('installs an add-on with the cluster, updates it, and removes it with all its resources', async () => {
+  test('`drover apply` installs an add-on, updates it, and removes it with all its resources', async () => {
     writeFileSync(join(site.adminDir, 'web.yaml'), web('first'))
     const apps = 'addons:\n  - { name: apps, manifest: web.yaml }\n'
     expect(await apply(apps)).toMatchObject([{ name: 'apps', applied: true, ready: true, said: null }])

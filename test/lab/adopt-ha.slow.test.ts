@@ -27,7 +27,7 @@ describe.skipIf(skipOrFail())('adopting three servers and two agents installed b
   const starts = (): Promise<readonly string[]> =>
     Promise.all(NAMES.map((name) => unitInvocationOf(site.lab.host(name), k3sUnitOf(name))))
 
-  test('adopts and releases the cluster without restarting k3s, and the cluster survives a restart after each', async () => {
+  test("adopting and releasing an HA cluster doesn't restart k3s, and later restarts still work", async () => {
     const { lab } = site
     await installUnmanagedCluster(site)
     await Promise.all(NAMES.map((name) => site.join(lab.host(name))))

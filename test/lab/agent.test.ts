@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     rmSync(folder, { recursive: true })
   })
 
-  test('enrols, stores its keys with private permissions and deletes the join token', async () => {
+  test('the Drover agent enrols, stores its keys with private permissions and deletes the join token', async () => {
     const open = await coordinator.waitForMessage((message) => message.t === 'open')
     expect(open.body).toMatchObject({
       agentVersion: '1.2.3',
@@ -82,7 +82,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     )
   })
 
-  test('reports the hardware, network and state inventory of a fresh host', async () => {
+  test('the Drover agent reports the hardware, network and state inventory of a fresh host', async () => {
     const inventory = sections(await coordinator.waitForMessage((message) => message.t === 'inventory'))
     expect(inventory.hardware).toMatchObject({ os: { distro: 'Debian GNU/Linux', hostname: 'one' } })
     expect(inventory.network?.defaultRoute).toMatchObject({
@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     })
   })
 
-  test("reports a new address, a port in use and a k3s that Drover didn't install", async () => {
+  test("the Drover agent reports a new IP address, a port in use and a k3s that it didn't install", async () => {
     const from = coordinator.received.length
     coordinator.send('observe', { everyMs: 500, forMs: 20_000 })
     await host.must(
@@ -137,14 +137,14 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     await host.must('systemctl stop holder; rm /usr/local/bin/k3s')
   })
 
-  test("returns a unit's log lines on request", async () => {
+  test("the Drover agent returns a systemd unit's log lines on request", async () => {
     coordinator.send('logs.read', { id: 'q1', unit: 'drover-agent', lines: 50 })
     const chunk = await coordinator.waitForMessage((message) => message.t === 'logs.chunk')
     expect(chunk.body).toMatchObject({ re: 'q1', end: true })
     expect(JSON.stringify(chunk.body)).toContain('enrolled: h-')
   })
 
-  test('splits the k3s journal by component and marks where journald dropped lines', async () => {
+  test('the Drover agent splits the k3s journal by component and marks where journald dropped lines', async () => {
     const lines = [
       '{"level":"info","caller":"embed/etcd.go:133","msg":"configuring socket options"}',
       'I1121 09:38:29.528093     104 kubelet_node_status.go:396] "Error getting the current node"',
@@ -181,7 +181,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     expect(await search('containerd')).toMatchObject([{ at: 1_795_253_901_500, text: containerd }])
   })
 
-  test('reconnects with the same identity after SIGKILL and after a power cut', async () => {
+  test('the Drover agent reconnects with the same identity after SIGKILL and after a power cut', async () => {
     const first = await coordinator.waitForMessage((message) => message.t === 'open')
     for (const [cut, boots] of [
       [() => host.must('systemctl kill -s KILL drover-agent'), 1],
@@ -202,7 +202,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     }
   })
 
-  test('keeps running while the coordinator is down and reconnects when it returns', async () => {
+  test('the Drover agent keeps running while the coordinator is down and reconnects when it returns', async () => {
     const before = await pid()
     coordinator.stop()
     await waitForAgentState('connecting')
@@ -212,7 +212,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     expect(await pid()).toBe(before)
   })
 
-  test('exits cleanly when systemd stops it', async () => {
+  test('the Drover agent exits cleanly when systemd stops it', async () => {
     await host.must('systemctl stop drover-agent')
     expect(await host.must('systemctl show -p Result --value drover-agent')).toBe('success\n')
   })

@@ -18,7 +18,7 @@ describe('aptMirror', () => {
     vi.unstubAllEnvs()
   })
 
-  it('parses one-line sources with options, ignoring comments and other suites', () => {
+  it('aptMirror parses one-line apt sources with options, ignoring comments and other suites', () => {
     const lines = [
       '# deb http://comment.example/debian bookworm main',
       'deb http://other.example/debian trixie main',
@@ -29,7 +29,7 @@ describe('aptMirror', () => {
     expect(aptMirror('bookworm', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('parses deb822 stanzas with comments and multi-line lists, ignoring disabled ones', () => {
+  it('aptMirror parses deb822 stanzas with comments and multi-line lists, ignoring disabled ones', () => {
     const text = `Types: deb
 Enabled: no
 URIs: http://off.example/debian
@@ -48,12 +48,12 @@ Components: main
     expect(aptMirror('bookworm', etcApt)).toBe('http://right.example/debian')
   })
 
-  it("falls back to another release's mirror when apt has no source for the requested one", () => {
+  it("aptMirror falls back to another Debian release's mirror when apt has none for the requested one", () => {
     writeFileSync(join(etcApt, 'sources.list'), 'deb http://right.example/debian bookworm main')
     expect(aptMirror('trixie', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('asks for DROVER_LAB_MIRROR when apt has no mirror, and uses it once set', () => {
+  it('aptMirror throws when apt has no mirror, unless DROVER_LAB_MIRROR is set', () => {
     expect(() => aptMirror('bookworm', etcApt)).toThrow('DROVER_LAB_MIRROR')
     vi.stubEnv('DROVER_LAB_MIRROR', 'http://set.example/debian')
     expect(aptMirror('bookworm', etcApt)).toBe('http://set.example/debian')

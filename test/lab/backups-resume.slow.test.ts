@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
     return names.trim().replaceAll('node/', '').split('\n').toSorted()
   }
 
-  test('backups resume after the dead server is replaced', async () => {
+  test('backups resume after a server that died during a backup upload is replaced', async () => {
     const { lab } = site
     first = (await takeSnapshot()).name
     await waitForBackup(first)
@@ -91,7 +91,7 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
     ).toContain('Saved to')
   })
 
-  test("restoring a snapshot from before the replacement deletes the replaced server's Node", async () => {
+  test("restoring a snapshot from before a server was replaced deletes the old server's Node", async () => {
     const output = await site.must(
       ['restore', 'home', '--snapshot', first, '--confirm', 'home', '--wait'],
       LONG_TIMEOUT,

@@ -140,7 +140,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     expect(approved).toMatch(/run (run-[a-z2-7]{16}) done\n$/)
   })
 
-  test('the run creates every file and unit in the plan, and nothing else in /etc or /usr/local', async () => {
+  test('applying a plan creates every file and unit that it lists, and nothing else in /etc or /usr/local', async () => {
     const lines = planned.phases.flatMap((phase) => phase.lines)
     expect(lines.map((line) => `${line.kind} ${line.host}`).toSorted()).toEqual([
       'binary.install one',
@@ -180,7 +180,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     }
   })
 
-  test('status shows both nodes as ready and the kubeconfig works', async () => {
+  test('after the cluster is created, `drover status` shows both nodes ready and the kubeconfig works', async () => {
     const status = await site.must(['status', 'home'])
     expect(status).toContain('API up')
     for (const host of [one, two])
@@ -197,14 +197,14 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     expect(readFileSync(join(site.adminDir, 'coordinator.log'), 'utf8')).not.toContain('client-key-data')
   })
 
-  test('both hosts record a checkpoint of the audit log', async () => {
+  test('`drover audit verify` shows that both hosts stored a checkpoint of the audit log', async () => {
     const verified = (): Promise<string> => site.must(['audit', 'verify'])
     await expect
       .poll(verified, { timeout: 60_000, interval: 2_000 })
       .toMatch(/recorded by (?:one, two|two, one)\./)
   })
 
-  test('reapplying the same spec does nothing, and k3s was initialised and started only once', async () => {
+  test("reapplying the same spec does nothing and doesn't restart or reinitialise k3s", async () => {
     const again = await site.drover(['apply', '-f', join(site.adminDir, 'small.yaml')])
     expect(again.code).toBe(0)
     expect(again.stdout).toContain('Nothing to do')
@@ -214,7 +214,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     ])
   })
 
-  test('applies a new label and a new option, and restarts k3s only for the option', async () => {
+  test('applying a new node label and a new k3s option restarts k3s only for the option', async () => {
     const changed = text
       .replace(
         'agents:\n  select: { role: worker }',
@@ -247,7 +247,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     ])
   })
 
-  test('refuses to remove or uninstall a cluster member, or to delete a cluster without confirmation', async () => {
+  test('Drover refuses to remove or uninstall a cluster member, or to delete a cluster unconfirmed', async () => {
     const removed = await site.drover(['remove', 'host', 'two', '--confirm', 'two'])
     expect(removed).toMatchObject({
       code: 3,

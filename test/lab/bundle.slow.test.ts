@@ -136,7 +136,7 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
       expect(stdout).toContain("the chart of add-on traefik isn't in the coordinator's cache")
     })
 
-    test('installs with all download servers offline, and Traefik is public on the worker but closed on the server', async () => {
+    test('the bundle installs offline, with Traefik reachable on the worker but not on the server', async () => {
       origins.close()
       await site.must(['artifacts', 'import', folder()], LONG_TIMEOUT)
       await site.must(['apply', '-f', join(folder(), 'two-vps.yaml'), '--yes', '--wait'], LONG_TIMEOUT)

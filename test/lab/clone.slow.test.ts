@@ -21,7 +21,7 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
   })
   afterAll(() => site.close())
 
-  test('reports a clone that uses the same keys, and sends no orders to either machine until the clone is gone and the operator approves', async () => {
+  test('a cloned host and its original get no steps until the clone is gone and the operator approves', async () => {
     const clone = await site.lab.addHost({ name: 'clone', copyOf: 'one' })
     const finding = await until(
       'the clone to be noticed',

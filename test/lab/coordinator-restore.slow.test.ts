@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
   }, 1_200_000)
   afterAll(() => site.close())
 
-  test("restored from before a token rotation, it adopts the server's current token and restarts k3s with it", async () => {
+  test("a coordinator restored from before a token rotation uses the server's current token on apply", async () => {
     const { differences } = await restore('before-rotation.db')
     expect(differences).toContainEqual({
       host: 'one',
@@ -65,14 +65,14 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
     await site.must(['recovery', 'confirm', '--yes'])
   }, 900_000)
 
-  test("restored from before the cluster existed, it keeps the cluster's tokens on apply", async () => {
+  test("a coordinator restored from before the cluster existed keeps the cluster's tokens on apply", async () => {
     expect(await restore('before-cluster.db')).toMatchObject({ unknownClusters: ['home'] })
     await apply(103)
     expect(await tokens()).toBe(rotated)
     await site.must(['recovery', 'confirm', '--yes'])
   }, 900_000)
 
-  test("detects a manually restored data directory from the host's report", async () => {
+  test("the coordinator detects from a host's report that its data directory was restored by hand", async () => {
     const [dataDir, copy] = [file('coordinator'), file('copy')]
     cpSync(dataDir, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
     await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)

@@ -17,7 +17,7 @@ const spawnUp = (...args: string[]) =>
 describe.skipIf(skipOrFail())('npm run lab', () => {
   afterEach(() => tearDownLab(name))
 
-  it('up succeeds after an earlier up was killed with SIGKILL, and down leaves nothing behind', async () => {
+  it('`lab up` succeeds after an earlier one was killed, and `lab down` leaves nothing behind', async () => {
     const first = spawnUp('2')
     // Kill `lab up` while its hosts are booting: they already have processes, but the lab isn't marked as up
     // yet.
@@ -32,7 +32,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     expect(down.code).toBe(0)
   })
 
-  it("lists hosts, passes on a command's exit code, cuts a host's power and boots it", async () => {
+  it("the lab CLI lists hosts, passes on a command's exit code, and powers a host off and on", async () => {
     await command('up', '1')
     const listed: unknown = JSON.parse((await command('list', '-o', 'json')).stdout)
     expect(listed).toMatchObject([{ name: 'node-1', address: '10.0.0.11', state: 'on' }])
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     expect((await command('list')).stderr).toContain('there is no lab')
   })
 
-  it('prints help, and exits with 2 on invalid arguments', async () => {
+  it('the lab CLI prints help for --help and exits with 2 on invalid arguments', async () => {
     expect(await command('--help')).toMatchObject({
       code: 0,
       stdout: expect.stringContaining('power-cut HOST') as string,

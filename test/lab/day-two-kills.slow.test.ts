@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
       faults.map(([host, kind, type, victim]) => ({ host: site.lab.host(host), kind, type, victim })),
     )
 
-  test('an upgrade and a downgrade complete despite kills and power cuts', async () => {
+  test('a k3s upgrade and a downgrade complete despite killed processes and power cuts', async () => {
     expect(await runWithFaults(['apply', '-f', next], UPGRADE)).toBe('done')
     expect(await waitForEndState(site, CLUSTER, next)).toEqual(UNCHANGED_CLUSTER)
     expect(await runWithFaults(['apply', '-f', now], DOWNGRADE)).toBe('done')
@@ -130,7 +130,7 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
     ['ca', CA_ROTATION],
     ['server-token', SERVER_TOKEN],
   ])(
-    'rotating %s completes despite kills and power cuts',
+    '`drover rotate %s` completes despite killed processes and power cuts',
     async (what, faults) => {
       expect(await runWithFaults(['rotate', what, CLUSTER], faults)).toBe('done')
       expect(await waitForEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)

@@ -67,7 +67,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
   })
   afterAll(() => site.close())
 
-  test("takes a manual snapshot on a follower, in etcd's own format and including earlier writes", async () => {
+  test("a manual snapshot is taken on an etcd follower, in etcd's format, and includes earlier writes", async () => {
     await site.kubectl(kubeconfig, 'create', 'configmap', 'dear', '-n', 'default', '--from-literal=a=b')
     const leads = await leader()
     const taken = await take()
@@ -96,7 +96,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     ).toBe('700\n600\netcd.db\nmeta.json\n')
   })
 
-  test('every server takes the scheduled snapshot in turn under the same name, and only one is backed up', async () => {
+  test('all servers take a scheduled snapshot in turn under one name, and only one copy is backed up', async () => {
     const done = await until(
       'a planned time that all three have done',
       async () => {
@@ -123,7 +123,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     expect(copied.filter((one) => one.copied !== null)).toHaveLength(1)
   })
 
-  test('reports a full disk before writing, tries every server and keeps existing snapshots', async () => {
+  test("when every server's disk is full, a snapshot fails with a clear error and old snapshots survive", async () => {
     const before = (await snapshots()).filter(({ name }) => name.startsWith('manual-'))
     for (const name of NAMES) await host(name).must(`mount -t tmpfs -o size=20m tmpfs ${FOLDER}`)
     try {
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
       expect(hasValidChecksum(fileOf({ name: one.name, on: one.host ?? '' }))).toBe(true)
   })
 
-  test('takes the snapshot on another server while one is powered off', async () => {
+  test('`drover snapshot now` uses another server while one is powered off', async () => {
     await host('two').powerCut()
     await until('two to be missed', async () =>
       (await site.must(['status', 'home'])).includes(' unreachable ') ? true : null,

@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64',
       ],
     ] as const
-    test.each(CASES)('rejects %s and changes nothing', async (_what, options, finding) => {
+    test.each(CASES)('`drover plan` and `drover apply` reject a spec with %s and change nothing', async (_what, options, finding) => {
       const output: string[] = []
       expect(
         await changesOf(async () => {
@@ -113,7 +113,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       },
     ] as const
     test.each(HOST_CASES)(
-      'rejects a host with $what, and accepts it once that is fixed',
+      'planning rejects a host with $what, and accepts the host once that is fixed',
       async ({ spoil, mend, finding }) => {
         await one.must(spoil)
         const output: string[] = []
@@ -149,7 +149,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       return `${String(code)} ${stdout}${stderr}\n${status}`
     }
 
-    test('detects a corrupted binary in the cache by its checksum', async () => {
+    test("a host rejects a corrupted k3s binary from the coordinator's cache because of its checksum", async () => {
       const file = join(site.adminDir, 'coordinator', 'artifacts', sha256)
       const good = readFileSync(file)
       appendFileSync(file, '\n')
@@ -162,7 +162,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(output).toContain('Correct the hash in the spec, or replace the file at its origin.')
     })
 
-    test("reports that no file in the import directory matches the spec's checksum", async () => {
+    test("`drover apply` stops when no file in the host's import directory matches the spec's checksum", async () => {
       await one.writeFile('/var/lib/drover/import/k3s', readFileSync(site.k3s.path))
       const output = await runFailing(() =>
         applied({ k3s: `version: VERSION, origin: file, sha256: { amd64: ${WRONG_SHA256} }` }),
@@ -172,7 +172,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       )
     })
 
-    test('pauses the run when the disk fills up between plan and approval', async () => {
+    test("a run stops for attention when the host's disk fills up between plan and approval", async () => {
       const pending = await site.drover(['apply', '-f', site.spec('fault', specOf({}))])
       await one.must('mount -t tmpfs -o size=300m tmpfs /var/lib/rancher')
       const result = await site.drover(['approve', idIn(pending.stderr, 'fc'), '--wait'], {
@@ -197,7 +197,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     let run = ''
     let other = ''
 
-    test('a VETO file blocks every step, and status explains why', async () => {
+    test('/etc/drover/VETO on a host blocks every step there, and `drover status` explains why', async () => {
       await one.writeFile('/var/lib/drover/import/images-of-any-name', 'an image')
       await one.must('touch /etc/drover/VETO')
       const result = await site.drover(['apply', '-f', site.spec('other', specOf({ cluster: 'other' }))])
@@ -231,7 +231,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(await site.must(['get', 'clusters', '-o', 'name'])).toBe('home\n')
     })
 
-    test('the host refuses a step kind that its policy denies and executes the others', async () => {
+    test('a host refuses a step kind that its policy.json denies, and runs the other steps', async () => {
       await one.writeFile(
         '/etc/drover/policy.json',
         JSON.stringify({ version: 1, deny_types: ['k3s.start'] }),
@@ -247,7 +247,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(await one.sh('systemctl is-enabled k3s')).toMatchObject({ stdout: 'disabled\n' })
     })
 
-    test('once VETO and the policy are removed, the run completes using only the import directory', async () => {
+    test('once the VETO and policy files are removed, a retry installs k3s from the import directory', async () => {
       await one.must('rm /etc/drover/policy.json')
       await site.must(['retry', run, '--wait'], { timeoutMs: 200_000 })
       expect(await site.must(['status', 'home'])).toMatch(/^one +server +.*connected +active +ready/m)
@@ -271,7 +271,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect((await describeHost(site, 'twin')).id).not.toBe((await describeHost(site, 'two')).id)
     })
 
-    test('refuses to replace a host that is online or unknown', async () => {
+    test('`drover install-line --replace` refuses a host that is online or unknown', async () => {
       expect(await site.drover(['install-line', '--replace', 'two'])).toMatchObject({
         code: 3,
         stderr: expect.stringContaining("two is connected, so it hasn't been reinstalled") as string,

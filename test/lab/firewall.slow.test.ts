@@ -64,7 +64,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect(await vxlanFrom(one, [site.lab.stranger])).toEqual([site.lab.stranger.address])
   })
 
-  test('the plan names the probers for the new rules and commits the firewall before k3s starts', async () => {
+  test('the plan says who will test the new firewall rules, and commits the rules before k3s starts', async () => {
     const planned = PlanSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('two', SPEC), '-o', 'json'])),
     )
@@ -83,7 +83,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     )
   })
 
-  test('the plan is rejected while an SSH session that the rules would block is open', async () => {
+  test('a plan is rejected if its firewall rules would block an SSH session that is open now', async () => {
     const session = site.lab.stranger.spawn(
       [
         process.execPath,
@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect(await site.must(['status', CLUSTER])).toMatch(/FIREWALL/)
   })
 
-  test('every source reaches exactly the documented ports', async () => {
+  test('outsiders, admins and other nodes each reach exactly the documented ports through the firewall', async () => {
     const { admin, stranger } = site.lab
     expect(await reachablePorts(one, { stranger, admin, worker: two })).toEqual({
       stranger: [],
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect(await vxlanFrom(two, [admin, stranger, one])).toEqual([one.address])
   })
 
-  test('a workload is reachable only on exposed ports 80 and 443, and pods get no admin access, even on their own host', async () => {
+  test("a workload is reachable only on exposed ports 80 and 443, and pods can't reach SSH on any host", async () => {
     const { admin, stranger, router } = site.lab
     const { isReal } = site.k3s
     const web = await startTestPod({
@@ -190,7 +190,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect((await site.drover(['apply', '-f', site.spec('two', SPEC)])).stdout).toContain('Nothing to do')
   })
 
-  test('an enrolled host is blocked like any outsider until it joins the cluster', async () => {
+  test('the firewall blocks an enrolled host like any outsider until that host joins the cluster', async () => {
     await site.join(three, '--label', 'role=worker')
     expect(await reachablePorts(one, { three })).toEqual({ three: [] })
     await site.inventory('three')
@@ -199,7 +199,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect(await reachablePortsFrom(two, three.address, PORTS)).toEqual([80, 443, 10_250])
   })
 
-  test('the rules are restored automatically after a flush', async () => {
+  test('Drover restores its firewall rules automatically after `nft flush ruleset`', async () => {
     await one.must('nft flush ruleset')
     await until('the rules', async () =>
       (await reachablePortsFrom(site.lab.stranger, one.address, [22])).length === 0 ? true : null,

@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail()).each([
       return result.code === 0 ? true : null
     })
 
-  test('warns in the plan, restarts server and agent, and cleans up the old backend when switching in either direction', async () => {
+  test('switching the flannel backend warns in the plan, restarts k3s and cleans up the old backend', async () => {
     await apply('vxlan')
     const before = await starts()
     const planned = await site.must(['plan', '-f', site.spec('next', specWith('host-gw', network))])

@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
     })
     afterAll(() => site.close())
 
-    test("without a firewall in the spec, the plan reports the closed ports and names the host's firewall", async () => {
+    test('if the spec has no firewall, the plan reports the ports that ufw or firewalld blocks and names it', async () => {
       const { code, text } = await planSpec(site, spec(['worker'], null))
       expect([code, text]).toEqual([
         3,
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       ])
     })
 
-    test("with a firewall in the spec, only its ports are open and the admin's own ban still applies", async () => {
+    test("beside ufw or firewalld, only the spec's ports are open and an existing IP ban still applies", async () => {
       expect(await applySpec(site, spec(['worker']))).toContain(`${name} stays on`)
       await server.must(isOn)
       expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test('a host that joins later is allowed through', async () => {
+    test('ufw or firewalld lets through traffic from a host that joins the cluster later', async () => {
       await applySpec(site, spec(['worker', 'later']))
       expect(await reachablePortsFrom(site.lab.host('later'), server.address, PORTS)).toEqual([
         80, 6443, 10_250,
@@ -132,7 +132,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await server.must(isOn)
     })
 
-    test("`existing: replace` turns the host's firewall off, and removing it turns it back on", async () => {
+    test('`existing: replace` turns ufw or firewalld off, and removing that setting turns it back on', async () => {
       await applySpec(site, spec(['worker', 'later'], { existing: 'replace' }))
       expect((await server.sh(isOn)).code).not.toBe(0)
       expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test("re-enabling the host's firewall after a rule change blocks no allowed traffic", async () => {
+    test("re-enabling ufw or firewalld after Drover's rules changed blocks no traffic that the spec allows", async () => {
       await worker.must(off)
       await applySpec(site, spec(['worker', 'later'], { expose: [{ ports: [80, 81], to: 'anyone' }] }))
       await worker.must(on)
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       expect(await reachablePortsFrom(server, worker.address, [10_250])).toEqual([10_250])
     })
 
-    test('the plan is rejected when a second firewall is active, and names both', async () => {
+    test('a plan is rejected when a host has two firewalls of its own active, and the error names both', async () => {
       await worker.must(
         "nft 'table inet own { chain in { type filter hook input priority 5; policy drop; accept; }; }'",
       )

@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
   })
   afterAll(() => site.close())
 
-  test('starts with one SQLite server and one worker', async () => {
+  test('the cluster to be grown comes up with one SQLite server and one worker', async () => {
     await site.must(['apply', '-f', site.spec('alone', alone), '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'grown.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(await one.must(`ls ${SERVER}/db`)).toContain('state.db')
   })
 
-  test('the plan takes a snapshot, migrates to etcd and joins the new servers one at a time', async () => {
+  test('the plan to grow a cluster takes a snapshot, migrates to etcd and joins servers one at a time', async () => {
     const planned = PlanSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('three', three), '-o', 'json'])),
     )
@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(planned.findings.map(({ said: message }) => message.code)).toContain('finding.to-etcd')
   })
 
-  test('a failed migration rolls back to SQLite with all data intact', async () => {
+  test('a failed migration to etcd rolls back to SQLite with all data intact', async () => {
     await one.writeFile('/root/holder.cjs', PORT_BLOCKER_SCRIPT)
     await one.must('systemd-run --quiet --unit=holder /opt/drover/current/node /root/holder.cjs')
     const since = Date.now()
@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(await kubectl('get', 'nodes')).toMatch(/^four +Ready/m)
   })
 
-  test('the migration resumes after its step process is killed, and ends with three servers', async () => {
+  test('the migration to etcd resumes after its process is killed, and ends with three servers', async () => {
     const since = Date.now()
     const applied = site.drover(
       ['apply', '-f', join(site.adminDir, 'three.yaml'), '--yes', '--wait'],
@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('keeps the pre-migration copy, leaves no partial state and has nothing left to apply', async () => {
+  test('the migration to etcd keeps a copy of the SQLite data and leaves nothing more to apply', async () => {
     expect(
       await one.must(
         `ls ${SERVER}/db; ls ${SERVER}/before-etcd-1; ls ${SERVER}/before-etcd-1/db; stat -c %a ${SERVER}/before-etcd-1`,

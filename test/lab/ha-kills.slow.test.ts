@@ -143,7 +143,7 @@ describe.skipIf(skipOrFail())(
     }
     const apply = (spec: string): readonly string[] => ['apply', '-f', spec, '--yes', '--wait']
 
-    test('a three-server cluster comes up despite six kills of agents, steps, k3s and the coordinator', async () => {
+    test("a three-server cluster comes up although Drover's processes or k3s are killed six times", async () => {
       const { firstServer, second, third } = await plannedHostRoles(site, three)
       const ended = await runWithInjectedFaults(site, apply(three), [
         { host: firstServer, kind: 'k3s.start', type: 'APPLYING', victim: 'step' },
@@ -157,7 +157,7 @@ describe.skipIf(skipOrFail())(
       expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
     })
 
-    test('a three-server cluster comes up despite six power cuts, including on the first server and while etcd has two voters', async () => {
+    test('a three-server cluster comes up despite six power cuts, even while etcd has only two voters', async () => {
       const { firstServer, second, third, worker } = await plannedHostRoles(site, three)
       const ended = await runWithInjectedFaults(site, apply(three), [
         { host: firstServer, kind: 'binary.install', type: 'APPLYING', victim: 'power' },
@@ -171,7 +171,7 @@ describe.skipIf(skipOrFail())(
       expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
     })
 
-    test.each(BRING_UPS)('cluster creation survives six faults: %s', async (_when, faultsFor) => {
+    test.each(BRING_UPS)('cluster creation survives six kills and power cuts (when: %s)', async (_when, faultsFor) => {
       expect(
         await runWithInjectedFaults(site, apply(three), faultsFor(await plannedHostRoles(site, three))),
       ).toBe('done')
@@ -179,7 +179,7 @@ describe.skipIf(skipOrFail())(
     })
 
     test.each(PROMOTIONS)(
-      'growing from SQLite to three servers survives six faults: %s',
+      'growing from SQLite to three etcd servers survives six kills and power cuts (when: %s)',
       async (_when, faultsFor) => {
         await site.must(apply(alone), LONG_TIMEOUT)
         await clearLedgers(site)
@@ -191,7 +191,7 @@ describe.skipIf(skipOrFail())(
       },
     )
 
-    test.each(RESTORES)('a restore survives five faults: %s', async (_when, faultsFor) => {
+    test.each(RESTORES)('a snapshot restore survives five kills and power cuts (when: %s)', async (_when, faultsFor) => {
       await site.must(apply(three), LONG_TIMEOUT)
       await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
       const parts = await rolesForRestore()

@@ -75,7 +75,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
   })
   afterAll(() => site.close())
 
-  test('restores deleted objects on the two online servers without waiting for the offline one', async () => {
+  test('a restore brings back deleted objects on two servers without waiting for the offline third', async () => {
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     await takeSnapshot()
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
@@ -126,7 +126,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).not.toContain('configmap/later')
   })
 
-  test('the offline server returns with pre-restore data, which is moved aside before it rejoins', async () => {
+  test('a server that was offline during a restore has its old data moved aside, then rejoins', async () => {
     const late = host(others()[1] ?? '')
     await late.boot()
     await until(
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     expect((await kubectl('get', 'nodes')).match(/ Ready /g)).toHaveLength(3)
   })
 
-  test('etcd was initialised once and reset once, and reapplying the spec does nothing', async () => {
+  test('after a restore, etcd was initialised once and reset once, and reapplying the spec does nothing', async () => {
     expect((await site.drover(['apply', '-f', join(site.adminDir, 'ha.yaml')])).stdout).toContain(
       'Nothing to do',
     )

@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
   }, 320_000)
   afterAll(() => site.close())
 
-  test('drains and uninstalls a removed server and worker, and deletes their Nodes and the etcd member', async () => {
+  test('hosts removed from the spec are drained and uninstalled, and their Nodes and etcd member deleted', async () => {
     const file = site.spec('shrink', specOf('one, two'))
     const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     expect(
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
     expect([await isK3sRemoved('three'), await isK3sRemoved('four')]).toEqual([true, true])
   })
 
-  test('going from two servers to one removes the etcd member before k3s, so the cluster stays available', async () => {
+  test('shrinking from two servers to one removes the etcd member first, so the API stays available', async () => {
     await apply(specOf('one'))
     await until('an answer of the API', async () =>
       site.kubectl(kubeconfig, 'create', 'configmap', 'after', '-n', 'default').catch(() => null),

@@ -41,7 +41,7 @@ describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${VIP_PROVIDER
     )
   })
 
-  test('each source reaches only the ports that are allowed for it', async () => {
+  test('servers, agents, admins and outsiders each reach only the ports that the firewall allows them', async () => {
     const { admin, stranger } = site.lab
     const server = await waitForVipHolder(site, ADDRESS)
     const [peer, agent] = [host(server.name === 'polynode-1' ? 'polynode-2' : 'polynode-1'), host('rtx')]

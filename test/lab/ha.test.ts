@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   })
   afterAll(() => site.close())
 
-  test('comes up after one approval, and the plan shows the fault tolerance after each step', async () => {
+  test('the plan shows the fault tolerance after each step, and the HA cluster comes up on one approval', async () => {
     const file = site.spec('ha', text)
     const planned = PlanSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const joins = planned.phases
@@ -86,7 +86,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('every server sees three voters, and only one initialised etcd', async () => {
+  test('every server sees three etcd voters, and only one server initialised etcd', async () => {
     for (const name of SERVERS) expect(await etcdVotersOn(host(name))).toEqual(['one', 'three', 'two'])
     if (site.k3s.isReal) return
     expect(
@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     expect((await site.drover(['apply', '-f', site.spec('ha', text)])).stdout).toContain('Nothing to do')
   })
 
-  test('when the first server loses power, the API and kubeconfig stay available and it rejoins as the same member', async () => {
+  test('the API stays available when the first server loses power, and that server later rejoins etcd', async () => {
     const [second = '', third = ''] = SERVERS.filter((name) => name !== firstServer)
     const named = await host(firstServer).must(
       'sed -n "s/^server: //p" /etc/rancher/k3s/config.yaml.d/50-drover.yaml',
@@ -159,7 +159,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   })
 
   test.skipIf(IS_REAL && !HAS_NEXT)(
-    'an upgrade restarts the servers before the agent, and keeps the members and the objects',
+    "a k3s upgrade restarts the servers before the agent, and keeps etcd's members and data",
     async () => {
       const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
       await site.must(['artifacts', 'import', next.path, '--version', next.version])

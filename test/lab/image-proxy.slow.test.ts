@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail() || IMAGES === '')(
     })
     afterAll(() => site.close())
 
-    test("pulls a pod's image through the proxy configured for the Drover agent", async () => {
+    test("k3s pulls a pod's image through the proxy that is configured for the Drover agent", async () => {
       const { stranger, admin } = site.lab
       const host = site.lab.host('one')
       await host.writeFile(

@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     rmSync(folder, { recursive: true })
   })
 
-  test('rejects an incomplete or wrong-architecture archive before changing anything', async () => {
+  test('the installer rejects an incomplete or wrong-architecture archive before changing anything', async () => {
     await host.must(
       `cp -r drover-1.0.0-linux-${arch} drover-0.0.0-linux-${arch}; cd drover-0.0.0-linux-${arch}; rm drover.cjs; printf '#!/bin/sh\\nexit 1\\n' >node`,
     )
@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     expect(await installedFiles()).toBe(untouched)
   })
 
-  test('installs, prints the init command and leaves the service inactive, not failed', async () => {
+  test('a fresh install prints the `drover init` command and leaves the service inactive, not failed', async () => {
     const { code, stdout, stderr } = await install('1.0.0')
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toContain(`sudo drover init --advertise https://${host.address}:8443`)
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     expect(await host.must('drover-coordinator --version; drover --version')).toBe('1.0.0\n1.0.0\n')
   })
 
-  test('after init, runs as the drover user and serves install.sh with its pin and agent archives', async () => {
+  test('after init, the coordinator runs as user drover and serves install.sh and the agent archives', async () => {
     const answer = JSON.parse(
       await host.must(`drover-coordinator init --advertise https://${host.address}:8443`),
     ) as { pin: string }
@@ -105,14 +105,14 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     ).toBe('drover\n')
   })
 
-  test("the unit's systemd-analyze security score is at most 1.7", async () => {
+  test("the coordinator's unit has a `systemd-analyze security` score of at most 1.7", async () => {
     const { stdout } = await host.sh(
       'systemd-analyze security drover-coordinator.service --no-pager | tail -n 1',
     )
     expect(Number(/: ([\d.]+) /.exec(stdout)?.[1])).toBeLessThanOrEqual(1.7)
   })
 
-  test("a second run changes nothing and doesn't restart the service", async () => {
+  test("running the installer again changes nothing and doesn't restart the coordinator", async () => {
     const before = [
       await pid(),
       await host.must('readlink /opt/drover-coordinator/current; ls /opt/drover-coordinator/releases'),
@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     ]).toEqual(before)
   })
 
-  test('an upgrade backs up the database first and keeps the data', async () => {
+  test('upgrading the coordinator backs up its database first and keeps its data', async () => {
     await unpack('1.1.0')
     const keys = await host.must(`cat ${DATA}/keys/* | sha256sum`)
     const { code, stdout } = await install('1.1.0')
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     expect(await host.must('ls /opt/drover-coordinator/releases | cut -d- -f1')).toBe('1.0.0\n1.1.0\n')
   })
 
-  test('reports a release that crashes, with the backup path and a working rollback command', async () => {
+  test('if a new release crashes, the installer prints the backup path and a working rollback command', async () => {
     await host.must(
       `cp -r drover-1.1.0-linux-${arch} drover-2.0.0-linux-${arch}; cd drover-2.0.0-linux-${arch}; echo 2.0.0 >VERSION; echo 'console.error("cannot go on"); process.exit(1)' >coordinator.mjs`,
     )
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     expect((await fetchWhenUp('/install.sh')).stdout).toContain("VERSION='1.1.0'")
   })
 
-  test("makes the commands available when sudo's PATH lacks /usr/local/bin, and keeps proxy settings", async () => {
+  test('the installer makes `sudo drover` work without /usr/local/bin in PATH, and keeps proxy settings', async () => {
     await host.must(
       `printf '#!/bin/sh\\nwhile [ "$1" = -n ] || [ "$1" = -- ]; do shift; done\\nPATH=/sbin:/bin:/usr/sbin:/usr/bin exec "$@"\\n' >/usr/bin/sudo; chmod +x /usr/bin/sudo`,
     )

@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(Number(/: ([\d.]+) /.exec(stdout)?.[1])).toBeLessThanOrEqual(3.5)
     })
 
-    test("a second run without a token changes nothing and doesn't restart the agent", async () => {
+    test("running install.sh again without a token changes nothing and doesn't restart the agent", async () => {
       const before = [await installedFiles(host), await pidOf(host)]
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('repairing whatever is missing or changed')])
@@ -128,7 +128,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect([await installedFiles(host), await pidOf(host)]).toEqual(before)
     })
 
-    test('a second run cleans up after an interrupted one', async () => {
+    test('running install.sh again cleans up after an interrupted installation', async () => {
       await host.must(
         'mkdir -p /opt/drover/releases/.new.cut && : >/opt/drover/releases/.new.cut/archive; rm /etc/systemd/system/drover-agent.service; systemctl daemon-reload',
       )
@@ -140,7 +140,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   })
 
   describe('on an enrolled host', () => {
-    test('an upgrade needs no token and keeps the previous release', async () => {
+    test('upgrading the agent with install.sh needs no token and keeps the previous release', async () => {
       await site.offer(stub('1.1.0'))
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('from 1.0.0 to 1.1.0')])
@@ -149,7 +149,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       )
     })
 
-    test('saves proxy variables in a root-only file that survives a reinstall', async () => {
+    test('install.sh saves proxy variables in a root-only file that survives a reinstall', async () => {
       const proxies = `HTTPS_PROXY=http://anna:secret@proxy.example:3128 NO_PROXY=${lab.admin.address}`
       const { stdout } = await host.sh(
         `curl -fsSk ${site.url}/install.sh -o /tmp/install.sh && env ${proxies} sh /tmp/install.sh --url ${site.url} --key ${KEY}`,
@@ -167,7 +167,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       })
     })
 
-    test('an upgrade that was killed before the restart is finished by the next run', async () => {
+    test('install.sh finishes an earlier upgrade that was killed before it restarted the agent', async () => {
       await site.offer(stub('1.1.1'))
       const before = await pidOf(host)
       await host.must(
@@ -191,7 +191,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect((await script(host, `--url ${site.url} --key ${KEY}`)).code).toBe(0)
     })
 
-    test('rolls back a release that crashes, even when systemctl restart fails', async () => {
+    test('install.sh rolls back an agent release that crashes, even when `systemctl restart` fails', async () => {
       await site.offer(stub('1.2.0', { node: brokenNode }))
       await host.must(
         'mkdir /tmp/fails; printf \'#!/bin/sh\\n/usr/bin/systemctl "$@" && [ "$1" != restart ]\\n\' >/tmp/fails/systemctl; chmod +x /tmp/fails/systemctl',
@@ -208,7 +208,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       )
     })
 
-    test("refuses another coordinator's join command, and requires confirmation for --re-enrol", async () => {
+    test("install.sh refuses another coordinator's join command, and needs --yes for --re-enrol", async () => {
       await site.offer(stub('1.1.0'))
       const before = await installedFiles(host)
       expect(await runJoinCommand(host, { key: OTHER_KEY })).toMatchObject({
@@ -228,13 +228,13 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(await installedFiles(host)).toBe(before)
     })
 
-    test("rewrites a config file emptied by a power cut and keeps the host's identity", async () => {
+    test("install.sh rewrites an agent.json emptied by a power cut, and keeps the host's identity", async () => {
       await host.must(': >/etc/drover/agent.json')
       expect((await script(host, `--url ${site.url} --key ${KEY}`)).code).toBe(0)
       expect(JSON.parse(await host.readFile('/etc/drover/agent.json'))).toMatchObject({ key: KEY })
     })
 
-    test('--re-enrol moves the old keys aside and enrols again', async () => {
+    test("`install.sh --re-enrol` moves the host's old keys aside and enrols it again", async () => {
       await host.must('mkdir -p /var/lib/drover/keys && echo old >/var/lib/drover/keys/node.key')
       expect((await runJoinCommand(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).code).toBe(0)
       expect(
@@ -243,7 +243,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(JSON.parse(await host.readFile('/etc/drover/agent.json'))).toMatchObject({ key: OTHER_KEY })
     })
 
-    test("--uninstall is refused while k3s is managed, and with --keep-k3s removes all but the user's files", async () => {
+    test('--uninstall is refused while Drover manages k3s, and with --keep-k3s it leaves only user files', async () => {
       await host.must(
         'echo {} >/var/lib/drover/claim.json; mkdir -p /var/lib/drover/import; echo mine >/var/lib/drover/import/k3s; echo {} >/etc/drover/policy.json',
       )
@@ -328,7 +328,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { code: 1, said: 'could not be downloaded' },
         { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
       ],
-    ])('exits without changes when given %s', async (_, { code, said: message }, { line, stdin }) => {
+    ])('install.sh exits with an error and changes nothing when given %s', async (_, { code, said: message }, { line, stdin }) => {
       expect(await script(bare, line(), stdin)).toMatchObject({
         code,
         stderr: expect.stringContaining(message) as string,
@@ -336,7 +336,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(await installedFiles(bare)).toBe(untouched)
     })
 
-    test('reports all unmet host requirements together', async () => {
+    test('install.sh reports all unmet host requirements together', async () => {
       await bare.must(
         'mount -t tmpfs -o size=20m none /opt; mount -o bind /etc/systemd/system /etc/systemd/system; mount -o remount,bind,ro /etc/systemd/system; mv /usr/bin/ip /usr/bin/ip.away; mv /bin/gzip /bin/gzip.away',
       )
@@ -355,7 +355,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(await installedFiles(bare)).toBe(untouched)
     })
 
-    test('refuses an archive with the wrong checksum', async () => {
+    test('install.sh refuses an agent archive with the wrong checksum', async () => {
       site.corruptArchives()
       expect(await script(bare, LINE(), token('good'))).toMatchObject({
         code: 1,
@@ -365,7 +365,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       expect(await installedFiles(bare)).toBe(untouched)
     })
 
-    test('does nothing when the script is truncated or run without root', async () => {
+    test('install.sh does nothing when it is truncated or run without root', async () => {
       await bare.must(
         `curl -fsSk ${site.url}/install.sh -o /tmp/whole.sh; head -c -12 /tmp/whole.sh >/tmp/half.sh; chmod a+r /tmp/whole.sh`,
       )
@@ -381,7 +381,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
   })
 
-  test('downloads the xz archive if the host has xz, and gzip otherwise', async () => {
+  test('install.sh downloads the xz archive if the host has xz, and the gzip archive otherwise', async () => {
     await site.offer(stub('2.0.0'))
     expect(await runJoinCommand(bare)).toMatchObject({
       code: 0,
@@ -393,7 +393,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
   })
 
-  test('reports when the coordinator holds the enrolment for approval or refuses it', async () => {
+  test('install.sh tells the user when the enrolment is waiting for approval or was refused', async () => {
     const node = Buffer.from(
       `#!/bin/sh\ncase $1 in --version) exit ;; esac\nword=refused; grep -q pending /var/lib/drover/join-token && word=pending\necho "{\\"state\\": \\"$word\\", \\"message\\": \\"the token was used up\\", \\"name\\": \\"edge-01\\"}" >/run/drover/agent-state.json\nexec sleep 100000\n`,
     )

@@ -40,7 +40,7 @@ describe.skipIf(skipped)('k3s behaviour that Drover relies on', () => {
 
     describe.each(K3S_CHAPTERS)('$title', (chapter) => {
       beforeAll(() => chapter.prepare?.(site))
-      it.each(chapter.facts)('$name', async (fact) => {
+      it.each(chapter.facts)('k3s behaves as Drover expects: $name', async (fact) => {
         await expect(fact.check(site)).resolves.toBeUndefined()
       })
     })

@@ -46,7 +46,7 @@ describe.skipIf(skipped)('k3s behaviour with embedded etcd that Drover relies on
 
     describe.each(ETCD_CHAPTERS)('$title', (chapter) => {
       beforeAll(() => chapter.prepare?.(site))
-      it.each(chapter.facts)('$name', async (fact) => {
+      it.each(chapter.facts)('k3s with embedded etcd behaves as Drover expects: $name', async (fact) => {
         await expect(fact.check(site)).resolves.toBeUndefined()
       })
     })

@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     expect((await site.drover(['apply', '-f', spec])).stdout).toContain('Nothing to do')
   }
 
-  test('completes when the agent is killed on receiving an order, mid-change, during k3s startup and after a step', async () => {
+  test('cluster creation completes when the Drover agent is killed before, during and after a step', async () => {
     const applied = apply()
     await waitForRecord(one, 'binary.install', 'RECEIVED')
     kill(one, 'run')
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
-  test('completes when the step process is killed in each kind of step, and twice while the server starts', async () => {
+  test("cluster creation completes when a step's process is killed, for each kind of step", async () => {
     const applied = apply()
     await waitForRecord(one, 'binary.install', 'RECEIVED')
     await until('the first child', () => (killAgent(site.lab.name, one, 'run-step') > 0 ? true : null), {
@@ -158,7 +158,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     ).toMatchObject({ type: 'DONE', recovered: true })
   })
 
-  test('completes when the coordinator is killed after approval and before acknowledging a result', async () => {
+  test('cluster creation completes when the coordinator is killed after approval and after a step ends', async () => {
     const applied = apply()
     await waitForRecord(one, 'binary.install', 'RECEIVED')
     await restartCoordinator()
@@ -184,7 +184,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
-  test("recovers from a power cut during the server's first start and initialises only once", async () => {
+  test("cluster creation survives a power cut during the server's first start and initialises once", async () => {
     await configureStandIn({ apiMs: 500, firstStart: 'etcd', dieAt: 'before-bootstrap-save' })
     const applied = apply()
     const isCut = (): boolean =>

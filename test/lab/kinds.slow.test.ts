@@ -37,7 +37,7 @@ describe.skipIf(skipOrFail()).each(NAMES)('hosts of type %s', (kind) => {
   })
   afterAll(() => site.close())
 
-  test('form an etcd cluster with a working firewall and snapshots', async () => {
+  test('hosts of each supported type form an etcd cluster with a working firewall and snapshots', async () => {
     const { lab } = site
     const file = site.spec('kind', specFor(lab.admin.address))
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 290_000 })

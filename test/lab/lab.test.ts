@@ -59,7 +59,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await lab.close()
   })
 
-  it('boots minimal hosts, each with its own systemd, hostname and identity', async () => {
+  it('the lab boots minimal hosts, each with its own systemd, hostname and identity', async () => {
     const output = await one.must('systemctl is-system-running --wait; hostname; cat /etc/machine-id')
     expect(output.trim().split('\n')).toEqual(['running', 'one', 'a'.repeat(32)])
     expect(two.machineId).toMatch(/^[0-9a-f]{32}$/)
@@ -71,7 +71,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
   })
 
   it.each(['k3s', 'k3s-agent'])(
-    "allows %s to be restarted repeatedly without hitting systemd's start limit",
+    "a lab host allows %s to be restarted repeatedly without hitting systemd's start limit",
     async (unit) => {
       const file = `/run/systemd/system/${unit}.service`
       await two.writeFile(file, '[Service]\nExecStart=/bin/sleep 600\n')
@@ -81,7 +81,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     },
   )
 
-  it('passes stdin to a command and returns its output and exit code', async () => {
+  it('running a command in a lab host passes on stdin and returns the output and exit code', async () => {
     expect(await one.sh('cat; echo bad >&2; exit 7', { stdin: 'good' })).toEqual({
       code: 7,
       stdout: 'good',
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await expect(one.must('echo why >&2; false')).rejects.toThrow('why')
   })
 
-  it('connects the hosts on each bridge and exposes only their own NICs to them', async () => {
+  it('lab hosts reach each other on each bridge and see only their own NICs', async () => {
     expect(await reaches(one, '10.0.0.12')).toBe(true)
     expect(await reaches(one, '10.1.0.12')).toBe(true)
     expect(await one.must('ls /sys/class/net; ip -o route show default')).toMatch(
@@ -102,7 +102,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     )
   })
 
-  it('lets the admin and outside machines reach a host, each from its own address', async () => {
+  it("the lab's admin and outside machines can reach a host, each from its own address", async () => {
     await one.must('until ss -Hltn sport = :22 | grep -q .; do sleep 0.1; done')
     expect(await firstLine(lab.admin, one.address, 22)).toMatch(/^SSH-2.0/)
     expect(await firstLine(lab.stranger, one.address, 22)).toMatch(/^SSH-2.0/)
@@ -119,7 +119,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(seen).toContain(lab.stranger.address)
   })
 
-  it('tunnels connections from the test process to a host', async () => {
+  it('lab.tunnel forwards connections from the test process to a lab host', async () => {
     const served =
       "require('http').createServer((q,r)=>r.end('hello '+q.socket.remoteAddress)).listen(8080,()=>console.log(1))"
     const server = one.spawn(['/usr/lib/drover-lab/node', '-e', served], {
@@ -138,7 +138,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await tunnel.close()
   })
 
-  it('keeps a link down across a reboot without removing its address', async () => {
+  it('a link taken down with linkDown stays down across a reboot and keeps its IP address', async () => {
     await two.linkDown('br0')
     expect(await reaches(one, two.address)).toBe(false)
     expect(await reaches(one, '10.1.0.12')).toBe(true)
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(one, two.address)).toBe(true)
   })
 
-  it('a power cut kills everything immediately, and the next boot keeps files but no runtime state', async () => {
+  it("powerCut kills a host's processes at once, and the next boot keeps files but no runtime state", async () => {
     await one.writeFile('/srv/deep/kept', 'kept', 0o600)
     await one.writeFile('/var/lib/rancher/kept', 'kept too')
     const [id, mac] = (
@@ -180,7 +180,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await one.journal('ssh')).toMatch(/Server listening/)
   })
 
-  it('reboots and shuts down a host cleanly', async () => {
+  it('a lab host can be rebooted and shut down cleanly', async () => {
     const id = await one.must('cat /proc/sys/kernel/random/boot_id')
     await one.reboot()
     expect(await one.must('cat /proc/sys/kernel/random/boot_id')).not.toBe(id)
@@ -191,7 +191,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(two, one.address)).toBe(true)
   })
 
-  it('clones a host with its files and identity', async () => {
+  it('addHost with `copyOf` clones a host with its files and identity', async () => {
     const clone = await lab.addHost({ name: 'clone', copyOf: 'one' })
     expect(clone.machineId).toBe(one.machineId)
     expect(await clone.must('hostname; cat /etc/machine-id /srv/deep/kept')).toBe(
@@ -201,7 +201,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await expect(lab.addHost({ name: 'clone' })).rejects.toThrow('has a host')
   })
 
-  it('runs alongside another lab with the same addresses, and refuses a duplicate lab name', async () => {
+  it('two labs can use the same IP addresses at once, but not the same name', async () => {
     await expect(openLab({ name })).rejects.toThrow('in use')
     const beside = await openLab({ name: `${name}-b`, hosts: [{ name: 'one' }] })
     expect(beside.host('one').address).toBe(one.address)
@@ -211,7 +211,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(two, one.address)).toBe(true)
   })
 
-  it("close leaves nothing behind, and the machine's own network is never changed", async () => {
+  it("lab.close leaves nothing behind, and the lab never changes this machine's own network", async () => {
     expect(await machineNetworkState()).toEqual(before)
     lab.spawnAdmin(['sleep', '600'])
     expect(await lab.close()).toEqual(nothing)

@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
   })
   afterAll(() => site.close())
 
-  test('updates labels and taints without restarting k3s, and keeps labels that the user set', async () => {
+  test("`drover apply` updates labels and taints without restarting k3s, and keeps the user's own labels", async () => {
     expect(await nodeLabelsAndTaints()).toEqual({
       labels: { tier: 'web', disk: 'ssd' },
       taints: ['own:PreferNoSchedule'],
@@ -91,7 +91,7 @@ describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', ()
     expect((await nodeLabelsAndTaints()).labels).toEqual({ tier: 'db' })
   })
 
-  test("a PodDisruptionBudget blocks a host's removal and is named in status, and --force-drain deletes the pod", async () => {
+  test("a PodDisruptionBudget blocks a host's removal until --force-drain deletes the pod", async () => {
     const owner = await until('the CA of the namespace', async () =>
       kubectl(
         'get',

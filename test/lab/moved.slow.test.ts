@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('hosts whose IP address changes', () => {
   let site: Site
   afterAll(() => site.close())
 
-  test('recovers when the only server changes address at boot and its agent changes address while running', async () => {
+  test('a cluster recovers when its only server changes IP at boot and its agent changes IP while running', async () => {
     site = await openSite({
       name: 'moved',
       hosts: { one: 'server', two: 'server', three: 'server', worker: 'worker' },
@@ -81,7 +81,7 @@ describe.skipIf(skipOrFail())('hosts whose IP address changes', () => {
     ['one', { to: '10.0.0.61', boots: false }, ['10.0.0.12', '10.0.0.13', '10.0.0.54', '10.0.0.61']],
     ['three', { to: '10.0.0.63', boots: true }, ['10.0.0.12', '10.0.0.54', '10.0.0.61', '10.0.0.63']],
   ])(
-    'server %s of three leaves and rejoins etcd after its address changes: %j',
+    'server "%s" of a three-server cluster leaves and rejoins etcd after its IP changes: %j',
     async (name, how, addresses) => {
       const spec = specOf(site, ['one', 'two', 'three'])
       await applySpec(site, spec)

@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
     expect(text).toMatch(/% of the packets from .* to three were lost/)
   })
 
-  test('the probes release their ports for k3s, and all paths pass on a healthy network', async () => {
+  test('pre-install network probes free their ports for k3s, and a healthy network passes every check', async () => {
     expect(await applySpec(site, spec())).not.toMatch(/ failed: |is unreachable|is closed/)
     expect(await check()).toEqual({
       code: 0,
@@ -89,12 +89,12 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
       "packets above 1350 bytes don't get through the pod network",
     ],
     ['forward', 'drop', "two doesn't pass it on to its pods"],
-  ])('the pod network check detects a fault in the %s hook: %s', async (hook, rule, expected) => {
+  ])('`drover check network` detects packets dropped in the nftables %s hook by the rule: %s', async (hook, rule, expected) => {
     await injectRule('two', hook, rule)
     expect(await check()).toEqual({ code: 3, text: expect.stringContaining(expected) as string })
   })
 
-  test("status shows the last check's findings until a later check finds them fixed", async () => {
+  test("`drover status` shows the last network check's findings until a later check finds them fixed", async () => {
     await injectRule('two', 'input', 'tcp dport 10250 drop')
     expect((await check()).text).toMatch(/^one .* 10250\/tcp SILENT/m)
     const status = async (): Promise<string> =>

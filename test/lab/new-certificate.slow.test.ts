@@ -23,7 +23,7 @@ describe.skipIf(skipOrFail())("rotating the coordinator's TLS key", () => {
     (await describeHost(site, name)).online ? true : null
   const pinIn = (file: string): string => /sha256\/\/[^"]+/.exec(readFileSync(file, 'utf8'))?.[0] ?? ''
 
-  test('the CLI and all hosts reconnect, including a host that was off during the rotation', async () => {
+  test("after the coordinator's TLS key is rotated, the CLI and all hosts reconnect, even one that was off", async () => {
     const { lab } = site
     const profile = join(site.adminDir, 'profile.json')
     const before = pinIn(profile)

@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a cluster on a network with no default route', ()
     expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
   })
 
-  test('nodes are Ready with their own addresses and use them to reach Service IPs', async () => {
+  test('without a real default route, nodes are Ready and reach Service IPs from their own addresses', async () => {
     const kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes', '-o', 'wide')
@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a cluster on a network with no default route', ()
     }
   })
 
-  test('the inventory omits the placeholder link and its default route', async () => {
+  test("the host inventory omits Drover's placeholder interface and its default route", async () => {
     const { inventory } = await until('an inventory from after the run', async () => {
       const host = await site.inventory('two')
       return host.inventory.network?.routes.some(({ metric }) => metric === FALLBACK_ROUTE.metric) === true
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('a cluster on a network with no default route', ()
     await until('the made route', async () => ((await defaults(two)) === PLACEHOLDER_ROUTE ? true : null))
   })
 
-  test('restores the Service route after systemd-networkd reconfigures the interface', async () => {
+  test('the Drover agent restores the route to Service IPs after systemd-networkd removes it', async () => {
     const one = site.lab.host('one')
     await one.must('systemctl stop drover-agent; networkctl reconfigure eth0')
     await until('it to have taken the route', async () =>

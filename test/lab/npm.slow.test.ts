@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     rmSync(work, { recursive: true, force: true })
   })
 
-  test('installs from a git URL with an empty home directory, and the coordinator can enrol a host', async () => {
+  test('Drover installs with npm from a git URL into an empty home, and its coordinator enrols a host', async () => {
     // Include uncommitted changes from this checkout.
     const changed = await runOrThrow(['git', '-C', root, 'stash', 'create'])
     const repository = join(work, 'drover.git')
@@ -88,7 +88,7 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     )
   })
 
-  test('installs the same files from an `npm pack` archive, and runs as a service that enrols its own host', async () => {
+  test('an `npm pack` archive installs the same files as git, and the coordinator runs as a service', async () => {
     const host = lab.host('one')
     const prefix = join(host.root, 'usr/local')
     const archive = (await npm('home-pack', 'pack', '--silent', root)).trim().split('\n').at(-1) ?? ''

@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
   })
   afterAll(() => site.close())
 
-  test("reports the packages that can't be installed and holds back Longhorn", async () => {
+  test("`drover apply` reports the OS packages that it can't install, and doesn't deploy Longhorn", async () => {
     const { stdout, stderr } = await site.drover(
       ['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'],
       { timeoutMs: 300_000 },
@@ -71,7 +71,7 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
     expect(await has(manifestPath('longhorn'))).toBe(false)
   })
 
-  test('completes the installation after a power cut interrupts dpkg', async () => {
+  test("installing Longhorn's OS packages completes after a power cut interrupts dpkg", async () => {
     await createLocalAptRepo(one, join(site.adminDir, 'debs'))
     const [stopped] = await listResources(site, 'runs', RunResponseSchema)
     await site.must(['retry', stopped?.id ?? ''])

@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
     await worker.must(`ip route del ${server.address}/32`)
   })
 
-  test("VXLAN datagrams are accepted only internally, and Telegraf's also externally", async () => {
+  test("VXLAN is accepted only on the internal network, and Telegraf's UDP port on the external one too", async () => {
     const sources = [worker, site.lab.admin, site.lab.stranger]
     const within = { ...server, address: inside(server) }
     expect(await udpSourcesReaching(within, 8472, [worker])).toEqual([inside(worker)])
@@ -71,7 +71,7 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
     expect(await site.must(['check', 'network', 'segregated'])).toContain('2 of 2 paths')
   })
 
-  test('the topology shows each host on both networks', async () => {
+  test('`drover get topology` shows each host on both the internal and the external network', async () => {
     const { hosts } = TopologySchema.parse(
       JSON.parse(await site.must(['get', 'topology', 'segregated', '-o', 'json'])),
     )

@@ -34,7 +34,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
     writeFileSync(file, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
-  test('is replaced by a spare host, and cleaned up if it comes back', async () => {
+  test('a dead server is replaced by a spare host, and k3s is removed from it when it comes back', async () => {
     const { lab } = site
     const before = site.spec('before', specOf(lab.admin.address, ['one', 'two', 'three']))
     await site.must(['apply', '-f', before, '--yes', '--wait'], { timeoutMs: 900_000 })

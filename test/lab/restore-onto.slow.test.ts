@@ -32,7 +32,7 @@ describe.skipIf(skipOrFail()).each([
     return site.kubectl(file, ...args)
   }
 
-  test('the spare host restores the backup and the existing agents rejoin', async () => {
+  test('after all servers are lost, a backup is restored onto a spare host and the agents rejoin', async () => {
     await site.must(['apply', '-f', site.spec('before', specOf(servers)), '--yes', '--wait'], {
       timeoutMs: 900_000,
     })

@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
     return isReal ? Buffer.from(word, 'base64').toString() : word
   }
 
-  test('rotates the server and agent tokens, and data stays readable after a restart', async () => {
+  test('data stays readable after the server and agent tokens are rotated and k3s is restarted', async () => {
     const before = [await token('server'), await token('agent')]
     await site.must(['rotate', 'server-token', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
     await site.must(['rotate', 'agent-token', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
   }, 900_000)
 
   test.runIf(isReal)(
-    'rotates the encryption keys, and Secrets stay readable after a restart',
+    'Secrets stay readable after the encryption keys are rotated and k3s is restarted',
     async () => {
       await site.must(['rotate', 'encryption-keys', 'alone', '--yes', '--wait'], LONG_TIMEOUT)
       expect(await readValueAfterRestart()).toBe('still-here')
@@ -64,7 +64,7 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
     900_000,
   )
 
-  test('restores a snapshot taken before the rotations', async () => {
+  test('a snapshot taken before the token and key rotations can still be restored', async () => {
     const now = await token('server')
     const snapshot = 'before-server-token-1-1'
     await site.must(

@@ -113,7 +113,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
       ),
     )
 
-  test('renews certificates on every host, one at a time, even when a step process is killed', async () => {
+  test("certificate rotation renews every host in turn, even when a step's process is killed", async () => {
     const before = await until('the dates of every host', async () => {
       const now = await certificateExpiries()
       return ALL.every((name) => [...now.keys()].some((key) => key.startsWith(`${name} `))) ? now : null
@@ -158,7 +158,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   const servedCas = (): Promise<readonly string[]> =>
     distinctOutputs(SERVERS, 'curl -sk https://127.0.0.1:6443/cacerts')
 
-  test('rotates the CA even when the first server loses power during the datastore update', async () => {
+  test('CA rotation completes even when the first server loses power during the datastore update', async () => {
     const before = await servedCas()
     expect(before).toHaveLength(1)
     const since = Date.now()
@@ -184,7 +184,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await allReady()
   }, 900_000)
 
-  test('every host starts with the new CA after a restart', async () => {
+  test('after a CA rotation, every host starts with the new CA when k3s is restarted', async () => {
     const now = await servedCas()
     for (const name of SERVERS) await site.lab.host(name).must('systemctl restart k3s')
     await site.lab.host('worker').must('systemctl restart k3s-agent')
@@ -192,7 +192,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     expect(await servedCas()).toEqual(now)
   }, 900_000)
 
-  test('rotates the server token even when the first server loses power during the datastore update', async () => {
+  test('server token rotation completes even when the first server loses power partway through', async () => {
     const before = await tokens('server', SERVERS)
     expect(before).toHaveLength(1)
     const since = Date.now()
@@ -209,7 +209,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await restartServers()
   }, 900_000)
 
-  test('rotates the agent token, including on a worker that was offline and whose Node was deleted', async () => {
+  test('agent token rotation reaches a worker that was offline and whose Node was deleted', async () => {
     const before = await tokens('agent', ALL)
     expect(before).toHaveLength(1)
     const worker = site.lab.host('worker')
@@ -233,7 +233,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }, 900_000)
 
   test.runIf(process.env['K3S_BIN'])(
-    'rotates the encryption keys, and Secrets stay readable after a restart',
+    'Secrets stay readable after the encryption keys are rotated and all servers are restarted',
     async () => {
       const state = (name: string): Promise<string> =>
         site.lab.host(name).must('cat /var/lib/rancher/k3s/server/cred/encryption-state.json')

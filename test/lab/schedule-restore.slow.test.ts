@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
   })
   afterAll(() => site.close())
 
-  test('waits for the restore, is rejected for the old incarnation and runs again for the new one', async () => {
+  test('a scheduled snapshot that is due during a restore waits and is rejected, and the next succeeds', async () => {
     const since = Date.now()
     const restored = site.drover(
       ['restore', 'home', '--snapshot', manual, '--confirm', 'home', '--wait'],
@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     expect(finalRecordOf(good)).toMatchObject({ result: { incarnation: 2 } })
   })
 
-  test('keeps the restored data, the rollback copy and the snapshots from before and after', async () => {
+  test('a restore that overlaps a scheduled snapshot keeps its data, the old database and all snapshots', async () => {
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/dear')
     expect(await one.must('ls -d /var/lib/rancher/k3s/server/db.before-2')).toContain('db.before-2')
     const all = await until(
@@ -130,7 +130,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
       )
   })
 
-  test('the next successful snapshot prunes old pre-change snapshots and reports their names', async () => {
+  test('a successful scheduled snapshot prunes old pre-upgrade snapshots and reports their names', async () => {
     const folder = '/var/lib/drover/snapshots'
     for (const minor of [31, 32, 33, 34]) {
       const name = `before-v1.${String(minor)}.0-1`
@@ -158,7 +158,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     })
   })
 
-  test('the failed job is listed, and its warning clears after the next successful one', async () => {
+  test('a failed scheduled snapshot is listed, and its warning clears after the next successful one', async () => {
     const listed = await until(
       'the firings',
       async () => {

@@ -37,7 +37,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
     ClusterResponseSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json'])))
       .schedules
 
-  test('the schedule is installed with the cluster and shown by describe', async () => {
+  test('the snapshot schedule is installed with the cluster and shown by `drover describe cluster`', async () => {
     const [run] = await listResources(site, 'runs', RunResponseSchema)
     expect(run?.orders.map(({ kind, state }) => `${kind} ${state}`)).toContain('schedule.set done')
     const [schedule] = await until('the facts', async () =>
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
     )
   })
 
-  test('takes three snapshots, each exactly once, while the coordinator is down', async () => {
+  test('a server takes three scheduled snapshots, each exactly once, while the coordinator is down', async () => {
     await site.killCoordinator()
     const since = Date.now()
     await until(
@@ -73,7 +73,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
     expect(names()).toContain(results[2]?.name)
   })
 
-  test('reports the results once the coordinator is back', async () => {
+  test('a server reports the results of its scheduled snapshots once the coordinator is back', async () => {
     await site.startCoordinator()
     const areAcked = (): boolean =>
       journalsOf(one, startedAt)
@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
       ['agent', 'FIRED', 'run'],
       ['agent', 'DONE', 'run'],
       ['child', 'CHECKED', 'run-step'],
-    ] as const)('completes exactly once when the %s process is killed at %s', async (_name, type, victim) => {
+    ] as const)('a scheduled snapshot completes once when the %s process is killed at journal record %s', async (_name, type, victim) => {
       const since = Date.now()
       await waitForJournalRecord({ host: one, kind: 'snapshot.take', type, since })
       killAgent(site.lab.name, one, victim)
@@ -112,7 +112,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
         expect(records.filter((record) => record.type === 'FIRED' || record.type === 'DONE')).toHaveLength(2)
     })
 
-    test('leaves no partial or duplicate snapshot after a power cut, and the next one succeeds', async () => {
+    test('a power cut during a scheduled snapshot leaves no partial or duplicate one, and the next succeeds', async () => {
       const since = Date.now()
       await waitForJournalRecord({ host: one, kind: 'snapshot.take', type: 'APPLYING', since })
       await one.powerCut()
@@ -125,7 +125,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
         expect(await one.must(`ls /var/lib/drover/snapshots/${name}`)).toBe('meta.json\nstate.db\n')
     })
 
-    test('waits for a running order to finish and then succeeds', async () => {
+    test('a scheduled snapshot waits for a step that is running on the host, and then succeeds', async () => {
       if (!site.k3s.isReal) await one.writeFile('/etc/k3s-double.json', JSON.stringify({ apiMs: 65_000 }))
       const startedAt = Date.now()
       const applied = site.drover(

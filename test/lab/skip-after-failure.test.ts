@@ -19,7 +19,7 @@ describe('first lab', () => {
 })
 describe('second lab', () => it('passes', () => console.log('ran: second lab')))`
 
-it('skips the tests that follow a failure on the same hosts, cleans up, and runs the next lab', async () => {
+it('after a lab test fails, the rest of its suite is skipped, but cleanup and the next suite run', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-skip-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const test = {

@@ -12,13 +12,13 @@ const runWithEnv = (env: Record<string, string>) =>
   )
 
 describe('skipOrFail', () => {
-  it('returns true and prints install instructions when required commands are missing', async () => {
+  it("skipOrFail returns true and prints install instructions when the lab's commands are missing", async () => {
     const { code, stdout, stderr } = await runWithEnv({ PATH: '/nowhere', CI: '' })
     expect({ code, stdout }).toEqual({ code: 0, stdout: 'true\n' })
     expect(stderr).toContain('systemd-nspawn: apt-get install systemd-container')
   })
 
-  it('throws when required commands are missing and CI is set', async () => {
+  it("skipOrFail throws when the lab's commands are missing and CI is set", async () => {
     const { code, stderr } = await runWithEnv({ PATH: '/nowhere', CI: 'true' })
     expect(code).not.toBe(0)
     expect(stderr).toContain('debootstrap: apt-get install debootstrap')

@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
   })
   afterAll(() => site.close())
 
-  test('creates a cluster with one server and one worker', async () => {
+  test('`drover apply` creates the cluster to snapshot, with one server and one worker', async () => {
     const file = site.spec('small', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
     await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'home.yaml')
@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     expect(await kubectl('get', 'nodes')).toContain('two')
   })
 
-  test('takes a consistent snapshot during writes and lists its metadata', async () => {
+  test('a snapshot taken during writes is consistent, and `drover get snapshots` lists its metadata', async () => {
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     const writing = (async (): Promise<void> => {
       for (let index = 0; index < 10; index += 1)
@@ -123,7 +123,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     expect(await configMaps()).toContain('configmap/works')
   })
 
-  test('refuses to restore a corrupted snapshot and leaves the cluster running', async () => {
+  test('`drover restore` refuses a corrupted snapshot and leaves the cluster running', async () => {
     const after = await until('the backup', async () => {
       const [newest] = await snapshots()
       return typeof newest?.copied === 'number' ? newest : null
@@ -146,7 +146,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     )
   })
 
-  test('deletes a snapshot after confirmation, but never the last good one', async () => {
+  test('`drover snapshot delete` deletes a snapshot after confirmation, but never the last good one', async () => {
     const [, before] = await snapshots()
     await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG_TIMEOUT)
     const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)) ?? []

@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     expect(await one.must('cat /var/lib/drover/enrolment.json')).toBe(before)
   })
 
-  test('drover-coordinator restore stops the service, restores the backup and restarts it, and hosts reconnect', async () => {
+  test('`drover-coordinator restore` restores a backup and restarts the service, and hosts reconnect', async () => {
     await waitForHostOnline()
     await main.must(`drover-coordinator backup ${BACKUP}`)
     await main.must('drover install-line')
@@ -101,7 +101,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     expect(await main.must('find /var/lib/drover-coordinator ! -user drover')).toBe('')
   })
 
-  test('the coordinator reports an empty database after a power cut and prints a restore command that works', async () => {
+  test('a coordinator with an empty database file says so and prints a restore command that works', async () => {
     await main.powerCut()
     await main.boot()
     await main.must(

@@ -75,7 +75,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     await runCommand(['rm', '-rf', work])
   })
 
-  test('the tour has exactly the blocks that this test runs, each on the expected host', () => {
+  test('the README tour has exactly the code blocks that this test runs, each on the expected host', () => {
     expect(blocks.map(({ on, text }) => `${on}: ${text.split('\n')[0] ?? ''}`)).toEqual([
       'in the repository: npm run package',
       'one: tar xf drover-*-linux-amd64.tar.gz',
@@ -93,7 +93,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     ])
   })
 
-  test('the archive builds and installs, and each command prints the next one', async () => {
+  test("the README tour's archive builds and installs, and each command prints the next one", async () => {
     await runOrThrow(['sh', '-euc', `${block('npm run package').text.trim()} -- --fast`], {
       cwd: root,
       timeoutMs: 280_000,
@@ -103,7 +103,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     expect(await runBlock('drover init')).toContain('drover join-command --count 2')
   })
 
-  test('the join commands enrol three hosts', async () => {
+  test("the README tour's join commands enrol three hosts", async () => {
     expect(await runBlock('role=server')).toContain('This host is enrolled')
     expect((await runBlock('role=worker')).match(/This host is enrolled/g)).toHaveLength(2)
     await until('three inventories', async () => {
@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
       expect(stdout).toMatch(new RegExp(`^${name} +active +connected.*${lab.host(name).address}`, 'm'))
   })
 
-  test('the approved run completes despite a reboot of the host that runs the coordinator and the server', async () => {
+  test('`drover apply` completes its run although the host with the coordinator and k3s server reboots', async () => {
     expect(await runBlock('artifacts import')).toContain(k3s.version)
     expect(await runBlock('drover plan')).toMatch(/^server +one +[^]*Approve it with: drover approve fc-/m)
     const since = Date.now()
@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     expect(stdout.trim().split('\n').toSorted()).toEqual(['MemoryMax=1073741824', 'WatchdogUSec=3min'])
   })
 
-  test('the uninstall steps restore all three hosts to their original state', async () => {
+  test("the README tour's uninstall commands restore all three hosts to their original state", async () => {
     expect(await runBlock('drover delete cluster')).toMatch(/run run-[a-z2-7]{16} done\n$/)
     await runBlock('current/install.sh')
     await runBlock('--uninstall --purge')

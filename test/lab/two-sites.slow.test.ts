@@ -68,7 +68,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
   })
 
   test.runIf(process.env['K3S_BIN'] !== undefined)(
-    "the pod network's MTU accounts for the tunnel's overhead",
+    "the pod network's MTU accounts for the WireGuard tunnel's overhead",
     async () => {
       const { paths } = NetworkCheckSchema.parse(
         JSON.parse(await site.must(['check', 'network', 'two-sites', '-o', 'json'])),
@@ -77,7 +77,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
     },
   )
 
-  test('the tunnel reconnects through the firewall after conntrack is flushed', async () => {
+  test('the WireGuard tunnel reconnects through the firewall after conntrack is flushed', async () => {
     await worker.powerCut()
     await server.must('conntrack -F')
     await worker.boot()

@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   })
   afterAll(() => site.close())
 
-  test('rejects a pool that contains an address in use by another machine', async () => {
+  test('planning rejects a MetalLB pool that contains an address in use by another machine', async () => {
     await site.lab.router.exec(['ip', 'address', 'add', '10.0.0.140/32', 'dev', 'br0'])
     const refused = await planSpec(site, withPool('10.0.0.100-10.0.0.150'))
     await site.lab.router.exec(['ip', 'address', 'delete', '10.0.0.140/32', 'dev', 'br0'])
@@ -48,7 +48,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     expect((await planSpec(site, withPool('10.0.0.100-10.0.0.150'))).text).not.toContain('already answers')
   })
 
-  test('the cluster comes up, and each source reaches only the ports that are allowed for it', async () => {
+  test('the two-vms example comes up, and nodes, admins and outsiders reach only their allowed ports', async () => {
     await applySpec(site, spec)
     const { admin, stranger } = site.lab
     const gossip = hasPool ? [7946] : []
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     expect(await udpSourcesReaching(worker, 8472, [stranger, admin, master])).toEqual([master.address])
   })
 
-  test("rejects a pool that is extended to include a node's address", async () => {
+  test("planning rejects a MetalLB pool that is extended to include a node's address", async () => {
     expect((await planSpec(site, withPool('10.0.0.12-10.0.0.150'))).text).toContain(
       'ERROR 10.0.0.12 in the pool 10.0.0.12-10.0.0.150 is the address of worker',
     )
@@ -115,7 +115,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     })
   }
 
-  test.runIf(hasPool)("shows Helm's error for a missing chart and keeps the running release", async () => {
+  test.runIf(hasPool)("`drover status` shows Helm's error for a missing chart, and the old release keeps running", async () => {
     await failsWith(
       { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
       /helm says: .*metallb-9\.9\.9\.tgz.*404/,

@@ -78,7 +78,7 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
   })
   afterAll(() => site.close())
 
-  test('rejects the plan when a sysctl.d file would override a required value at the next boot', async () => {
+  test('a plan is rejected if a sysctl.d file would override a required sysctl at the next boot', async () => {
     const file = site.spec('two-vps', text)
     const planned = (what: string, matches: (output: string) => boolean): Promise<string> =>
       until(
@@ -129,7 +129,7 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
   })
 
-  test('protect-kernel-defaults: the kubelets run with the sysctls that they require', async () => {
+  test('with protect-kernel-defaults, the kubelets run with the sysctls that they require', async () => {
     for (const host of [master, worker]) {
       expect(await values(host)).toEqual(KUBELET_SYSCTLS)
       expect(await host.readFile(DROVER_LAYOUT.sysctlFile)).toContain('\nkernel.panic = 10\n')
@@ -158,14 +158,14 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     ])
   })
 
-  test('tls-san and write-kubeconfig-mode: the certificate has the public address and only root can read the kubeconfig', async () => {
+  test('the API certificate includes the `tls-san` address, and only root can read the kubeconfig', async () => {
     const output = await site.lab.admin.exec([process.execPath, '-e', PRINT_SANS_SCRIPT, master.address])
     expect(output.stdout).toContain('IP Address:198.51.100.11')
     expect(output.stdout).toContain(`IP Address:${master.address}`)
     expect(await master.must('stat -c "%a %U" /etc/rancher/k3s/k3s.yaml')).toBe('600 root\n')
   })
 
-  test('disable: neither Traefik nor ServiceLB is installed', async () => {
+  test("Traefik and ServiceLB aren't installed when the spec disables them", async () => {
     const there = await Promise.all(
       ['deployments', 'daemonsets', 'jobs', 'pods'].map((kind) => kubectl('get', kind, '-A', '-o', 'name')),
     )

@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
   }, 900_000)
   afterAll(() => site.close())
 
-  test("upgrades the etcd leader last, uncordons Nodes despite a coordinator crash and keeps the user's own cordon", async () => {
+  test('an upgrade does the etcd leader last, and undoes only its own cordons despite a coordinator crash', async () => {
     await kubectl('cordon', 'four')
     const [led, since] = [await leader(), Date.now()]
     await apply(next.version)
@@ -128,7 +128,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     await kubectl('uncordon', 'four')
   })
 
-  test('downgrades within a minor version, and uncordons drained Nodes while the run is paused', async () => {
+  test('pausing a k3s patch downgrade uncordons the drained Nodes, and resuming completes it', async () => {
     const file = site.spec('back', specOf(site.k3s.version))
     const plan = await site.must(['plan', '-f', file])
     expect(plan).toContain(`is rolled back from ${next.version} to ${site.k3s.version}`)

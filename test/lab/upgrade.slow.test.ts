@@ -135,7 +135,7 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
     expect((await site.drover(['apply', '-f', spec(k3s)])).stdout).toContain('Nothing to do')
   })
 
-  test('stages the new binary, so a k3s that crashes restarts on the old version and no kubelet is newer than the API server', async () => {
+  test('a k3s agent that crashes mid-upgrade restarts on the old version, never ahead of the API server', async () => {
     const { k3s, lab } = site
     const [one, two] = [lab.host('one'), lab.host('two')]
     const apply = (name: string, version: string): Promise<string> =>
@@ -185,7 +185,7 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
 
   // Needs real k3s, because the fake k3s runs no pods.
   test.runIf(process.env['K3S_BIN'])(
-    'a pod that fails after the upgrade blocks the next host and is named in status',
+    'a pod that fails after its host is upgraded blocks the next host, and `drover status` names it',
     async () => {
       const [one, two] = [site.lab.host('one'), site.lab.host('two')]
       await kubectl('apply', '-f', site.spec('frail', FAILING_POD))

@@ -73,21 +73,21 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
   })
   afterAll(() => site.close())
 
-  test('an agent that is joining through the virtual IP still joins', async () => {
+  test("an agent that is joining through the virtual IP still joins when the IP's holder loses power", async () => {
     await cutHolderDuring(applying({ agents: { names: ['four'] } }), 'k3s.start', () =>
       kubectl('get', 'node', 'four'),
     )
     expect(await kubectl('get', 'nodes')).toMatch(/^four +Ready/m)
   })
 
-  test('a firewall rollout still completes', async () => {
+  test("a firewall rollout completes when the virtual IP's holder loses power", async () => {
     const firewall = { admins: [`${site.lab.admin.address}/32`], expose: [{ ports: [6443], to: 'admins' }] }
     await cutHolderDuring(applying({ firewall }), 'firewall.stage', () => waitForVipHolder(site, ADDRESS))
     await kubectl('get', 'nodes')
     expect(await reachablePortsFrom(site.lab.stranger, ADDRESS, [22, 6443])).toEqual([])
   })
 
-  test('a k3s upgrade still completes', async () => {
+  test("a k3s upgrade completes when the virtual IP's holder loses power", async () => {
     const { path, version } = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.must(['artifacts', 'import', path, '--version', version])
     await cutHolderDuring(applying({ k3s: { version, origin: 'cache' } }), 'k3s.start')
@@ -96,14 +96,14 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
     )
   })
 
-  test('a snapshot restore still completes', async () => {
+  test("a snapshot restore completes when the virtual IP's holder loses power", async () => {
     await site.must(['snapshot', 'now', 'vip', '--wait'], { timeoutMs: 120_000 })
     await kubectl('create', 'configmap', 'later')
     await cutHolderDuring(['restore', 'vip', '--latest', '--confirm', 'vip'], 'k3s.restore')
     expect(await kubectl('get', 'configmaps')).not.toContain('later')
   })
 
-  test('after a second server fails too, Drover still reaches the last one and the virtual IP returns with quorum', async () => {
+  test('with two of three servers down, Drover still reads logs, and the virtual IP returns with quorum', async () => {
     const first = await waitForVipHolder(site, ADDRESS)
     await first.powerCut()
     const second = await waitForVipHolder(site, ADDRESS)

@@ -62,7 +62,7 @@ it("the web page's files total at most 60 kB gzipped", async () => {
 })
 
 it.skipIf(hasNoBrowser())(
-  'no screen has raw message codes, axe violations or horizontal scrolling in light, dark, narrow or forced-colour mode',
+  'no screen shows raw message codes, fails axe or scrolls sideways, in any theme or width',
   { timeout: 400_000 },
   async () => {
     const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])

@@ -44,7 +44,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     if (site.errors.length > 0) throw new Error(site.errors.join('\n'))
   })
 
-  it('grows a cluster to three servers, and shows the same summary as the CLI when one loses power', async () => {
+  it("a user grows a cluster to three servers, and sees the CLI's summary when one loses power", async () => {
     expect(page.url()).toBe(`${site.url}/`)
     await tabToAndPress(page, /^home$/)
     await tabToAndPress(page, /^Spec$/)
@@ -93,7 +93,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This plan adds 1 server and removes 1 server/)
   })
 
-  it('suggests an unused name for a new cluster, and refuses one that exists', async () => {
+  it('the new-cluster form suggests an unused name, and refuses a name that exists', async () => {
     await visit('/new', /Adopt/)
     expect(await evaluateInPage(page, "document.querySelector('textarea').value")).toMatch(
       /^cluster: home-2\n/,
@@ -106,7 +106,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(page.url()).toBe(`${site.url}/new`)
   })
 
-  it('shares one event stream between tabs, and survives closing the reading tab and a coordinator restart', async () => {
+  it('browser tabs share one event stream and stay live after a tab closes or the coordinator restarts', async () => {
     await waitForText(page, /node-6/, 'main')
     await site.enrol(7)
     await waitForText(page, /node-7/, 'main') // Once this update appears, the first tab is known to be the one that reads the event stream.
@@ -131,7 +131,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(streams).toHaveLength(1)
   })
 
-  it('rejects an outdated plan, and starts one run when two users approve at the same time', async () => {
+  it('the page rejects an outdated plan, and starts one run when two users approve at the same time', async () => {
     const stale = await site.plan(THREE)
     await visit(stale.path, /Approve \d+/)
     await site.request('DELETE /api/v1/hosts/node-3')
@@ -145,7 +145,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(await runs()).toBe(2)
   })
 
-  it('approves nothing after the session expires, and returns to the plan after signing in again', async () => {
+  it("an expired session can't approve a plan, and signing in again returns to that plan", async () => {
     const plan = await site.plan(THREE)
     await visit(plan.path, /Approve \d+/)
     await tabTo(page, /^Approve/)
@@ -159,7 +159,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(await pageTextOf(await site.tab(other, link))).toMatch(/^This link has already been used/)
   })
 
-  it('requires typing the cluster name to restore, and shows viewers no approve button', async () => {
+  it('approving a restore requires typing the cluster name, and viewers get no approve button', async () => {
     await visit('/c/home/snapshots', /Take a snapshot now/)
     await tabToAndPress(page, /Take a snapshot now/)
     await waitForText(page, /Taking it/, 'main')
@@ -176,7 +176,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect([await pageTextOf(viewer, 'main button'), await runs()]).toEqual(['', 1])
   })
 
-  it("renders markup from a host as text, and computes ages from the coordinator's clock", async () => {
+  it("the page renders HTML from a host as text, and computes ages from the coordinator's clock", async () => {
     const [markup, host] = ['<img src=x onerror=alert(1)><b>`</code>`', site.hosts[3]]
     if (host === undefined) throw new Error('there is a node-4')
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: markup })
@@ -188,7 +188,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
   })
 
-  it('shows a new finding about the coordinator within a minute', async () => {
+  it('the page shows a failing background task of the coordinator within a minute', async () => {
     await visit('/', /Hosts/)
     const failures = new Map([[null, { message: 'no room', since: 0, count: 9, retryAt: Infinity }]])
     const options = { summary: 'An example', everyMs: 1, nextRunAt: Infinity, lastRun: null, lastError: null }
@@ -200,7 +200,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
       .toContain('no room')
   })
 
-  it('names the host on which a cluster no longer matches its spec', async () => {
+  it('the spec page names the host on which a cluster no longer matches its spec', async () => {
     const host = site.hosts[3]
     if (host === undefined) throw new Error('there is a node-4')
     await visit('/c/home/spec', /^home matches its spec/)
@@ -209,7 +209,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await expect.poll(() => pageTextOf(page)).toBe("home doesn't match its spec on node-4: plan it again.")
   })
 
-  it('requires acknowledging each warning before approval, and shows the next step for it', async () => {
+  it('the plan page shows a remedy for each warning, and requires ticking each before approval', async () => {
     await visit(
       (await site.plan(pageSiteSpec('node-1').replace('node-4, node-5', 'node-4'))).path,
       /node-5.* Next: /,
@@ -222,7 +222,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This run removes 1 agent/)
   })
 
-  it('discards a plan, and follows a deletion until the cluster is gone', async () => {
+  it("a user can discard a plan, then approve a cluster's deletion and watch it complete", async () => {
     await visit('/c/home/spec', /Maintenance/)
     await tabToAndPress(page, /^Release cluster/)
     await waitForText(page, /^This plan releases home/)
@@ -240,7 +240,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
   })
 
-  it("shows a failed step's error, and continues the run on retry", async () => {
+  it("the run page shows a failed step's error, and \"Try again\" continues the run", async () => {
     const spare = site.hosts[5]
     if (spare === undefined) throw new Error('there is a node-6')
     spare.script = ({ kind }) =>
@@ -259,7 +259,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(spare.facts.k3s?.state).toBe('active')
   })
 
-  it('points to the CLI when JavaScript is disabled', async () => {
+  it('the page points to the CLI when JavaScript is disabled', async () => {
     await page.setJavaScriptEnabled(false)
     await page.goto(`${site.url}/c/home`)
     expect(await evaluateInPage(page, 'document.body.innerText')).toBe(

@@ -12,16 +12,16 @@ it.each([
   ['in the repository', { on: 'in the repository', paste: [], needsK3s: false }],
   ['on one, paste on two three', { on: 'one', paste: ['two', 'three'], needsK3s: false }],
   ['on one, needs k3s', { on: 'one', paste: [], needsK3s: true }],
-])('parses the tour location "%s"', (where, block) => {
+])('parseReadmeTour reads where to run a code block from the comment "%s"', (where, block) => {
   expect(readTour(fence(where))).toEqual([{ ...block, text: 'line one\nline two\n' }])
 })
 
-it('rejects a block with a missing or unknown location', () => {
+it('parseReadmeTour rejects a code block whose location comment is missing or unknown', () => {
   expect(() => readTour('```sh tour\nls\n```\n')).toThrow('1 blocks are to be typed, 0 say where')
   expect(() => readTour(fence('on the moon'))).toThrow('"on the moon" says no place')
 })
 
-it('parses the tour in the real README', () => {
+it('parseReadmeTour finds more than ten code blocks in the real README', () => {
   expect(
     readTour(readFileSync(fileURLToPath(new URL('../../../README.md', import.meta.url)), 'utf8')).length,
   ).toBeGreaterThan(10)

@@ -140,7 +140,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     rmSync(folder, { recursive: true })
   })
 
-  it('the first server starts as the only voting member', async () => {
+  it('the first server starts as the only voting etcd member', async () => {
     expect((await factsOn('one')).seen).toBe('none')
     expect(await start('one')).toMatchObject({ type: 'DONE' })
     const { seen, reported } = await factsOn('one')
@@ -171,7 +171,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     end: { type: 'DONE', result: { id, voters } },
   })
 
-  it('a second server joins and is promoted by the first', async () => {
+  it('a second server joins etcd and is promoted to voter by the first server', async () => {
     const { id, shown: outcome } = await joins('two')
     expect(outcome).toMatchObject(joinedAs(id, 2))
   })
@@ -181,7 +181,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     ['k3s.mismatch', { 'disable-helm-controller': false }],
     ['k3s.unreached', { server: 'https://10.0.0.250:6443' }],
   ] as const)(
-    'a third server fails with %s when configured with %j, and the start is undone',
+    'k3s.start on a third server fails with %s when configured with %j, and leaves etcd unchanged',
     async (code, change) => {
       const before = await listOn('one')
       expect(await configure('three', change)).toMatchObject({ type: 'DONE' })
@@ -198,7 +198,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   )
 
   it.skipIf(!isReal)(
-    'a third server that lost power and its membership while joining rejoins as a new member',
+    'a joining server that loses power and is removed from etcd rejoins as a new member',
     { timeout: 300_000 },
     async () => {
       const id = await writeSignedOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
@@ -227,13 +227,13 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     },
   )
 
-  it.skipIf(isReal)('a third server joins and is promoted by the first', async () => {
+  it.skipIf(isReal)('a third server joins etcd and is promoted to voter by the first server', async () => {
     const { id, shown: outcome } = await joins('three')
     expect(outcome).toMatchObject(joinedAs(id, 3))
     expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
   })
 
-  it('every server reports the same members, with the IDs that etcd lists', async () => {
+  it('every server reports the same etcd members, with the IDs that etcd lists', async () => {
     const facts = await Promise.all(SERVERS.map(factsOn))
     const ids = [...(await listOn('two')).matchAll(/"ID": *"([0-9]+)"/g)].map(([, id]) => id)
     expect(ids).toHaveLength(3)
@@ -244,7 +244,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     )
   })
 
-  it('repeating the start and promote orders changes nothing and restarts nothing', async () => {
+  it('repeating the k3s.start and etcd.promote steps changes nothing and restarts nothing', async () => {
     const captureState = async (): Promise<string> =>
       [
         await listOn('one'),
@@ -263,7 +263,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     expect(await captureState()).toBe(before)
   })
 
-  it('a server that lost quorum stops reporting as a voter and fails a promotion instead of hanging', async () => {
+  it('a server that lost quorum stops reporting as a voter, and etcd.promote fails instead of hanging', async () => {
     for (const name of ['two', 'three'] as const) await hostOf(name).host.powerCut()
     await until(
       'the first to see that it is alone',

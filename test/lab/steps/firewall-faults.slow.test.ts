@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
     ['arm', 'systemctl -q is-active drover-firewall-revert.timer'],
     ['apply', "sh -c 'nft list chain inet drover edge | grep -q armed'"],
   ])(
-    'a power cut at the %s point of firewall.stage restores the old rules, and the step completes afterwards',
+    'a power cut in the %s phase of firewall.stage brings back the old rules, and the step resumes',
     async (_place, condition) => {
       const id = await writeSignedOrder(on, 'firewall.stage', {
         params: { ...toRulesetParams(next()), windowMs: 600_000, keep: [{ proto: 'tcp', port: 22 }] },
@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
     },
   )
 
-  it('the agent restores the rules within seconds of each external flush, without a coordinator', async () => {
+  it('the Drover agent restores flushed firewall rules within seconds, without a coordinator', async () => {
     await startResidentAgent(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
     const took: number[] = []
@@ -126,7 +126,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
     expect(await on.host.journal('drover-agent')).toContain('their table was gone')
   })
 
-  it('the agent also reverts a single externally added rule', async () => {
+  it('the Drover agent reverts a rule that someone else added to its nftables table', async () => {
     await on.host.must('nft insert rule inet drover edge accept')
     expect(await activeRules()).not.toBe('old')
     await until('the rules as they were', async () => ((await activeRules()) === 'old' ? true : null), {

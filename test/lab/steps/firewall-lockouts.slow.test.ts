@@ -61,7 +61,7 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
    */
   const COMMITTED_RESULT = 'open refused filtered'
 
-  it('rolls back each of 100 lockouts, even without one of the two rollback timers or the agent', async () => {
+  it('rules that lock everyone out are rolled back 100 times, even without one timer or the agent', async () => {
     const took: number[] = []
     for (let lockout = 0; lockout < 100; lockout += 1) {
       const lost =
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
     expect(await probePorts()).toBe(COMMITTED_RESULT)
   }, 1_800_000)
 
-  it('restores the rules after a flush every five seconds for a minute, including during a firewall trial', async () => {
+  it('the Drover agent restores rules flushed every five seconds, even while new rules are on trial', async () => {
     const open: number[] = []
     for (let flush = 0; flush < 12; flush += 1) {
       if (flush === 6)

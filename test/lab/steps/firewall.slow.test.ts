@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     ])
   })
 
-  it('admits only the sources in the rules to host ports, NodePorts and pods', async () => {
+  it('staged firewall rules admit only the listed sources to host ports, NodePorts and pods', async () => {
     const rules = testRulesetFor(lab)
     const staged = await stageRules(on, rules)
     expect(staged).toMatchObject({ type: 'DONE', result: rulesetDigests(rules) })
@@ -99,7 +99,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     await startPodAndListeners(lab, on)
   })
 
-  it('restores the rules after nftables.service flushes the ruleset', async () => {
+  it("Drover's firewall rules are restored after nftables.service flushes the ruleset", async () => {
     await on.host.must('systemctl restart nftables')
     await until('the rules', async () => ((await isOpen(22)) ? null : true))
     expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('open')
@@ -125,7 +125,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(await isOpen(NODE_PORT)).toBe(false)
   })
 
-  it('adds and removes members in place, and closes the connections of removed members', async () => {
+  it("firewall.members adds and removes node addresses in place, and cuts removed nodes' connections", async () => {
     const rules = testRulesetFor(lab)
     const two = lab.host('two')
     const script = `const s = require('node:net').connect(6443, '${ip()}'); s.on('data', () => console.log('data')); s.on('close', () => process.exit()); s.on('error', () => process.exit()); setInterval(() => s.write('x'), 100)`
@@ -156,7 +156,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     ).toMatchObject({ type: 'FAILED', code: 'firewall.other-members' })
   })
 
-  it('filters IPv6 the same way as IPv4', async () => {
+  it('the firewall filters IPv6 the same way as IPv4', async () => {
     const rules = testRulesetFor(lab)
     const two = lab.host('two')
     const [one6, two6, admin6, other6] = ['fd00:1::11', 'fd00:1::12', 'fd00:1::2', 'fd00:1::1']
@@ -220,7 +220,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(await isOpen(6443)).toBe(true)
   })
 
-  it('rolls back uncommitted rules with only the systemd timer, and with only the kernel timeout', async () => {
+  it('uncommitted rules are rolled back by the systemd timer alone, and by the nftables timeout alone', async () => {
     const rules = testRulesetFor(lab)
     for (const lost of ['kernel', 'timer']) {
       expect(await stageRules(on, rules, 5_000)).toMatchObject({ type: 'DONE' })
@@ -240,7 +240,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     })
   })
 
-  it('refuses rules that would cut off an open SSH session, and accepts rules that allow it', async () => {
+  it('firewall.stage refuses rules that would cut off an open SSH session, and accepts safe ones', async () => {
     const session = lab.spawnAdmin(
       [
         process.execPath,
@@ -258,7 +258,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
   })
 
-  it('refuses to stage rules while another firewall is active, and names that firewall', async () => {
+  it('firewall.stage fails while another firewall is active, and names that firewall', async () => {
     const others = [
       [
         "nft 'table inet mine { chain in { type filter hook input priority 0; policy drop; }; }'",
@@ -286,7 +286,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     }
   })
 
-  it('recovers from ten lockouts', async () => {
+  it('rules that lock the admin out of SSH are rolled back automatically, ten times in a row', async () => {
     const took: number[] = []
     for (let lockout = 1; lockout <= 10; lockout += 1) {
       const startedAt = performance.now()

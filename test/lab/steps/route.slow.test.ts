@@ -113,7 +113,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     rmSync(folder, { recursive: true })
   })
 
-  it('before the step, Service IPs are unreachable and k3s fails to start without explicit addresses', async () => {
+  it("without a default route, Service IPs are unreachable and k3s can't start without explicit IPs", async () => {
     expect(await defaults(one)).toBe('')
     expect(await routeTo(one, '10.43.0.1')).toMatch(/Network is unreachable/)
     const sha256 = (await one.host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
@@ -135,7 +135,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     })
   })
 
-  it("adds a placeholder default route and makes Service IPs reachable from the node's address", async () => {
+  it("route.keep adds a placeholder default route and makes Service IPs reachable from the node's IP", async () => {
     expect(
       await executeOrder(one, await writeSignedOrder(one, 'route.keep', { params: ROUTE_PARAMS })),
     ).toMatchObject({
@@ -156,7 +156,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     expect(again).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
   })
 
-  it('restores the route at boot, before k3s starts and without the Drover agent', async () => {
+  it('the placeholder route is restored at boot, before k3s starts and without the Drover agent', async () => {
     await one.host.reboot()
     await until('k3s', async () =>
       (await one.host.sh('systemctl -q is-active k3s')).code === 0 ? true : null,
@@ -170,7 +170,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     )
   })
 
-  it('a real default route wins immediately, and the agent removes the placeholder and restores it when the real route goes', async () => {
+  it('the Drover agent removes the placeholder route while a real default route exists, then restores it', async () => {
     await one.host.writeFile('/var/lib/drover/join-token', `${formatToken(generateToken('join'))}\n`, 0o600)
     await one.host.must(
       `systemd-run -q --unit=drover-agent --property=RuntimeDirectory=drover ${LAB_NODE_BINARY} --lite-mode /opt/drover/agent.cjs run`,
@@ -196,7 +196,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     await one.host.must('systemctl stop drover-agent')
   })
 
-  it('changes nothing when the host has a real default route', async () => {
+  it('route.keep changes nothing when the host has a real default route', async () => {
     await two.host.must(`ip route add default via ${lab.gateway}`)
     const before = await network(two.host)
     expect(
@@ -209,7 +209,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
     await two.host.must(`ip route delete default via ${lab.gateway}`)
   })
 
-  it('completes after a power cut mid-step, and skips the placeholder at boot once a real route exists', async () => {
+  it('route.keep survives a power cut, and its placeholder is skipped at boot if a real route exists', async () => {
     const id = await writeSignedOrder(two, 'route.keep', { params: ROUTE_PARAMS })
     await two.host.must(stepCommand(id).join(' '))
     await until(

@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
   })
   afterAll(() => site.close())
 
-  test('uploads a new snapshot automatically and stores it encrypted with mode 0600', async () => {
+  test('a new snapshot is uploaded to the coordinator automatically and stored encrypted with mode 0600', async () => {
     const taken = await waitForBackup(await take())
     expect(taken.host).toBe('one')
     const file = readFileSync(join(folder(), `${taken.name}.copy`))
@@ -87,7 +87,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     expect([again.code, again.stderr]).toEqual([2, expect.stringContaining('already exists')])
   })
 
-  test('resumes the upload after its process is killed midway', async () => {
+  test('a backup upload resumes after its process is killed midway', async () => {
     await one.writeFile('/root/fatten.cjs', GROW_DATASTORE_SCRIPT)
     await one.must('/opt/drover/current/node /root/fatten.cjs')
     since = Date.now()
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     await download(name)
   })
 
-  test('resumes the upload after a host power cut and a coordinator crash', async () => {
+  test('a backup upload resumes after a host power cut and a coordinator crash', async () => {
     since = Date.now()
     const name = await take()
     await waitForUploadProgress(30_000_000)

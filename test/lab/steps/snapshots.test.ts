@@ -80,7 +80,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     rmSync(folder, { recursive: true })
   })
 
-  it('takes a snapshot of a running server and leaves no extra files', async () => {
+  it('snapshot.take snapshots a running server and leaves no extra files', async () => {
     await one.host.must('k3s kubectl create configmap dear --from-literal=a=b -n default')
     const before = await one.host.must(`ls -A ${SERVER}/db`)
     const end = await executeOrder(
@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     await one.host.must('k3s kubectl delete configmap dear -n default')
   })
 
-  it('a power cut during a restore leaves k3s stopped instead of empty, and the step resumes after boot', async () => {
+  it('a power cut during k3s.restore leaves k3s stopped, not running on no data, and the step resumes', async () => {
     const params = {
       cluster: CLUSTER,
       incarnation: 2,
@@ -143,7 +143,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     expect(await one.host.must('systemctl is-enabled k3s')).toBe('enabled\n')
   })
 
-  it("rollback copies are dated by k3s's last write, and pruned once they are old and a newer one exists", async () => {
+  it('snapshot.tidy deletes a pre-restore database copy only once it is old and a newer copy exists', async () => {
     const times = (await one.host.must(`stat -c %Y ${SERVER}/db.before-2/state.db*`))
       .trim()
       .split('\n')
@@ -165,7 +165,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     expect(await one.host.must(`cd ${SERVER} && ls -d db db.before*`)).toBe('db\ndb.before-2\n')
   })
 
-  it('rejects a snapshot order from the previous incarnation', async () => {
+  it('a host rejects a snapshot.take step that was issued for the cluster as it was before a restore', async () => {
     const params = { name: 'second', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' as const }
     expect(await executeOrder(one, await writeSignedOrder(one, 'snapshot.take', { params }))).toMatchObject({
       type: 'FAILED',

@@ -71,7 +71,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     images: [],
   })
 
-  it('brings up a server', async () => {
+  it('the binary.install, k3s.config and k3s.start steps bring up a k3s server', async () => {
     expect(
       await executeOrder(server, await writeSignedOrder(server, 'binary.install', { params: install() })),
     ).toMatchObject({ type: 'DONE', result: { from: 'file' } })
@@ -104,7 +104,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     )
   })
 
-  it('brings up an agent that joins it', async () => {
+  it('the binary.install, k3s.config and k3s.start steps join a k3s agent to the server', async () => {
     expect(
       await executeOrder(agent, await writeSignedOrder(agent, 'binary.install', { params: install() })),
     ).toMatchObject({ type: 'DONE' })
@@ -132,7 +132,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     expect(await server.host.must('k3s kubectl get nodes')).toContain('two')
   })
 
-  it("returns a kubeconfig sealed to the requester's key", async () => {
+  it("the kubeconfig.read step returns a working kubeconfig, encrypted to the requester's key", async () => {
     const pair = generateSealPair()
     const params = { request: REQUEST, server: `https://${server.host.address}:6443`, context: 'home' }
     const end = await executeOrder(
@@ -148,7 +148,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     await agent.host.must('rm /root/kubeconfig')
   })
 
-  it('repeating the start order changes nothing and restarts nothing', async () => {
+  it('repeating the k3s.start step changes nothing and restarts nothing', async () => {
     const again = await executeOrder(
       server,
       await writeSignedOrder(server, 'k3s.start', {
@@ -161,7 +161,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     expect(ledger.filter(({ event }) => event === 'start')).toHaveLength(1)
   })
 
-  it('resumes after a power cut during k3s.start, and starts k3s once per boot', async () => {
+  it('the k3s.start step resumes after a power cut, and starts k3s only once per boot', async () => {
     await server.host.must('systemctl disable --now k3s; rm /var/lib/drover/k3s-started.json')
     const starts = async (): Promise<number> =>
       parseLedger(await server.host.readFile(LEDGER_FILE)).filter(({ event }) => event === 'start').length

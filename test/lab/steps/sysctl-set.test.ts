@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
   })
   afterAll(() => lab.close())
 
-  it('sets the sysctls and saves their previous values', async () => {
+  it("the sysctl.set step sets the kubelet's sysctls and saves their previous values", async () => {
     expect(await set()).toMatchObject({
       type: 'DONE',
       result: { changed: ['vm.overcommit_memory', 'kernel.panic', 'kernel.panic_on_oops'] },
@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
 // This suite changes machine-wide sysctls, like the one above. Both are in one file so that they never run at
 // the same time.
 describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
-  it('are restored when the last lab goes down, even if a lab host changed them', async () => {
+  it('machine-wide sysctls that a lab host changed are restored when the last lab closes', async () => {
     const values = () =>
       ['fs/inotify/max_user_instances', 'kernel/panic'].map((key) => readFileSync(`/proc/sys/${key}`, 'utf8'))
     const isAlone = async () =>
