@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config'
 import { TotalsReporter } from './scripts/closing-line.ts'
 import { LongestFirstSequencer } from './scripts/test/longest-first.ts'
-import { RUN_ALONE } from './scripts/test/slow-parts.ts'
+import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
 const notQuick = [...built, '**/*.slow.test.ts']
@@ -81,7 +81,7 @@ export default defineConfig({
           ...slow,
           name: 'slow-lab',
           include: ['test/lab/**/*.slow.test.ts'],
-          exclude: [...built, ...RUN_ALONE],
+          exclude: [...built, ...TEST_FILES_RUN_ALONE],
           maxWorkers: 3,
           sequence: { groupOrder: 3 },
         },
@@ -92,7 +92,7 @@ export default defineConfig({
           ...onLabHosts,
           ...slow,
           name: 'slow-lab-alone',
-          include: [...RUN_ALONE],
+          include: [...TEST_FILES_RUN_ALONE],
           maxWorkers: 1,
           sequence: { groupOrder: 4 },
         },

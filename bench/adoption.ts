@@ -7,7 +7,7 @@ import {
   k3sUnitOf,
 } from '../test/lab/drover/unmanaged-cluster.ts'
 import type { Site } from '../test/lab/drover/site.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const NAMES = [...UNMANAGED_SERVERS, ...UNMANAGED_AGENTS]
@@ -17,7 +17,11 @@ const NAMES = [...UNMANAGED_SERVERS, ...UNMANAGED_AGENTS]
  * and how many nodes restart.
  */
 export const measureAdoption = (): Promise<readonly BenchRow[]> =>
-  measureOnSite('three servers and two agents taken over', { name: 'bench-adopted', hosts: NAMES }, measure)
+  measureOnLabHosts(
+    'three servers and two agents taken over',
+    { name: 'bench-adopted', hosts: NAMES },
+    measure,
+  )
 
 const measure = async (site: Site): Promise<readonly BenchRow[]> => {
   const starts = (): Promise<readonly string[]> =>

@@ -8,8 +8,8 @@ import { formatToken } from '@drover/protocol/node'
 import { bundle, entryPointOf } from '../scripts/bundle/bundle.ts'
 import { nativeArch, nodeRuntimeFor } from '../scripts/package/runtime.ts'
 import { type TestHubServer, startTestHubServer } from '../test/kit/resident/hub-server.ts'
-import { cpuTimeMsOf, stopProcess, type ProcessMemory, memoryOf, pidOf } from './process-stats.ts'
-import { readUnitSettings, type UnitSettings } from './read-unit.ts'
+import { cpuTimeMsOf, stopProcess, type ProcessMemory, readProcessMemory, pidOf } from './process-stats.ts'
+import { readUnitSettings, type SystemdUnitSettings } from './read-unit.ts'
 import { median, formatMegabytes, type BenchRow } from './row.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -28,7 +28,7 @@ const entry = (paths: object): string => `
   dispatchCommand({ run: () => runAgent('0.0.0', ${JSON.stringify(paths)}) }, '')`
 
 const medianOf = (children: readonly ChildProcess[]): ProcessMemory => {
-  const memories = children.map((child) => memoryOf(pidOf(child)))
+  const memories = children.map((child) => readProcessMemory(pidOf(child)))
   return {
     resident: median(memories.map(({ resident }) => resident)),
     anonymous: median(memories.map(({ anonymous }) => anonymous)),
@@ -53,7 +53,7 @@ const measureEmptyNode = async (
 type AgentSetup = {
   readonly node: string
   readonly folder: string
-  readonly unit: UnitSettings
+  readonly unit: SystemdUnitSettings
   readonly coordinator: TestHubServer
 }
 
@@ -101,10 +101,10 @@ const startAgent = async (
  * Measures memory, CPU time per minute and time to the first frame for three idle agents, against three empty
  * Node.js processes. Takes two minutes.
  */
-export const measureIdleAgent = (): Promise<readonly BenchRow[]> => measureIdleAgents('at rest')
+export const measureIdleAgent = (): Promise<readonly BenchRow[]> => measureIdleAgentsWithLabel('at rest')
 
 /** Runs the idle-agent measurement. `label` describes the agents' situation in the row names. */
-export const measureIdleAgents = async (label: string): Promise<readonly BenchRow[]> => {
+export const measureIdleAgentsWithLabel = async (label: string): Promise<readonly BenchRow[]> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const coordinator = await startTestHubServer()
   try {
@@ -139,7 +139,7 @@ const firewallMonitorMemoryOf = (agents: readonly ChildProcess[]): readonly numb
   agents.flatMap((child) => {
     const pid = String(pidOf(child))
     const ids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
-    return ids.map((id) => memoryOf(Number(id)).resident)
+    return ids.map((id) => readProcessMemory(Number(id)).resident)
   })
 
 const measure = async (

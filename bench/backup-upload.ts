@@ -18,16 +18,16 @@ import type { Snapshot } from '@drover/protocol'
 import { build } from 'esbuild'
 import { startTestCoordinator, type TestCoordinator } from '../test/kit/coordinator/coordinator.ts'
 import {
-  type BackupOrder,
+  type BackupUploadOrder,
   listenOnLoopback,
   orderBackupUpload,
-  snapshotOfBytes,
+  snapshotMetadataFor,
 } from '../test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
 import { toBase64Url } from '@drover/protocol/node'
 import { deriveBackupKey } from '../packages/coordinator/src/backups/backup-keys.ts'
 import type { UploadResult, UploadJob } from './copy/child.ts'
-import { memoryOf, pidOf } from './process-stats.ts'
+import { readProcessMemory, pidOf } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
 
 const SNAPSHOT_BYTES = 1_000_000_000
@@ -59,7 +59,7 @@ export const measureBackupUpload = async (): Promise<readonly BenchRow[]> => {
       putSnapshot(root, 'manual-aaaaaaaaaaaaaaaa'),
       putSnapshot(root, 'manual-bbbbbbbbbbbbbbbb'),
     ]
-    const jobOf = (snapshot: Snapshot, order: BackupOrder): UploadJob => ({
+    const jobOf = (snapshot: Snapshot, order: BackupUploadOrder): UploadJob => ({
       root,
       url,
       snapshot,
@@ -112,7 +112,7 @@ const putSnapshot = (root: string, name: string): Snapshot => {
   }
   closeSync(file)
   const snapshot: Snapshot = {
-    ...snapshotOfBytes(new Uint8Array(), { name }),
+    ...snapshotMetadataFor(new Uint8Array(), { name }),
     bytes: SNAPSHOT_BYTES,
     sha256: hash.digest('hex'),
   }
@@ -162,7 +162,7 @@ const runUpload = (program: string, job: UploadJob, shouldKill: () => boolean): 
 
 const memoryNow = (child: ChildProcess): number => {
   try {
-    return memoryOf(pidOf(child)).anonymous || 0 // NaN while the process is exiting
+    return readProcessMemory(pidOf(child)).anonymous || 0 // NaN while the process is exiting
   } catch {
     return 0 // the process has just exited
   }

@@ -8,8 +8,12 @@ import {
   stageAndCommitRules,
   testRulesetFor,
 } from '../test/lab/steps/firewall-fixture.ts'
-import { bundleStepRunner, createClusterCredentials, prepareOrderHost } from '../test/lab/steps/order-host.ts'
-import { startResidentAgent } from '../test/lab/steps/resident-agent.ts'
+import {
+  bundleStepRunner,
+  createClusterCredentials,
+  prepareStepTestHost,
+} from '../test/lab/steps/order-host.ts'
+import { startAgentService } from '../test/lab/steps/resident-agent.ts'
 import { until } from '../test/lab/until.ts'
 import { median, type BenchRow } from './row.ts'
 
@@ -24,9 +28,13 @@ export const measureFirewallFlush = async (): Promise<readonly BenchRow[]> => {
   const hosts = ['one', 'two'].map((name) => ({ name, node: true }))
   const lab = await openLab({ name: `flushed-${String(process.pid)}`, hosts })
   try {
-    const on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    const on = await prepareStepTestHost(
+      lab.host('one'),
+      createClusterCredentials(),
+      await bundleStepRunner(),
+    )
     await stageAndCommitRules(on, testRulesetFor(lab))
-    await startResidentAgent(on, folder)
+    await startAgentService(on, folder)
     await until('the watch', async () => (await on.host.sh('pgrep -x nft')).code === 0 || null)
     const open: number[] = []
     while (open.length < FLUSHES) {

@@ -11,9 +11,9 @@ import {
   prepareManualInstall,
   migrateToEtcdManually,
 } from './manual-install.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
-import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './manual-config.ts'
+import { asFirstServerConfig, withDefaultEtcdTiming, toManualInstallConfig } from './manual-config.ts'
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3'] as const
 const twinOf = (name: string): string => name.replace('drover', 'hand')
@@ -33,7 +33,7 @@ type Measurement = { readonly seconds: number; readonly apiGap: number }
  * which copies the datastore first, does the same on three other hosts of the same lab.
  */
 export const measureGrowToHa = (): Promise<readonly BenchRow[]> =>
-  measureOnSite(
+  measureOnLabHosts(
     'SQLite to three servers',
     { name: 'bench-grown', hosts: [...NAMES, ...NAMES.map(twinOf)] },
     measure,
@@ -110,7 +110,7 @@ const handScript = async (
   const partOf = (host: Host, text: string | undefined): ManualNode => ({
     host,
     role: 'server',
-    config: withDefaultEtcdTiming(toManualConfig(pairs, text ?? '')),
+    config: withDefaultEtcdTiming(toManualInstallConfig(pairs, text ?? '')),
   })
   const [first, ...others] = twins
   if (first === undefined) throw new Error('there are no hosts')

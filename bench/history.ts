@@ -8,10 +8,10 @@ import { createTestClock } from '../test/kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
 import { type FleetCluster, makeFleet } from '../test/kit/history/fleet.ts'
 import { simulateYearOfHistory } from '../test/kit/history/year.ts'
-import { stopProcess, memoryOf, pidOf, measureCpuShare } from './process-stats.ts'
+import { stopProcess, readProcessMemory, pidOf, measureCpuPercent } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
 import { connectHosts, reportFacts } from './sessions/connect-hosts.ts'
-import type { RequestJob, EventLoopDelay, CoordinatorEndpoint, ResponseTimes } from './sessions/messages.ts'
+import type { ApiTimingJob, EventLoopDelay, CoordinatorEndpoint, ResponseTimes } from './sessions/messages.ts'
 import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 import { startBundledCoordinator } from './sessions/bundled-coordinator.ts'
 
@@ -63,7 +63,7 @@ const timesOf = async (
   times: number,
 ): Promise<readonly number[]> => {
   const answer = nextChildMessage<ResponseTimes>(client)
-  client.send({ place: endpoint, path, times } satisfies RequestJob)
+  client.send({ place: endpoint, path, times } satisfies ApiTimingJob)
   return (await answer).ms
 }
 
@@ -98,10 +98,10 @@ export const measureHistory = async (): Promise<readonly BenchRow[]> => {
     const { connected } = await connectHosts(hosts, endpoint)
     const reporting = reportFacts(connected, { everyMs: FACTS_EVERY_MS, signal: stop.signal })
     await wait(SETTLE_MS)
-    const rest = await measureCpuShare(pidOf(coordinator), SETTLE_MS)
+    const rest = await measureCpuPercent(pidOf(coordinator), SETTLE_MS)
     const rows: BenchRow[] = []
     for (const path of ROUTES) rows.push(await rowOf({ coordinator, asker: client, place: endpoint }, path))
-    const { resident } = memoryOf(pidOf(coordinator))
+    const { resident } = readProcessMemory(pidOf(coordinator))
     stop.abort()
     await reporting
     for (const { link } of connected) await link.close()

@@ -10,17 +10,17 @@ import { measureFirewallFlush } from './firewall-flush.ts'
 import { measureGrowToHa } from './grow-to-ha.ts'
 import { measureHistory } from './history.ts'
 import { measureInputValidation } from './input.ts'
-import { measurePage } from './page.ts'
+import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
 import { measureHostReplacement } from './replace-host.ts'
 import type { BenchRow } from './row.ts'
-import { measureSessions } from './sessions.ts'
+import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
-import { measureThreeServers } from './three-servers.ts'
-import { measureTwoHosts } from './two-hosts.ts'
+import { measureThreeServerInstall } from './three-servers.ts'
+import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUpgrade } from './upgrade.ts'
-import { measureVip } from './vip.ts'
+import { measureVipFailover } from './vip.ts'
 
 const BENCHES = [
   { name: 'adopted', takes: '4 min', measure: measureAdoption },
@@ -33,15 +33,15 @@ const BENCHES = [
   { name: 'grown', takes: '4 min', measure: measureGrowToHa },
   { name: 'history', takes: '5 min', measure: measureHistory },
   { name: 'input', takes: '1 min', measure: measureInputValidation },
-  { name: 'page', takes: '6 min', measure: measurePage },
+  { name: 'page', takes: '6 min', measure: measureWebPage },
   { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
-  { name: 'sessions', takes: '4 min', measure: measureSessions },
-  { name: 'three-servers', takes: '4 min', measure: measureThreeServers },
-  { name: 'two-hosts', takes: '2 min', measure: measureTwoHosts },
+  { name: 'sessions', takes: '4 min', measure: measureAgentSessions },
+  { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
+  { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
-  { name: 'vip', takes: '12 min', measure: measureVip },
+  { name: 'vip', takes: '12 min', measure: measureVipFailover },
 ] as const satisfies readonly {
   readonly name: string
   readonly takes: string

@@ -5,7 +5,10 @@ import type { Host } from '../test/lab/host.ts'
  * Adapts a k3s config that Drover rendered for use on other hosts. Replaces the names and addresses, and uses
  * one token file instead of Drover's two.
  */
-export const toManualConfig = (pairs: readonly (readonly [from: Host, to: Host])[], text: string): string =>
+export const toManualInstallConfig = (
+  pairs: readonly (readonly [from: Host, to: Host])[],
+  text: string,
+): string =>
   pairs
     .reduce(
       (result, [from, to]) => result.replaceAll(from.address, to.address).replaceAll(from.name, to.name),

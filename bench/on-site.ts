@@ -1,4 +1,4 @@
-import { openSite, type Site, type SiteSpec } from '../test/lab/drover/site.ts'
+import { openSite, type Site, type LabSiteOptions } from '../test/lab/drover/site.ts'
 import { missingLabRequirements } from '../test/lab/requirements.ts'
 import type { BenchRow } from './row.ts'
 
@@ -6,9 +6,9 @@ import type { BenchRow } from './row.ts'
  * Runs a measurement on fresh lab hosts, with a coordinator that has k3s cached. If this machine can't run a
  * lab, returns one row named `title` that lists what is missing.
  */
-export const measureOnSite = async (
+export const measureOnLabHosts = async (
   title: string,
-  { hosts, ...spec }: Omit<SiteSpec, 'hosts'> & { readonly hosts: readonly string[] },
+  { hosts, ...spec }: Omit<LabSiteOptions, 'hosts'> & { readonly hosts: readonly string[] },
   measure: (site: Site) => Promise<readonly BenchRow[]>,
 ): Promise<readonly BenchRow[]> => {
   const missing = missingLabRequirements()

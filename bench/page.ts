@@ -4,12 +4,12 @@ import { buildPageFiles } from '../scripts/package/page-files.ts'
 import { reportFacts } from '../test/kit/coordinator/scripted-host.ts'
 import { signIn } from '../test/kit/coordinator/sign-in.ts'
 import { hasNoBrowser, evaluateInPage, openBrowser, waitForText } from '../test/kit/page/browser.ts'
-import { PageSite, pageSiteSpec } from '../test/kit/page/page-site.ts'
+import { WebPageFixture, webPageClusterSpec } from '../test/kit/page/page-site.ts'
 import { median, formatMegabytes, type BenchRow } from './row.ts'
-import type { StreamReaderJob } from './sessions/messages.ts'
+import type { EventStreamReaderJob } from './sessions/messages.ts'
 import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
-type Page = Awaited<ReturnType<PageSite['tab']>>
+type Page = Awaited<ReturnType<WebPageFixture['tab']>>
 
 const [HOSTS, PAGES, TIMES] = [1_000, 100, 7]
 /** The number of changes in one day, at one change every ten seconds. */
@@ -63,7 +63,11 @@ const loads = async (page: Page, url: string): Promise<(figure: keyof RenderTimi
     `${ms(all.map(({ sentence }) => sentence[figure]))} (with the tables ${ms(all.map(({ tables }) => tables[figure]))})`
 }
 
-const measureFirstSummary = async (page: Page, site: PageSite, of: string): Promise<readonly BenchRow[]> => {
+const measureFirstSummary = async (
+  page: Page,
+  site: WebPageFixture,
+  of: string,
+): Promise<readonly BenchRow[]> => {
   const plain = await loads(page, site.url)
   await page.emulateCPUThrottling(4)
   const slowed = await loads(page, site.url)
@@ -75,7 +79,7 @@ const measureFirstSummary = async (page: Page, site: PageSite, of: string): Prom
   ]
 }
 
-const changeToScreen = async (page: Page, site: PageSite, path: string): Promise<BenchRow> => {
+const changeToScreen = async (page: Page, site: WebPageFixture, path: string): Promise<BenchRow> => {
   const [took, host] = [[] as number[], site.hosts[500]]
   await page.goto(site.url + path)
   for (let time = 0; host !== undefined && time < TIMES; time += 1) {
@@ -100,7 +104,7 @@ const changeToScreen = async (page: Page, site: PageSite, path: string): Promise
  * Measures the page's memory after a day of changes, delivered over the BroadcastChannel as if from another
  * tab.
  */
-const memoryAfterADay = async (page: Page, site: PageSite): Promise<BenchRow> => {
+const memoryAfterADay = async (page: Page, site: WebPageFixture): Promise<BenchRow> => {
   await page.goto(site.url)
   await waitForText(page, /./)
   const { text } = await site.request('GET /api/v1/live')
@@ -128,7 +132,7 @@ const memoryAfterADay = async (page: Page, site: PageSite): Promise<BenchRow> =>
  * Measures CPU use, in percent of a core, while every host reports every 30 s and one host changes each
  * second.
  */
-const shareOfCore = async (site: PageSite): Promise<number> => {
+const shareOfCore = async (site: WebPageFixture): Promise<number> => {
   const [before, startedAt] = [process.cpuUsage(), performance.now()]
   for (const [at, host] of site.hosts.entries()) {
     if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(startedAt) })
@@ -139,7 +143,7 @@ const shareOfCore = async (site: PageSite): Promise<number> => {
   return (user + system) / 10 / (performance.now() - startedAt)
 }
 
-const costOfPages = async (site: PageSite): Promise<BenchRow> => {
+const costOfPages = async (site: WebPageFixture): Promise<BenchRow> => {
   const without = await shareOfCore(site)
   const [token, { json }] = [await site.coordinator.token('viewer'), await site.request('GET /api/v1/live')]
   const sessions = []
@@ -149,7 +153,7 @@ const costOfPages = async (site: PageSite): Promise<BenchRow> => {
   readers.send({
     url: `${site.url}/api/v1/live/changes?after=${String(json['seq'])}`,
     sessions,
-  } satisfies StreamReaderJob)
+  } satisfies EventStreamReaderJob)
   await nextChildMessage(readers)
   await wait(3_000)
   const more = (await shareOfCore(site)) - without
@@ -161,10 +165,10 @@ const costOfPages = async (site: PageSite): Promise<BenchRow> => {
   }
 }
 
-const createCluster = async (site: PageSite, hosts: number): Promise<void> => {
+const createCluster = async (site: WebPageFixture, hosts: number): Promise<void> => {
   await site.enrol(hosts)
   const agents = site.hosts.slice(3).map(({ name }) => name)
-  const spec = pageSiteSpec('node-1', 'node-2', 'node-3')
+  const spec = webPageClusterSpec('node-1', 'node-2', 'node-3')
     .replace('node-4, node-5', agents.join())
     .replace('/24', '/16, pods: 10.128.0.0/12')
     .replace(/firewall:.*/s, '')
@@ -174,7 +178,7 @@ const createCluster = async (site: PageSite, hosts: number): Promise<void> => {
 }
 
 /** Measures the web page's size, its response times, and the load that it puts on the coordinator. */
-export const measurePage = async (): Promise<readonly BenchRow[]> => {
+export const measureWebPage = async (): Promise<readonly BenchRow[]> => {
   const bytes = [...(await buildPageFiles()).values()].reduce(
     (sum, file) => sum + gzipSync(file, { level: 9 }).length,
     0,
@@ -183,7 +187,7 @@ export const measurePage = async (): Promise<readonly BenchRow[]> => {
     { name: 'page: all its files, gzip -9', value: `${(bytes / 1000).toFixed(1)} kB`, limit: '<= 60 kB' },
   ]
   if (hasNoBrowser()) return rows
-  const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])
+  const [site, browser] = await Promise.all([WebPageFixture.open(), openBrowser()])
   try {
     await createCluster(site, 5)
     const page = await site.signIn(browser)

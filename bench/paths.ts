@@ -1,6 +1,6 @@
 import type { ProbeEndpoint } from '../packages/coordinator/src/core/paths/choose-paths.ts'
-import { evaluatePaths } from '../packages/coordinator/src/core/paths/evaluate-paths.ts'
-import { probePaths } from '../packages/coordinator/src/sessions/probe-paths.ts'
+import { findNetworkPathProblems } from '../packages/coordinator/src/core/paths/evaluate-paths.ts'
+import { probeNetworkPaths } from '../packages/coordinator/src/sessions/probe-paths.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
 import { enablePathProbes } from '../test/kit/coordinator/probing-host.ts'
@@ -20,7 +20,7 @@ const matrixOf = async (count: number, limitS: number): Promise<BenchRow> => {
   }
   const probers = endpoints.map((endpoint) => enablePathProbes(coordinator, endpoint))
   const startedAt = performance.now()
-  const { probed } = await probePaths(coordinator.context, {
+  const { probed } = await probeNetworkPaths(coordinator.context, {
     spec,
     ends: endpoints,
     isWanted: () => true,
@@ -29,7 +29,7 @@ const matrixOf = async (count: number, limitS: number): Promise<BenchRow> => {
   const seconds = (performance.now() - startedAt) / 1000
   for (const prober of probers) prober.close()
   await coordinator.remove()
-  const found = `${String(probed.length)} of ${String(count * (count - 1))} paths, ${String(evaluatePaths(spec, probed).length)} findings`
+  const found = `${String(probed.length)} of ${String(count * (count - 1))} paths, ${String(findNetworkPathProblems(spec, probed).length)} findings`
   return {
     name: `paths: the matrix of ${String(count)} hosts`,
     value: `${seconds.toFixed(1)} s (${found})`,

@@ -4,7 +4,7 @@ import { buildPlan } from '../packages/coordinator/src/core/reconciler/build-pla
 import { planRound } from '../packages/coordinator/src/core/planner/plan-round.ts'
 import { parseSpec } from '../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { buildHost } from '../test/kit/builders/host.ts'
-import { convergedInput, withFacts } from '../test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '../test/kit/builders/member.ts'
 import { buildPlannerInput } from '../test/kit/builders/planner-input.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { desiredFirewall } from '../packages/coordinator/src/core/planner/firewall/ruleset.ts'
@@ -36,7 +36,7 @@ const bareHosts = (firewall?: typeof FIREWALL): PlannerInput => {
  */
 const withOutdatedFirewall = (input: PlannerInput, isCommitted: boolean): PlannerInput =>
   withFacts(
-    convergedInput(input),
+    convergedPlannerInput(input),
     Object.fromEntries(
       Object.keys(input.settled.roles).map((id) => {
         const desired = desiredFirewall(input, id as never)
@@ -126,7 +126,7 @@ const firewallRows = (): readonly BenchRow[] => {
  */
 export const measurePlanner = async (): Promise<readonly BenchRow[]> => {
   const bare = bareHosts()
-  const resting = convergedInput(bare)
+  const resting = convergedPlannerInput(bare)
   const changed = { ...resting, spec: { ...resting.spec, options: { debug: true } } }
   return [
     {

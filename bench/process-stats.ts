@@ -6,7 +6,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 export type ProcessMemory = { readonly resident: number; readonly anonymous: number }
 
 /** Reads the memory of a process from /proc/PID/status. */
-export const memoryOf = (pid: number): ProcessMemory => {
+export const readProcessMemory = (pid: number): ProcessMemory => {
   const status = readFileSync(`/proc/${String(pid)}/status`, 'utf8')
   const field = (name: string): number =>
     (Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? Number.NaN) * 1024) / 1e6
@@ -23,7 +23,7 @@ export const cpuTimeMsOf = (pid: number): number => {
 }
 
 /** Measures a process's CPU use over the next `ms` milliseconds, as a percentage of one core. */
-export const measureCpuShare = async (pid: number, ms: number): Promise<string> => {
+export const measureCpuPercent = async (pid: number, ms: number): Promise<string> => {
   const before = cpuTimeMsOf(pid)
   await wait(ms)
   return `${(((cpuTimeMsOf(pid) - before) / ms) * 100).toFixed(1)} % of a core`

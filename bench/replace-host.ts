@@ -2,7 +2,7 @@ import { HostResponseSchema, type RunResponse, RunResponseSchema } from '@drover
 import { listResources, type Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { until } from '../test/lab/until.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3', 'drover-4'] as const
@@ -22,7 +22,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
  * running servers.
  */
 export const measureHostReplacement = (): Promise<readonly BenchRow[]> =>
-  measureOnSite('a dead server replaced by the policy', { name: 'bench-replaced', hosts: NAMES }, measure)
+  measureOnLabHosts('a dead server replaced by the policy', { name: 'bench-replaced', hosts: NAMES }, measure)
 
 const apply = async (site: Site, count: number): Promise<number> => {
   const startedAt = performance.now()

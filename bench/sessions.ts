@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
-import { HUB_POLICY } from '../packages/coordinator/src/hub/index.ts'
-import { cpuTimeMsOf, stopProcess, memoryOf, pidOf, measureCpuShare } from './process-stats.ts'
+import { DEFAULT_HUB_LIMITS } from '../packages/coordinator/src/hub/index.ts'
+import { cpuTimeMsOf, stopProcess, readProcessMemory, pidOf, measureCpuPercent } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
-import type { HostsStatus, CoordinatorEndpoint, HostsCommand } from './sessions/messages.ts'
+import type { SimulatedHostsStatus, CoordinatorEndpoint, SimulatedHostsCommand } from './sessions/messages.ts'
 import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
 const HOSTS = 1_000
@@ -15,7 +15,7 @@ const HOSTS = 1_000
  * How long to wait before measuring idle cost. Once the coordinator has sent a host nothing for
  * `HUB_POLICY.times.idle`, it treats the host as idle and reads its messages in batches.
  */
-const SETTLE_MS = HUB_POLICY.times.idle + 15_000
+const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 15_000
 const MINUTE_MS = 60_000
 const FACTS_EVERY_MS = 30_000
 
@@ -23,13 +23,13 @@ const FACTS_EVERY_MS = 30_000
  * Measures a full coordinator with 1,000 hosts over TLS on loopback: enrolment time, memory per session and
  * idle CPU use.
  */
-export const measureSessions = async (): Promise<readonly BenchRow[]> => {
+export const measureAgentSessions = async (): Promise<readonly BenchRow[]> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const coordinator = forkBenchProcess('coordinator', [root, String(HOSTS)])
   const endpoint = await nextChildMessage<CoordinatorEndpoint>(coordinator)
   const hosts = forkBenchProcess('hosts', [String(HOSTS)])
   try {
-    await nextChildMessage<HostsStatus>(hosts)
+    await nextChildMessage<SimulatedHostsStatus>(hosts)
     return await measure({ coordinator: pidOf(coordinator), hosts, place: endpoint })
   } finally {
     await stopProcess(hosts)
@@ -45,18 +45,18 @@ type Processes = {
 }
 
 const measure = async ({ coordinator, hosts, place: endpoint }: Processes): Promise<readonly BenchRow[]> => {
-  const send = (message: HostsCommand): void => void hosts.send(message)
-  const before = { busy: cpuTimeMsOf(coordinator), memory: memoryOf(coordinator) }
-  const open = nextChildMessage<HostsStatus>(hosts)
+  const send = (message: SimulatedHostsCommand): void => void hosts.send(message)
+  const before = { busy: cpuTimeMsOf(coordinator), memory: readProcessMemory(coordinator) }
+  const open = nextChildMessage<SimulatedHostsStatus>(hosts)
   send({ do: 'enrol', place: endpoint })
   const opened = await open
   if (opened.is !== 'open') throw new Error('the hosts did not enrol')
   const enrolling = cpuTimeMsOf(coordinator) - before.busy
   await wait(SETTLE_MS)
-  const { resident } = memoryOf(coordinator)
-  const heartbeats = await measureCpuShare(coordinator, MINUTE_MS)
+  const { resident } = readProcessMemory(coordinator)
+  const heartbeats = await measureCpuPercent(coordinator, MINUTE_MS)
   send({ do: 'facts', everyMs: FACTS_EVERY_MS })
-  const all = await measureCpuShare(coordinator, MINUTE_MS)
+  const all = await measureCpuPercent(coordinator, MINUTE_MS)
   const each = ((resident - before.memory.resident) * 1000) / HOSTS
   const beat = `${String(SESSION_TIMEOUTS_MS.heartbeat / 1000)} s`
   return [

@@ -10,9 +10,9 @@ import { longestGap } from './ha/gaps.ts'
 import { measureLeaderFailover } from './ha/leader-failover.ts'
 import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
 import { installClusterManually, type ManualNode, prepareManualInstall } from './manual-install.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
-import { asFirstServerConfig, withDefaultEtcdTiming, toManualConfig } from './manual-config.ts'
+import { asFirstServerConfig, withDefaultEtcdTiming, toManualInstallConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/ha-three.yaml', import.meta.url))
 const watchShare = fileURLToPath(new URL('ha/watch-share.ts', import.meta.url))
@@ -34,8 +34,8 @@ type Measurement = {
  * manual script does the same on five other hosts of the lab, with the same binary from the same URL. Both
  * times the API is polled every 100 ms, and at the end the etcd leader loses power.
  */
-export const measureThreeServers = (): Promise<readonly BenchRow[]> =>
-  measureOnSite(
+export const measureThreeServerInstall = (): Promise<readonly BenchRow[]> =>
+  measureOnLabHosts(
     'three servers and two agents',
     { name: 'bench-ha', hosts: [...NAMES, ...NAMES.map(twinOf)] },
     measure,
@@ -86,7 +86,7 @@ const manualNodesOf = (
   const serverUrl = serverUrlFromConfig(settings.at(-1) ?? '')
   const firstIndex = hosts.findIndex(({ address }) => serverUrl?.includes(`//${address}:`) === true)
   const parts = twins.map((host, index): ManualNode => {
-    const config = withDefaultEtcdTiming(toManualConfig(pairs, settings[index] ?? ''))
+    const config = withDefaultEtcdTiming(toManualInstallConfig(pairs, settings[index] ?? ''))
     return {
       host,
       role: index < SERVERS ? 'server' : 'agent',

@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url'
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
 import { installClusterManually, type ManualNode, prepareManualInstall } from './manual-install.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
-import { toManualConfig } from './manual-config.ts'
+import { toManualInstallConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/small.yaml', import.meta.url))
 
@@ -19,8 +19,8 @@ const seconds = async (work: () => Promise<unknown>): Promise<number> => {
  * Measures turning two fresh hosts into two Ready Nodes. Drover goes first, with cold caches. A manual script
  * then does the same on two other hosts of the lab, with the same binary, URL and rendered config.
  */
-export const measureTwoHosts = (): Promise<readonly BenchRow[]> =>
-  measureOnSite(
+export const measureTwoHostInstall = (): Promise<readonly BenchRow[]> =>
+  measureOnLabHosts(
     'two hosts to Ready',
     { name: 'bench', hosts: ['drover-1', 'drover-2', 'hand-1', 'hand-2'] },
     measure,
@@ -63,7 +63,7 @@ const handScript = async (
   const [one, two] = [site.lab.host('hand-1'), site.lab.host('hand-2')]
   const prepared = prepareManualInstall(site)
   const config = (text: string): string =>
-    toManualConfig(
+    toManualInstallConfig(
       [
         [site.lab.host('drover-1'), one],
         [site.lab.host('drover-2'), two],

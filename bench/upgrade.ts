@@ -6,7 +6,7 @@ import type { Host } from '../test/lab/host.ts'
 import { longestGaps } from './ha/gaps.ts'
 import { fetchAdminKubeconfig, startApiProbe, startWebProbe } from './ha/start-probe.ts'
 import { type ManualNode, prepareManualInstall, upgradeClusterManually } from './manual-install.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
@@ -48,7 +48,7 @@ export const measureUpgrade = async (): Promise<readonly BenchRow[]> => {
   const rows: BenchRow[] = []
   for (const mbit of LINK_SPEEDS_MBIT) {
     const spec = { name: 'bench-upgraded', hosts: [...SERVERS, ...AGENTS] }
-    rows.push(...(await measureOnSite('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
+    rows.push(...(await measureOnLabHosts('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
   }
   return rows
 }

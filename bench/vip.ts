@@ -5,7 +5,7 @@ import type { Host } from '../test/lab/host.ts'
 import { until } from '../test/lab/until.ts'
 import { measurePowerCutOutage, isEtcdLeader } from './ha/leader-failover.ts'
 import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
-import { measureOnSite } from './on-site.ts'
+import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const ADDRESS = '10.0.0.50'
@@ -68,7 +68,7 @@ const loseServers = async (site: Site, provider: string): Promise<{ holder: stri
 const k3sOf = ({ k3s }: Site): string => `${k3s.isReal ? 'real' : 'stand-in'} ${k3s.version}`
 
 const measureProvider = (provider: string, without: number): Promise<readonly BenchRow[]> =>
-  measureOnSite(
+  measureOnLabHosts(
     provider,
     { name: 'bench-vip', hosts: SERVERS, installed: vipPackagesFor(provider) },
     async (site) => {
@@ -96,11 +96,11 @@ const measureProvider = (provider: string, without: number): Promise<readonly Be
  * Measures creating three servers with and without a virtual IP, and the write outage when the holder of the
  * IP dies.
  */
-export const measureVip = async (): Promise<readonly BenchRow[]> => {
+export const measureVipFailover = async (): Promise<readonly BenchRow[]> => {
   const name = '3 servers without a virtual IP'
   let without = 0
   const rows = [
-    ...(await measureOnSite(name, { name: 'bench-vip', hosts: SERVERS }, async (site) => {
+    ...(await measureOnLabHosts(name, { name: 'bench-vip', hosts: SERVERS }, async (site) => {
       without = await createCluster(site, {})
       return [{ name, value: `${without.toFixed(1)} s`, ratio: '1', k3s: k3sOf(site) }]
     })),

@@ -1,10 +1,11 @@
 // Generates docs/reference/checks.md from the list of host checks.
-import { HOST_CHECKS, type CheckText } from '@drover/protocol'
+import { HOST_CHECKS, type HostCheckText } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
 const cell = (text: string): string => text.replaceAll('|', String.raw`\|`).replaceAll(/\{(\w+)\}/g, '*$1*')
-const fixOf = ({ fix, step }: CheckText): string => (step === undefined ? fix : `${fix} (step \`${step}\`)`)
-const rows = Object.values<CheckText>(HOST_CHECKS).map(
+const fixOf = ({ fix, step }: HostCheckText): string =>
+  step === undefined ? fix : `${fix} (step \`${step}\`)`
+const rows = Object.values<HostCheckText>(HOST_CHECKS).map(
   (text) => `| ${cell(text.about)} | ${cell(text.is)} | ${cell(text.why)} | ${cell(fixOf(text))} |`,
 )
 

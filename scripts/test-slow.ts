@@ -1,9 +1,9 @@
 // Runs `npm run test:slow`, or selected parts of it: `npm run test:slow -- ha backup`. Lab tests mostly wait,
 // so they run in parallel with the CPU-bound tests.
-import { type Lanes, runLanes } from './test/run-lanes.ts'
-import { SLOW_PARTS, slowFiles } from './test/slow-parts.ts'
+import { type ParallelCommands, runCommandStages } from './test/run-lanes.ts'
+import { SLOW_TEST_GROUPS, findSlowTestFiles } from './test/slow-parts.ts'
 
-const names = Object.keys(SLOW_PARTS)
+const names = Object.keys(SLOW_TEST_GROUPS)
 const requested = process.argv.slice(2)
 const unknown = requested.find((name) => !names.includes(name))
 if (unknown !== undefined) {
@@ -11,12 +11,14 @@ if (unknown !== undefined) {
   process.exit(2)
 }
 
-const files = slowFiles((requested.length > 0 ? requested : names).flatMap((name) => SLOW_PARTS[name] ?? []))
+const files = findSlowTestFiles(
+  (requested.length > 0 ? requested : names).flatMap((name) => SLOW_TEST_GROUPS[name] ?? []),
+)
 const byLane = Object.groupBy(files, (file) => (file.startsWith('test/lab/') ? 'lab' : 'local'))
-const lanes: Lanes = Object.fromEntries(
+const lanes: ParallelCommands = Object.fromEntries(
   Object.entries(byLane).map(([lane, paths]) => [
     lane,
     ['vitest', 'run', '--project=slow*', ...paths] as const,
   ]),
 )
-process.exitCode = (await runLanes([lanes], console.log)) ? 0 : 1
+process.exitCode = (await runCommandStages([lanes], console.log)) ? 0 : 1

@@ -1,7 +1,7 @@
 // Runs `npm test`. Lab tests run last, because they need both cores and a CPU-starved etcd loses its leader.
-import { runLanes } from './test/run-lanes.ts'
+import { runCommandStages } from './test/run-lanes.ts'
 
-const isOk = await runLanes(
+const isOk = await runCommandStages(
   [
     {
       verify: [process.execPath, 'scripts/verify.ts'],

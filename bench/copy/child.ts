@@ -11,7 +11,7 @@ import {
   type UploadTarget,
 } from '@drover/agent'
 import { type Snapshot, STEPS, type StepKind } from '@drover/protocol'
-import { memoryOf } from '../process-stats.ts'
+import { readProcessMemory } from '../process-stats.ts'
 
 /** Input from the parent process: the snapshot's location, the upload URL and the credentials. */
 export type UploadJob = {
@@ -46,7 +46,7 @@ const step = stepModuleOf(STEPS['snapshot.copy'].kind)
 // Call `check` first, as the agent does for every step. Its network request loads Node's TLS code before the
 // baseline is read, so that memory isn't counted against the upload.
 await step.check(host, context)
-const before = memoryOf(process.pid).anonymous
+const before = readProcessMemory(process.pid).anonymous
 process.stdout.write('begun\n')
 const { bytes: sent } = (await step.apply(host, context, null)) as { bytes: number }
 process.stdout.write(JSON.stringify({ before, sent } satisfies UploadResult))

@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { DROVER_LAYOUT, EXAMPLE_RULESET, FIREWALL_LAYOUT } from '@drover/protocol'
 import { replaceTableCommands } from '../../packages/agent/src/core/firewall/commands.ts'
 import { renderNftTransaction } from '../../packages/agent/src/core/firewall/nft.ts'
-import { measureIdleAgents } from '../agent-at-rest.ts'
+import { measureIdleAgentsWithLabel } from '../agent-at-rest.ts'
 
 const run = (line: string): void => {
   const [file = '', ...args] = line.split(' ')
@@ -48,4 +48,4 @@ put(
   DROVER_LAYOUT.schedules,
   JSON.stringify({ version: 1, cluster: 'home', since: Date.now(), schedules: [schedule] }),
 )
-process.stdout.write(JSON.stringify(await measureIdleAgents('with a firewall and a schedule')))
+process.stdout.write(JSON.stringify(await measureIdleAgentsWithLabel('with a firewall and a schedule')))

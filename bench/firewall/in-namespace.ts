@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { canonicalMembers, membersDigest, type Ruleset, rulesDigest } from '@drover/protocol'
+import { normalizeMemberAddresses, memberAddressesDigest, type Ruleset, rulesDigest } from '@drover/protocol'
 import {
   startTrialCommands,
   updateMembersCommands,
@@ -64,9 +64,9 @@ const commit = (): number => {
   return load(() => commitGenerationCommands(rulesDigest(next), [rulesDigest(RULES).slice(0, 12)]))
 }
 const reset = (): number => load(() => replaceTableCommands(RULES))
-const others = canonicalMembers({ nodes: RULES.nodes.slice(1), servers: RULES.servers })
+const others = normalizeMemberAddresses({ nodes: RULES.nodes.slice(1), servers: RULES.servers })
 const member = (): number =>
-  load(() => updateMembersCommands(rulesDigest(RULES), canonicalMembers(RULES), others))
+  load(() => updateMembersCommands(rulesDigest(RULES), normalizeMemberAddresses(RULES), others))
 
 const costs = {
   boot: rounds(reset),
@@ -74,7 +74,7 @@ const costs = {
   commit: rounds(() => (reset(), commit())),
   member: rounds(() => (reset(), member())),
   read: (reset(), rounds(() => time(() => firewallStateOf(parseNftTable(list()))))),
-  digest: rounds(() => time(() => membersDigest(RULES))),
+  digest: rounds(() => time(() => memberAddressesDigest(RULES))),
 }
 
 const ip = (args: string): void => void execFileSync('ip', args.split(' '))

@@ -3,13 +3,13 @@ import { WATCH_MEMBERS_COMMAND } from '../../test/lab/drover/etcd-members.ts'
 import type { Host } from '../../test/lab/host.ts'
 
 /** The number of voting members in a server's etcd member list at a given Unix time in ms. */
-export type VoterSample = { readonly at: number; readonly voters: number }
+export type EtcdVoterSample = { readonly at: number; readonly voters: number }
 
 /** Reads the etcd member list on a server four times a second until stopped. */
 export const sampleVoterCount = (
   server: Host,
-): { readonly counts: readonly VoterSample[]; readonly stop: () => void } => {
-  const counts: VoterSample[] = []
+): { readonly counts: readonly EtcdVoterSample[]; readonly stop: () => void } => {
+  const counts: EtcdVoterSample[] = []
   const child = server.spawn(['sh', '-c', WATCH_MEMBERS_COMMAND], {
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
@@ -33,7 +33,7 @@ export const sampleVoterCount = (
  * Returns how many seconds etcd had exactly `voters` voters, from the first such sample to the first sample
  * with more.
  */
-export const secondsWithVoterCount = (counts: readonly VoterSample[], voters: number): number => {
+export const secondsWithVoterCount = (counts: readonly EtcdVoterSample[], voters: number): number => {
   const from = counts.find((count) => count.voters === voters)?.at
   const to = counts.find((count) => count.voters > voters)?.at
   return from === undefined || to === undefined ? Number.NaN : (to - from) / 1000

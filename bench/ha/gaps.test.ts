@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { gapAround, longestGap, longestGaps } from './gaps.ts'
+import { longestGapAfterFault, longestGap, longestGaps } from './gaps.ts'
 
 describe('gaps between successful probes', () => {
   test('longestGap returns the longest interval between successful probes, or from the last one to the end', () => {
@@ -14,11 +14,11 @@ describe('gaps between successful probes', () => {
   })
 
   test('longestGapAfterFault measures an outage from the last successful probe before the fault', () => {
-    expect(gapAround([0, 900, 1000, 2500, 2600], 1100)).toBe(1500)
-    expect(gapAround([0, 1000], 1100)).toBe(Number.POSITIVE_INFINITY)
+    expect(longestGapAfterFault([0, 900, 1000, 2500, 2600], 1100)).toBe(1500)
+    expect(longestGapAfterFault([0, 1000], 1100)).toBe(Number.POSITIVE_INFINITY)
   })
 
   test('longestGapAfterFault still finds the outage if a request in flight during the fault succeeds', () => {
-    expect(gapAround([0, 1000, 1150, 3000, 3100], 1100)).toBe(1850)
+    expect(longestGapAfterFault([0, 1000, 1150, 3000, 3100], 1100)).toBe(1850)
   })
 })

@@ -18,7 +18,7 @@ export const longestGap = (times: readonly number[], end: number): number =>
  * Returns the outage caused by a fault at time `after`: the longest interval between successes that ends
  * after it. Returns Infinity if nothing succeeded afterwards.
  */
-export const gapAround = (times: readonly number[], after: number): number => {
+export const longestGapAfterFault = (times: readonly number[], after: number): number => {
   const next = times.filter((time) => time > after).toSorted((a, b) => a - b)
   const [first] = next
   if (first === undefined) return Number.POSITIVE_INFINITY

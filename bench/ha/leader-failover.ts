@@ -1,7 +1,7 @@
 import type { Site } from '../../test/lab/drover/site.ts'
 import type { Host } from '../../test/lab/host.ts'
 import { until } from '../../test/lab/until.ts'
-import { gapAround } from './gaps.ts'
+import { longestGapAfterFault } from './gaps.ts'
 import { type RunningProbe, startApiProbe } from './start-probe.ts'
 
 export const isEtcdLeader = async (host: Host): Promise<boolean> =>
@@ -37,7 +37,7 @@ export const measurePowerCutOutage = async (host: Host, probe: RunningProbe): Pr
       () => (probe.times.filter((time) => time > at + 1000).length >= 30 ? true : null),
       { limitMs: 120_000 },
     )
-    return gapAround(probe.times, at) / 1000
+    return longestGapAfterFault(probe.times, at) / 1000
   } finally {
     probe.stop()
   }

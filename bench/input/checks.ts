@@ -3,13 +3,13 @@ import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
 import { SMALL_SPEC } from '../../test/kit/coordinator/drive.ts'
 import { median, type BenchRow } from '../row.ts'
-import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
+import { type ElapsedTime, formatElapsed, startStopwatch } from './stopwatch.ts'
 
 const ROUNDS = 7
 const SPEC = `${SMALL_SPEC}addons: [{ name: apps, manifest: apps.yaml }]\n`
 
 /** Times the validation of a manifest. Each round changes a comment on the first line to avoid cache hits. */
-const timeCheck = (manifest: string, isValid: boolean): Elapsed => {
+const timeCheck = (manifest: string, isValid: boolean): ElapsedTime => {
   const times = Array.from({ length: ROUNDS }, (_, round) => {
     const text = Buffer.from(`# ${String(round)}\n${manifest}`).toString()
     const lap = startStopwatch()

@@ -3,10 +3,15 @@ import { MAX_MANIFEST_CHARS } from '@drover/protocol'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
 import { callApi, type TestResponse } from '../../test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '../../test/kit/coordinator/coordinator.ts'
-import { enrolSite, runStateOf, SMALL_SPEC, tickSite } from '../../test/kit/coordinator/drive.ts'
+import {
+  enrolServerAndWorker,
+  runStateOf,
+  SMALL_SPEC,
+  advanceOneSecond,
+} from '../../test/kit/coordinator/drive.ts'
 import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
 import type { BenchRow } from '../row.ts'
-import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
+import { type ElapsedTime, formatElapsed, startStopwatch } from './stopwatch.ts'
 
 type Input = { readonly name: string; readonly body: object; readonly isValid: boolean }
 
@@ -37,8 +42,8 @@ const INPUTS: readonly Input[] = [
 ]
 
 /** The longest time between two ticks of a 1 ms timer while `work` runs. */
-const longestStall = async (work: () => Promise<unknown>): Promise<Elapsed> => {
-  const laps: Elapsed[] = []
+const longestStall = async (work: () => Promise<unknown>): Promise<ElapsedTime> => {
+  const laps: ElapsedTime[] = []
   const lap = startStopwatch()
   const timer = setInterval(() => laps.push(lap()), 1)
   await work()
@@ -70,8 +75,8 @@ const readRoutes = (plan: string): readonly string[] => [
  */
 export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => {
   const coordinator = await startTestCoordinator()
-  const [site, token] = [await enrolSite(coordinator), await coordinator.token('admin')]
-  const stalls: (Elapsed & { readonly phase: string; readonly input: string })[] = []
+  const [site, token] = [await enrolServerAndWorker(coordinator), await coordinator.token('admin')]
+  const stalls: (ElapsedTime & { readonly phase: string; readonly input: string })[] = []
   const request = async (
     line: Parameters<typeof callApi>[1],
     status: number,
@@ -95,7 +100,7 @@ export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => 
     for (let round = 0; runStateOf(coordinator) !== 'done'; round += 1) {
       if (round === 60) throw new Error(`the run with ${input} doesn't end`)
       applyManifests(site.hosts[0])
-      await measure('reconcile', () => tickSite(coordinator, site))
+      await measure('reconcile', () => advanceOneSecond(coordinator, site))
     }
     for (const path of readRoutes(id)) await measure('read routes', () => request(`GET ${path}`, 200))
   }

@@ -2,11 +2,11 @@
  * Wall-clock time and this thread's CPU time, in milliseconds. CPU time is less affected by other load on the
  * machine.
  */
-export type Elapsed = { readonly wall: number; readonly cpu: number }
+export type ElapsedTime = { readonly wall: number; readonly cpu: number }
 
 /** Returns a function that gives the time since its last call. */
-export const startStopwatch = (): (() => Elapsed) => {
-  const read = (): Elapsed => {
+export const startStopwatch = (): (() => ElapsedTime) => {
+  const read = (): ElapsedTime => {
     const { user, system } = process.threadCpuUsage()
     return { wall: performance.now(), cpu: (user + system) / 1000 }
   }
@@ -18,5 +18,5 @@ export const startStopwatch = (): (() => Elapsed) => {
   }
 }
 
-export const formatElapsed = ({ wall, cpu }: Elapsed): string =>
+export const formatElapsed = ({ wall, cpu }: ElapsedTime): string =>
   `${wall.toFixed(0)} ms (CPU ${cpu.toFixed(0)})`

@@ -9,14 +9,14 @@ import {
 } from '@drover/protocol/node'
 import {
   type AcceptedEnrolment,
-  connect,
+  connectToCoordinator,
   type Link,
   LinkClosed,
 } from '../../packages/agent/src/link/index.ts'
 import {
   factsMessageOf,
   scriptedInventoryOf,
-  nodesMessageOf,
+  buildNodeListMessage,
   type ScriptedHost,
   type ScriptedNodes,
 } from '../../test/kit/coordinator/scripted-host.ts'
@@ -51,7 +51,7 @@ const join = async (
 ): Promise<Link> => {
   const stored: { accepted: AcceptedEnrolment | null } = { accepted: null }
   const opened = Promise.withResolvers<null>()
-  const link = connect({
+  const link = connectToCoordinator({
     coordinator: { urls: [endpoint.url], pin: endpoint.pin, key: coordinator },
     keys: { node: host.keys.node, sealPub: host.keys.sealPub },
     store: {
@@ -86,7 +86,7 @@ const join = async (
 }
 
 const sendFacts = async (link: Link, { host, nodes = {} }: BenchHost): Promise<void> => {
-  if (host.facts.k3s?.role === 'server') await link.send('nodes', nodesMessageOf(nodes))
+  if (host.facts.k3s?.role === 'server') await link.send('nodes', buildNodeListMessage(nodes))
   await link.send('facts', factsMessageOf(host))
 }
 

@@ -2,9 +2,9 @@
 // real connection code. Everything else is faked.
 import { makeScriptedHost, type ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
 import { type ConnectedHost, connectHosts, reportFacts } from './connect-hosts.ts'
-import type { HostsStatus, CoordinatorEndpoint, HostsCommand } from './messages.ts'
+import type { SimulatedHostsStatus, CoordinatorEndpoint, SimulatedHostsCommand } from './messages.ts'
 
-const sendToParent = (message: HostsStatus): void => void process.send?.(message)
+const sendToParent = (message: SimulatedHostsStatus): void => void process.send?.(message)
 
 const makeHosts = (count: number): ScriptedHost[] =>
   Array.from({ length: count }, (_, index) =>
@@ -29,7 +29,7 @@ const serve = (count: number): void => {
     connected = all.connected
     sendToParent({ is: 'open', ms: performance.now() - startedAt, lost: all.lost })
   }
-  process.on('message', (message: HostsCommand) => {
+  process.on('message', (message: SimulatedHostsCommand) => {
     if (message.do === 'enrol') enrol(message.place).catch(fail)
     else reportFacts(connected, { everyMs: message.everyMs }).catch(fail)
   })

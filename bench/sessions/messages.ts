@@ -11,7 +11,7 @@ export type CoordinatorEndpoint = {
 }
 
 /** Command for the simulated hosts' process: enrol all hosts, or start reporting facts every `everyMs`. */
-export type HostsCommand =
+export type SimulatedHostsCommand =
   | { readonly do: 'enrol'; readonly place: CoordinatorEndpoint }
   | { readonly do: 'facts'; readonly everyMs: number }
 
@@ -19,7 +19,7 @@ export type HostsCommand =
  * Status from the simulated hosts' process: `ready` once the keys are generated, and `open` once all sessions
  * are open, with the time that took.
  */
-export type HostsStatus =
+export type SimulatedHostsStatus =
   | { readonly is: 'ready' }
   | { readonly is: 'open'; readonly ms: number; readonly lost: number }
 
@@ -27,7 +27,7 @@ export type HostsStatus =
 export type EventLoopDelay = { readonly heldMs: number }
 
 /** Tells the API client process to request `path` sequentially, `times` times. */
-export type RequestJob = {
+export type ApiTimingJob = {
   readonly place: CoordinatorEndpoint
   readonly path: string
   readonly times: number
@@ -37,7 +37,7 @@ export type RequestJob = {
 export type ResponseTimes = { readonly ms: readonly number[] }
 
 /** The event stream for the reader process to follow, and the request headers of each session. */
-export type StreamReaderJob = {
+export type EventStreamReaderJob = {
   readonly url: string
   readonly sessions: readonly Readonly<Record<string, string>>[]
 }

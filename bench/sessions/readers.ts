@@ -2,9 +2,9 @@
 // as a browser would.
 import { once } from 'node:events'
 import { get } from 'node:https'
-import type { StreamReaderJob } from './messages.ts'
+import type { EventStreamReaderJob } from './messages.ts'
 
-const [{ url, sessions }] = (await once(process, 'message')) as [StreamReaderJob]
+const [{ url, sessions }] = (await once(process, 'message')) as [EventStreamReaderJob]
 await Promise.all(
   sessions.map(
     (headers) =>

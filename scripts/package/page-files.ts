@@ -6,7 +6,7 @@ import { MESSAGES, type Route, ROUTES } from '@drover/protocol'
 import { build, type Plugin } from 'esbuild'
 import { ADOPTION_MESSAGES } from '../../packages/protocol/src/messages/catalog/adoption-messages.ts'
 import { BACKUP_MESSAGES } from '../../packages/protocol/src/messages/catalog/backup-messages.ts'
-import { CHOICE_MESSAGES } from '../../packages/protocol/src/messages/catalog/choice-messages.ts'
+import { ROLE_AND_ADDRESS_MESSAGES } from '../../packages/protocol/src/messages/catalog/choice-messages.ts'
 import { EVENT_MESSAGES } from '../../packages/protocol/src/messages/catalog/event-messages.ts'
 import { LOG_MESSAGES } from '../../packages/protocol/src/messages/catalog/log-messages.ts'
 
@@ -24,7 +24,7 @@ const EXCLUDED_MESSAGES = {
   ...ADOPTION_MESSAGES,
   ...BACKUP_MESSAGES,
   ...EVENT_MESSAGES,
-  ...CHOICE_MESSAGES,
+  ...ROLE_AND_ADDRESS_MESSAGES,
   ...LOG_MESSAGES,
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { checkShapeBudgets, quantile } from './check-budgets.ts'
-import type { FileShape } from './measure-file.ts'
+import type { SourceFileMetrics } from './measure-file.ts'
 
-const file = (path: string, over: Partial<FileShape> = {}): FileShape => ({
+const file = (path: string, over: Partial<SourceFileMetrics> = {}): SourceFileMetrics => ({
   path,
   lines: 50,
   functions: [],
@@ -12,7 +12,7 @@ const file = (path: string, over: Partial<FileShape> = {}): FileShape => ({
   ...over,
 })
 
-const over = (source: FileShape, scenarios = new Map<string, number>()): readonly string[] =>
+const over = (source: SourceFileMetrics, scenarios = new Map<string, number>()): readonly string[] =>
   checkShapeBudgets({ sources: [source], support: [], tests: [], scenarios })
     .filter((verdict) => !verdict.ok)
     .map((verdict) => verdict.measure)
@@ -33,7 +33,7 @@ describe('checkShapeBudgets', () => {
     expect(over(file('a.ts'))).toEqual([])
   })
 
-  test.each<[string, Partial<FileShape>, readonly string[]]>([
+  test.each<[string, Partial<SourceFileMetrics>, readonly string[]]>([
     [
       'a file over the cap',
       { lines: 451 },

@@ -1,4 +1,4 @@
-import type { FileShape } from './measure-file.ts'
+import type { SourceFileMetrics } from './measure-file.ts'
 import { findMutualImports } from './mutual-folders.ts'
 
 /** One measurement compared with its budget. `where` lists the offending locations as `file:line`. */
@@ -12,9 +12,9 @@ export interface BudgetResult {
 
 /** The measured files, by role. Size budgets apply only to product sources, and hard caps apply to all files. */
 export interface FilesByRole {
-  readonly sources: readonly FileShape[]
-  readonly support: readonly FileShape[]
-  readonly tests: readonly FileShape[]
+  readonly sources: readonly SourceFileMetrics[]
+  readonly support: readonly SourceFileMetrics[]
+  readonly tests: readonly SourceFileMetrics[]
   /** Lines of each scenario text, by path. */
   readonly scenarios: ReadonlyMap<string, number>
 }
@@ -32,7 +32,7 @@ export const checkShapeBudgets = (shapes: FilesByRole): readonly BudgetResult[] 
   return [...checkSizes(shapes, code), ...checkContents(shapes, all)]
 }
 
-const checkSizes = (shapes: FilesByRole, code: readonly FileShape[]): readonly BudgetResult[] => {
+const checkSizes = (shapes: FilesByRole, code: readonly SourceFileMetrics[]): readonly BudgetResult[] => {
   const lines = shapes.sources.map((file) => file.lines)
   const functions = shapes.sources.flatMap((file) => file.functions.map((each) => each.lines))
   const scenarios = [...shapes.scenarios.values()]
@@ -83,7 +83,7 @@ const LAYERED_ROOTS = [
   'packages/cli/src',
 ]
 
-const checkContents = (shapes: FilesByRole, all: readonly FileShape[]): readonly BudgetResult[] => {
+const checkContents = (shapes: FilesByRole, all: readonly SourceFileMetrics[]): readonly BudgetResult[] => {
   const mutual = LAYERED_ROOTS.flatMap((root) =>
     findMutualImports(root, shapes.sources).map((pair) => `${root}: ${pair}`),
   )

@@ -1,7 +1,7 @@
 import { parseSync, Visitor } from 'oxc-parser'
 
 /** The measurements of one TypeScript file that the budgets apply to. Line numbers are 1-based. */
-export interface FileShape {
+export interface SourceFileMetrics {
   readonly path: string
   readonly lines: number
   /** Lines of each function that has a block body. */
@@ -20,7 +20,7 @@ interface SourceRange {
 }
 
 /** Measures a file from its syntax tree. Throws if the text is not valid TypeScript. */
-export const measureFile = (path: string, text: string): FileShape => {
+export const measureFile = (path: string, text: string): SourceFileMetrics => {
   const { program, errors } = parseSync(path, text)
   if (errors.length > 0) throw new Error(`${path}: ${errors[0]?.message ?? 'cannot be parsed'}`)
   const lineOf = lineFinder(text)

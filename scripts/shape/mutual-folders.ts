@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path/posix'
-import type { FileShape } from './measure-file.ts'
+import type { SourceFileMetrics } from './measure-file.ts'
 
-type Imports = Pick<FileShape, 'path' | 'localImports'>
+type Imports = Pick<SourceFileMetrics, 'path' | 'localImports'>
 
 /**
  * Returns the direct subfolder of `root` that contains a file, or null if the file is outside `root` or

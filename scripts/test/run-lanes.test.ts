@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { type Lanes, runLanes } from './run-lanes.ts'
+import { type ParallelCommands, runCommandStages } from './run-lanes.ts'
 
-const run = async (...stages: Lanes[]): Promise<{ isOk: boolean; lines: readonly string[] }> => {
+const run = async (...stages: ParallelCommands[]): Promise<{ isOk: boolean; lines: readonly string[] }> => {
   const lines: string[] = []
-  const isOk = await runLanes(stages, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
+  const isOk = await runCommandStages(stages, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
   return { isOk, lines }
 }
 
@@ -29,7 +29,7 @@ it('the test runner starts a stage once the previous one has ended, even if that
   expect([isOk, lines.slice(0, 2)]).toEqual([false, ['[unit] first', '[lab] second']])
 })
 
-it.each<[string, Lanes[string]]>([
+it.each<[string, ParallelCommands[string]]>([
   ['exits with an error', ['false']],
   ['is killed', ['sh', '-c', 'kill -KILL $$']],
   ["can't be started", ['/nonexistent']],

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 
 /** Commands to run in parallel, keyed by the name that prefixes their output. */
-export type Lanes = Readonly<Record<string, readonly [string, ...string[]]>>
+export type ParallelCommands = Readonly<Record<string, readonly [string, ...string[]]>>
 
 type Print = (line: string) => void
 type Result = { readonly isOk: boolean; readonly summary: string; readonly counts: readonly number[] }
@@ -11,7 +11,11 @@ type Result = { readonly isOk: boolean; readonly summary: string; readonly count
 /** Matches the last line that `TotalsReporter` prints. */
 const COUNTS = /^(\d+) passed, (\d+) failed, (\d+) skipped$/
 
-const runLane = async (name: string, [command, ...args]: Lanes[string], print: Print): Promise<Result> => {
+const runLane = async (
+  name: string,
+  [command, ...args]: ParallelCommands[string],
+  print: Print,
+): Promise<Result> => {
   const began = performance.now()
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
   let counts: readonly number[] = []
@@ -30,7 +34,10 @@ const runLane = async (name: string, [command, ...args]: Lanes[string], print: P
  * Runs the stages in sequence and each stage's commands in parallel, then prints the test totals. A failure
  * doesn't stop the other commands. Returns true if all passed.
  */
-export const runLanes = async (stages: readonly Lanes[], print: Print): Promise<boolean> => {
+export const runCommandStages = async (
+  stages: readonly ParallelCommands[],
+  print: Print,
+): Promise<boolean> => {
   const results: Result[] = []
   for (const lanes of stages)
     results.push(

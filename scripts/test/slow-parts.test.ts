@@ -3,18 +3,20 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { SLOWEST_TEST_FILES } from './longest-first.ts'
-import { RUN_ALONE, SLOW_PARTS, slowFiles } from './slow-parts.ts'
+import { TEST_FILES_RUN_ALONE, SLOW_TEST_GROUPS, findSlowTestFiles } from './slow-parts.ts'
 
 const root = join(import.meta.dirname, '../..')
 
 it('each slow test file is in exactly one group, and no group is empty', () => {
-  const parts = Object.values(SLOW_PARTS).map(slowFiles)
-  expect(parts.flat().toSorted()).toEqual(slowFiles(['**/*']))
+  const parts = Object.values(SLOW_TEST_GROUPS).map(findSlowTestFiles)
+  expect(parts.flat().toSorted()).toEqual(findSlowTestFiles(['**/*']))
   expect(parts.filter((files) => files.length === 0)).toEqual([])
 })
 
 it('every test file that is listed to run first or alone exists', () => {
-  expect([...SLOWEST_TEST_FILES, ...RUN_ALONE].filter((path) => !existsSync(join(root, path)))).toEqual([])
+  expect(
+    [...SLOWEST_TEST_FILES, ...TEST_FILES_RUN_ALONE].filter((path) => !existsSync(join(root, path))),
+  ).toEqual([])
 })
 
 it('`test:slow` with an unknown group exits with 2, lists the groups and runs nothing', () => {
@@ -22,6 +24,6 @@ it('`test:slow` with an unknown group exits with 2, lists the groups and runs no
   expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
     status: 2,
     stdout: '',
-    stderr: `test:slow: there is no part "hA". Choose from: ${Object.keys(SLOW_PARTS).join(', ')}\n`,
+    stderr: `test:slow: there is no part "hA". Choose from: ${Object.keys(SLOW_TEST_GROUPS).join(', ')}\n`,
   })
 })

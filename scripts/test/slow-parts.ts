@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
-export const SLOW_PARTS: Readonly<Record<string, readonly string[]>> = {
+export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*'],
@@ -25,10 +25,12 @@ export const SLOW_PARTS: Readonly<Record<string, readonly string[]>> = {
  * Lab test files that must not run in parallel with others. They cut a host's power at an exact moment, and
  * fail when other lab tests run at the same time.
  */
-export const RUN_ALONE = ['ha-kills', 'restore-onto', 'rotate'].map((name) => `test/lab/${name}.slow.test.ts`)
+export const TEST_FILES_RUN_ALONE = ['ha-kills', 'restore-onto', 'rotate'].map(
+  (name) => `test/lab/${name}.slow.test.ts`,
+)
 
 /** Returns the slow test files that match the patterns, relative to the repository's root. */
-export const slowFiles = (patterns: readonly string[]): string[] =>
+export const findSlowTestFiles = (patterns: readonly string[]): string[] =>
   globSync(
     patterns.map((pattern) => `${pattern}.slow.test.ts`),
     { cwd: root, exclude: ['**/node_modules', '**/dist'] },

@@ -48,9 +48,12 @@ describe.runIf(spawnSync('go', ['version']).status === 0)('Grafana dashboard sch
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it.each(Object.entries(DASHBOARDS))("Grafana's schema accepts the %s dashboard, and rejects it with an unknown field", (_, text) => {
-    const { panels } = JSON.parse(text) as { panels: unknown[] }
-    expect(read(text)).toBe(`${String(panels.length)} panels`)
-    expect(read(text.replace('"gridPos"', '"gridPosition"'))).toContain('gridPosition')
-  })
+  it.each(Object.entries(DASHBOARDS))(
+    "Grafana's schema accepts the %s dashboard, and rejects it with an unknown field",
+    (_, text) => {
+      const { panels } = JSON.parse(text) as { panels: unknown[] }
+      expect(read(text)).toBe(`${String(panels.length)} panels`)
+      expect(read(text.replace('"gridPos"', '"gridPosition"'))).toContain('gridPosition')
+    },
+  )
 })

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { GAUGES } from '../../packages/coordinator/src/metrics/gauges.ts'
-import { PageSite, pageSiteSpec } from '../kit/page/page-site.ts'
+import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
 import { hasApt, unpackDebianPackage } from '../kit/unpack-package.ts'
 import { freePort } from '../kit/free-port.ts'
 
@@ -23,7 +23,7 @@ const programOf = (name: string): string => `${unpackDebianPackage('prometheus')
  * Starts Prometheus with Drover's alert rules, scraping the test coordinator as the guide describes. Returns
  * a query function.
  */
-const startPrometheus = async (site: PageSite) => {
+const startPrometheus = async (site: WebPageFixture) => {
   const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
   const job = {
     job_name: 'drover',
@@ -62,10 +62,10 @@ it('the dashboard and alert rules only reference metrics that exist', () => {
 it.runIf(hasApt)(
   'Prometheus accepts the metrics and rules, answers the panel queries, and alerts on a dead server',
   async () => {
-    const site = await PageSite.open(Date.now())
+    const site = await WebPageFixture.open(Date.now())
     onTestFinished(() => site.close())
     await site.enrol(5)
-    await (await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3'))).approve()
+    await (await site.plan(webPageClusterSpec('node-1', 'node-2', 'node-3'))).approve()
     await site.until()
     await site.request('POST /api/v1/clusters/home/snapshots')
     for (const seconds of [1, 1, 1]) await site.advanceSeconds(seconds)
@@ -92,7 +92,9 @@ it.runIf(hasApt)(
     await expect
       .poll(alerts)
       .toEqual(['DroverBackupOld', 'DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
-    await (await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
+    await (
+      await site.plan(webPageClusterSpec('node-1', 'node-2', 'node-3').replace('80, 443', '80'))
+    ).approve()
     for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
     // These panels stay empty, because the fake hosts don't report their data.
     await expect

@@ -1,6 +1,6 @@
 import { enrolDemoHosts } from './enrol.ts'
 import { print, printTitle } from './print.ts'
-import { applyExample, fetchKubeconfig, kubectl, type DemoContext } from './demo-context.ts'
+import { applyExampleSpec, fetchKubeconfig, kubectl, type DemoContext } from './demo-context.ts'
 
 /** First demo chapter: turns two fresh hosts into a cluster and queries it with kubectl. */
 export const demoCreateCluster = async (stage: DemoContext): Promise<void> => {
@@ -20,7 +20,7 @@ export const demoCreateCluster = async (stage: DemoContext): Promise<void> => {
   printTitle('drover get hosts -o wide')
   print(await drover.must(['get', 'hosts', '-o', 'wide']))
   printTitle('drover apply -f deploy/examples/small.yaml')
-  await applyExample(stage, { file: 'small.yaml', takes: 'from two bare hosts to a cluster' })
+  await applyExampleSpec(stage, { file: 'small.yaml', takes: 'from two bare hosts to a cluster' })
   printTitle('drover status')
   print(await drover.must(['status']))
   printTitle('drover kubeconfig home > home.kubeconfig; kubectl --kubeconfig home.kubeconfig get nodes')

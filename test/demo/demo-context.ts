@@ -21,7 +21,7 @@ export type DemoContext = {
  * Applies an example spec, with the lab's admin machine as the firewall's admin address, and waits for the
  * run to finish.
  */
-export const applyExample = async (
+export const applyExampleSpec = async (
   { drover, k3s, clock }: DemoContext,
   example: { readonly file: string; readonly takes: string },
 ): Promise<void> => {
@@ -51,7 +51,7 @@ export const kubectl = async ({ drover, k3s }: DemoContext, ...args: readonly st
     ...command,
     'kubectl',
     '--kubeconfig',
-    kubeconfigOf(drover),
+    demoKubeconfigPath(drover),
     ...args,
   ])
   if (done.code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${done.stderr}`)
@@ -59,13 +59,13 @@ export const kubectl = async ({ drover, k3s }: DemoContext, ...args: readonly st
 }
 
 /** Returns the path of the demo's kubeconfig. */
-export const kubeconfigOf = (drover: DroverLab): string => join(drover.adminDir, 'home.kubeconfig')
+export const demoKubeconfigPath = (drover: DroverLab): string => join(drover.adminDir, 'home.kubeconfig')
 
 /** Fetches the kubeconfig. With `through`, the kubeconfig points at that server only. */
 export const fetchKubeconfig = async ({ drover, clock }: DemoContext, through?: Host): Promise<void> => {
   const named = through === undefined ? [] : ['--server', through.name]
   writeFileSync(
-    kubeconfigOf(drover),
+    demoKubeconfigPath(drover),
     await clock.time('kubeconfig', () => drover.must(['kubeconfig', 'home', ...named])),
     { mode: 0o600 },
   )

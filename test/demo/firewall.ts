@@ -1,6 +1,6 @@
 import { type CommandRunner, reachablePortsFrom } from '../lab/drover/port-probes.ts'
 import { print, printTitle } from './print.ts'
-import { applyExample, kubectl, type DemoContext } from './demo-context.ts'
+import { applyExampleSpec, kubectl, type DemoContext } from './demo-context.ts'
 
 /** SSH, HTTP and HTTPS, the API, the kubelet, a NodePort. */
 const PORTS = [22, 80, 443, 6443, 10_250, 30_080]
@@ -36,7 +36,7 @@ export const demoFirewall = async (stage: DemoContext): Promise<void> => {
   printTitle(`Without a firewall: who reaches which of the ports ${PORTS.join(', ')}`)
   await scanPorts(stage)
   printTitle('drover apply -f deploy/examples/small-firewall.yaml')
-  await applyExample(stage, {
+  await applyExampleSpec(stage, {
     file: 'small-firewall.yaml',
     takes: 'firewall on both hosts, tested from outside',
   })

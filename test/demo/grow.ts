@@ -1,6 +1,6 @@
 import { enrolDemoHosts } from './enrol.ts'
 import { print, printTitle } from './print.ts'
-import { applyExample, kubectl, type DemoContext } from './demo-context.ts'
+import { applyExampleSpec, kubectl, type DemoContext } from './demo-context.ts'
 
 /**
  * Second chapter of the three-servers demo: adds three hosts and grows the single SQLite server into three
@@ -20,7 +20,7 @@ export const demoGrowCluster = async (stage: DemoContext): Promise<void> => {
     ...workers.map((host) => [host, 'worker'] as const),
   ])
   printTitle('drover apply -f deploy/examples/grown.yaml')
-  await applyExample(stage, { file: 'grown.yaml', takes: 'from 1 server and 1 worker to 3 and 2' })
+  await applyExampleSpec(stage, { file: 'grown.yaml', takes: 'from 1 server and 1 worker to 3 and 2' })
   printTitle('kubectl get nodes; kubectl get configmap important; drover get members home')
   print(await kubectl(stage, 'get', 'nodes'))
   print(await kubectl(stage, '-n', 'default', 'get', 'configmap', 'important'))

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Host } from '../lab/host.ts'
 import { missingLabRequirements } from '../lab/requirements.ts'
 import { openDroverLab } from '../lab/drover/drover-lab.ts'
-import { k3sBinaryOrRelease } from '../lab/drover/k3s-binary.ts'
+import { downloadOrPrepareK3sBinary } from '../lab/drover/k3s-binary.ts'
 import { demoCreateCluster } from './create-cluster.ts'
 import { createDemoTimer } from './clock.ts'
 import { demoFirewall } from './firewall.ts'
@@ -57,7 +57,7 @@ const nonEmpty = (hosts: readonly Host[]): readonly [Host, ...Host[]] => {
 
 const demo = async (story: (typeof STORIES)[string], keep: boolean): Promise<void> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-demo-'))
-  const k3s = await k3sBinaryOrRelease(work)
+  const k3s = await downloadOrPrepareK3sBinary(work)
   print(`Drover demo, with ${k3s.description}`)
   const clock = createDemoTimer()
   const servers = namesFrom(1, story.servers)

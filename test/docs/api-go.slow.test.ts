@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { ROOT } from './pages.ts'
+import { REPO_ROOT } from './pages.ts'
 import { execFileAsync, useApiDocsFixture } from './api-docs-fixture.ts'
 
 const api = useApiDocsFixture()
@@ -14,7 +14,7 @@ it.skipIf(!hasGo)(
   { timeout: 900_000 },
   async () => {
     const { folder, typed } = api
-    copyFileSync(`${ROOT}openapi/openapi.json`, join(folder, 'openapi.json'))
+    copyFileSync(`${REPO_ROOT}openapi/openapi.json`, join(folder, 'openapi.json'))
     writeFileSync(join(folder, 'main.go'), typed('go'))
     const { stdout } = await execFileAsync('bash', ['-euc', typed('sh go')], { cwd: folder })
     expect(stdout).toBe('node-1 true\nnode-2 true\nrunning\n')

@@ -2,7 +2,7 @@ import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { lint, loadConfig } from '@redocly/openapi-core'
 import { expect, it } from 'vitest'
-import { ROOT } from './pages.ts'
+import { REPO_ROOT } from './pages.ts'
 import { apiDocBlocks, execFileAsync, useApiDocsFixture } from './api-docs-fixture.ts'
 
 // Runs the examples from the API docs against a coordinator with two hosts.
@@ -31,17 +31,17 @@ it(
   async () => {
     const { folder } = api
     const env = { ...process.env, NODE_EXTRA_CA_CERTS: 'drover.crt' }
-    symlinkSync(`${ROOT}test/node_modules`, join(folder, 'node_modules'))
+    symlinkSync(`${REPO_ROOT}test/node_modules`, join(folder, 'node_modules'))
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}')
     writeFileSync(join(folder, 'client.ts'), typed('ts'))
-    await execFileAsync(`${ROOT}test/node_modules/.bin/openapi-typescript`, [
-      `${ROOT}openapi/openapi.json`,
+    await execFileAsync(`${REPO_ROOT}test/node_modules/.bin/openapi-typescript`, [
+      `${REPO_ROOT}openapi/openapi.json`,
       '-o',
       join(folder, 'drover.d.ts'),
     ])
     const options = '--noEmit --strict --skipLibCheck --module nodenext --target esnext --types node'
     const tsc = [...options.split(' '), '--allowImportingTsExtensions', 'client.ts']
-    const faults = await execFileAsync(`${ROOT}node_modules/.bin/tsc`, tsc, { cwd: folder }).then(
+    const faults = await execFileAsync(`${REPO_ROOT}node_modules/.bin/tsc`, tsc, { cwd: folder }).then(
       () => '',
       (error: unknown) => String((error as { readonly stdout: unknown }).stdout),
     )
@@ -59,7 +59,7 @@ it(
 
 it('the OpenAPI document passes the linter', async () => {
   const config = await loadConfig({ customExtends: ['recommended'] })
-  const problems = await lint({ ref: `${ROOT}openapi/openapi.json`, config })
+  const problems = await lint({ ref: `${REPO_ROOT}openapi/openapi.json`, config })
   // One lint warning is expected: events are streamed as text, so no route references the `Event` schema.
   expect(problems.map(({ ruleId, message }) => `${ruleId}: ${message}`)).toEqual([
     'no-unused-components: Component: "Event" is never used.',

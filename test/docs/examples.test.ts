@@ -3,9 +3,9 @@ import { type ClusterSpec, ClusterSpecSchema, type HostView, formatMessage } fro
 import { parse } from 'yaml'
 import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { buildPlan } from '../../packages/coordinator/src/core/reconciler/build-plan.ts'
-import { buildHost, type HostPatch } from '../kit/builders/host.ts'
+import { buildHost, type BuildHostOptions } from '../kit/builders/host.ts'
 import { buildPlannerInput } from '../kit/builders/planner-input.ts'
-import { codeBlocksOf, findFiles, readPage, readPages } from './pages.ts'
+import { codeBlocksOf, globRepoFiles, readPage, readPages } from './pages.ts'
 
 /** Returns a name for each server that the spec requires. */
 const serversFor = ({ servers }: ClusterSpec): readonly string[] =>
@@ -16,7 +16,7 @@ const lanOf = ({ network, vip }: ClusterSpec): string =>
   /^\d+\.\d+\.\d+/.exec(vip?.address ?? network.node ?? '')?.[0] ?? '10.0.0'
 
 /** Gives a host one NIC for each network in the spec. */
-const nicsFor = (spec: ClusterSpec, at: number): Pick<HostPatch, 'measured'> => {
+const nicsFor = (spec: ClusterSpec, at: number): Pick<BuildHostOptions, 'measured'> => {
   const networks = [lanOf(spec), spec.network.external?.replace(/\.0\/.*$/, '')]
   const named = /^[a-z]/.test(spec.network.node ?? '') ? spec.network.node : undefined
   const addresses = networks.flatMap((network, index) =>
@@ -48,7 +48,7 @@ const hostsFor = (spec: ClusterSpec): readonly HostView[] => {
   )
 }
 
-describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
+describe.each(globRepoFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
   const parsed = parseSpec(readPage(path).text)
 
   it('the example spec parses without errors', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { codeBlocksOf, findFiles, readPage } from './pages.ts'
+import { codeBlocksOf, globRepoFiles, readPage } from './pages.ts'
 
-const adding = findFiles('docs/contributing/add-a-*.md')
-const decisions = findFiles('docs/adr/*.md')
+const adding = globRepoFiles('docs/contributing/add-a-*.md')
+const decisions = globRepoFiles('docs/adr/*.md')
 
 describe('contributor guides', () => {
   it('there is a contributor guide for adding a check, fact, route, planner rule, scenario and step', () => {
@@ -16,13 +16,16 @@ describe('contributor guides', () => {
     ])
   })
 
-  it.each(adding)('the contributor guide %s has at most 50 lines and three to six checklist items', (path) => {
-    const { text } = readPage(path)
-    const boxes = text.match(/^- \[ \] /gm) ?? []
-    expect(boxes.length).toBeGreaterThan(2)
-    expect(boxes.length).toBeLessThanOrEqual(6)
-    expect(text.split('\n').length).toBeLessThanOrEqual(50)
-  })
+  it.each(adding)(
+    'the contributor guide %s has at most 50 lines and three to six checklist items',
+    (path) => {
+      const { text } = readPage(path)
+      const boxes = text.match(/^- \[ \] /gm) ?? []
+      expect(boxes.length).toBeGreaterThan(2)
+      expect(boxes.length).toBeLessThanOrEqual(6)
+      expect(text.split('\n').length).toBeLessThanOrEqual(50)
+    },
+  )
 })
 
 describe('architecture decision records', () => {

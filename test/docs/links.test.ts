@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { type DocPage, proseOf, readPage, readPages, ROOT } from './pages.ts'
+import { type DocPage, textWithoutCodeBlocks, readPage, readPages, REPO_ROOT } from './pages.ts'
 
 const anchorOf = (heading: string): string =>
   heading
@@ -10,20 +10,20 @@ const anchorOf = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N}\s-]/gu, '')
     .replaceAll(/\s/g, '-')
 const anchorsOf = (page: DocPage): readonly string[] =>
-  [...proseOf(page).matchAll(/^#{1,6} (.+)$/gm)].map(([, heading = '']) => anchorOf(heading))
+  [...textWithoutCodeBlocks(page).matchAll(/^#{1,6} (.+)$/gm)].map(([, heading = '']) => anchorOf(heading))
 
 /** Returns why a link is broken, or null if it is valid or external. */
 const linkErrorOf = (page: DocPage, link: string): string | null => {
   if (/^[a-z]+:/.test(link)) return null
   const [file = '', anchor] = link.split('#')
   const target = file === '' ? page.path : join(dirname(page.path), file)
-  if (!existsSync(ROOT + target)) return `${page.path}: ${link}: no such file`
+  if (!existsSync(REPO_ROOT + target)) return `${page.path}: ${link}: no such file`
   if (anchor === undefined || anchorsOf(readPage(target)).includes(anchor)) return null
   return `${page.path}: ${link}: no such heading`
 }
 
 const linksOf = (page: DocPage): readonly string[] =>
-  [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link)
+  [...textWithoutCodeBlocks(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link)
 
 describe('links in the docs', () => {
   it.each(readPages().map((page) => [page.path, page] as const))('%s has no broken links', (_path, page) => {

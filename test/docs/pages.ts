@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
 /** The repository root, with a trailing slash. */
-export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
+export const REPO_ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
 /** A Markdown page, with its path relative to the repository root. */
 export type DocPage = { readonly path: string; readonly text: string }
@@ -17,16 +17,19 @@ export type CodeBlock = {
 }
 
 /** Globs files from the repository root, excluding dependencies and build output. */
-export const findFiles = (pattern: string): readonly string[] =>
+export const globRepoFiles = (pattern: string): readonly string[] =>
   globSync(pattern, {
-    cwd: ROOT,
+    cwd: REPO_ROOT,
     exclude: ['**/node_modules', '**/dist', '**/.git', '**/coverage'],
   }).toSorted()
 
-export const readPage = (path: string): DocPage => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })
+export const readPage = (path: string): DocPage => ({
+  path,
+  text: readFileSync(`${REPO_ROOT}${path}`, 'utf8'),
+})
 
 /** Reads every Markdown page in the repository. */
-export const readPages = (): readonly DocPage[] => findFiles('**/*.md').map(readPage)
+export const readPages = (): readonly DocPage[] => globRepoFiles('**/*.md').map(readPage)
 
 export const codeBlocksOf = ({ path, text }: DocPage): readonly CodeBlock[] => {
   const lines = text.split('\n')
@@ -49,8 +52,8 @@ export const codeBlocksOf = ({ path, text }: DocPage): readonly CodeBlock[] => {
 }
 
 /** A page's text without its fenced blocks. */
-export const proseOf = ({ text }: DocPage): string => text.replaceAll(/^```[\s\S]*?^```$/gm, '')
+export const textWithoutCodeBlocks = ({ text }: DocPage): string => text.replaceAll(/^```[\s\S]*?^```$/gm, '')
 
 /** Returns the inline code spans in a page's prose. */
 export const inlineCodeOf = (page: DocPage): readonly string[] =>
-  [...proseOf(page).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)
+  [...textWithoutCodeBlocks(page).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)

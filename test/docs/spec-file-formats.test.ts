@@ -2,7 +2,7 @@ import { decodeText } from '@drover/protocol/node'
 import { describe, expect, it } from 'vitest'
 import { parseDocument, visit } from 'yaml'
 import { type ParsedSpec, parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
-import { findFiles, readPage } from './pages.ts'
+import { globRepoFiles, readPage } from './pages.ts'
 
 type Transform = (text: string) => string | Uint8Array
 
@@ -129,15 +129,18 @@ const seededRandom = (seed: number): ((sides: number) => number) => {
   }
 }
 
-describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
+describe.each(globRepoFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
   const { text } = readPage(path)
   const { spec } = parseSpec(text)
 
-  it.each(Object.entries(EQUIVALENT_FORMATS))('an example spec parses to the same result when saved with %s', (_way, save) => {
-    const saved = outcome(save(text))
-    expect(saved.faults).toEqual([])
-    expect(saved.spec).toEqual(spec)
-  })
+  it.each(Object.entries(EQUIVALENT_FORMATS))(
+    'an example spec parses to the same result when saved with %s',
+    (_way, save) => {
+      const saved = outcome(save(text))
+      expect(saved.faults).toEqual([])
+      expect(saved.spec).toEqual(spec)
+    },
+  )
 
   it.each(Object.entries(REJECTED_FORMATS))(
     'parsing an example spec saved with %s reports exactly one error',

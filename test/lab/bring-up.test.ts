@@ -9,7 +9,7 @@ import {
   RunResponseSchema,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ledgerCountsOf } from './drover/ledger.ts'
+import { countFakeK3sEvents } from './drover/ledger.ts'
 import { readSystemInfo } from './drover/system-info.ts'
 import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
   const startCounts = async (): Promise<number[][]> =>
     Promise.all(
       [one, two].map(async (host) => {
-        const { initialised, start } = ledgerCountsOf(host)
+        const { initialised, start } = countFakeK3sEvents(host)
         if (!site.k3s.isReal) return [initialised, start]
         const starts =
           (await host.journal(host === one ? 'k3s' : 'k3s-agent')).match(/Starting k3s (?:agent )?v/g)

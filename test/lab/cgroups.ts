@@ -17,7 +17,7 @@ export function cgroupHierarchies(): string[] {
  * Returns the cgroup hierarchy in which to look for a lab's processes. Cgroups are used for this because the
  * processes always stay in theirs.
  */
-export function trackingHierarchy(): string {
+export function processTrackingCgroupRoot(): string {
   const named = ['systemd', 'unified']
     .map((name) => join(CGROUP_ROOT, name))
     .find((path) => cgroupHierarchies().includes(path))
@@ -34,14 +34,14 @@ export function cgroupPath(hierarchy: string, lab: string, group = ''): string {
  * as the admin machine. Returns the path of its `cgroup.procs`.
  */
 export function createJoinableCgroup(lab: string, group: string): string {
-  const folder = cgroupPath(trackingHierarchy(), lab, group)
+  const folder = cgroupPath(processTrackingCgroupRoot(), lab, group)
   mkdirSync(folder, { recursive: true })
   return join(folder, 'cgroup.procs')
 }
 
 /** Lists the PIDs in one of a lab's cgroups and its descendants. Without `group`, covers the whole lab. */
 export function cgroupPids(lab: string, group = ''): number[] {
-  return walkFolders(cgroupPath(trackingHierarchy(), lab, group)).flatMap(membersOf)
+  return walkFolders(cgroupPath(processTrackingCgroupRoot(), lab, group)).flatMap(membersOf)
 }
 
 /** Kills processes until the cgroup is empty. Throws if any remain after 15 s. */

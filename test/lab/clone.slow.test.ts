@@ -1,6 +1,6 @@
 import { HostResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { journalsOf } from './drover/journal-triggers.ts'
+import { readStepJournals } from './drover/journal-triggers.ts'
 import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
       code: 3,
       stderr: expect.stringContaining('Stop the clone') as string,
     })
-    expect([one, clone].map((host) => journalsOf(host, since))).toEqual([[], []])
+    expect([one, clone].map((host) => readStepJournals(host, since))).toEqual([[], []])
     await clone.powerCut()
     await until(
       'the copy to be gone for long enough',

@@ -1,6 +1,6 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Recovery } from '@drover/protocol'
+import type { CoordinatorRecovery } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -24,12 +24,12 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
    * Stops the coordinator, changes its data directory and starts it again. Returns the recovery report once
    * the host has reported.
    */
-  const restartWith = async (change: () => unknown): Promise<Recovery> => {
+  const restartWith = async (change: () => unknown): Promise<CoordinatorRecovery> => {
     await site.killCoordinator()
     await change()
     await site.startCoordinator()
-    const reported = async (): Promise<Recovery | null> => {
-      const report = JSON.parse(await site.must(['recovery', '-o', 'json'])) as Recovery
+    const reported = async (): Promise<CoordinatorRecovery | null> => {
+      const report = JSON.parse(await site.must(['recovery', '-o', 'json'])) as CoordinatorRecovery
       return report.held && report.unreported.length === 0 ? report : null
     }
     return until('the report of the host', reported, { limitMs: 180_000, everyMs: 2000 })

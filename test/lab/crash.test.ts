@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
 import { runCommand } from './command.ts'
 import { skipOrFail } from './skip-or-fail.ts'
-import { leftoversOf, tearDownLab } from './teardown.ts'
+import { findLabLeftovers, tearDownLab } from './teardown.ts'
 
 const main = fileURLToPath(new URL('main.ts', import.meta.url))
 const name = `test-crash-${process.pid}`
@@ -21,10 +21,10 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     const first = spawnUp('2')
     // Kill `lab up` while its hosts are booting: they already have processes, but the lab isn't marked as up
     // yet.
-    while (leftoversOf(name).processes.length < 8) await delay(10)
+    while (findLabLeftovers(name).processes.length < 8) await delay(10)
     first.kill('SIGKILL')
     await once(first, 'close')
-    expect(leftoversOf(name).processes.length).toBeGreaterThan(0)
+    expect(findLabLeftovers(name).processes.length).toBeGreaterThan(0)
     expect((await command('up', '2')).stdout).toMatch(/2 hosts up in/)
     expect((await command('up', '2')).stderr).toMatch(/up already/)
     const down = await command('down')

@@ -5,8 +5,8 @@ import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { openSite, type Site } from './drover/site.ts'
 import {
   type ClusterEndState,
-  waitForEndState,
-  clearLedgers,
+  waitForClusterEndState,
+  clearFakeK3sEventLogs,
   runWithInjectedFaults,
   HA_SERVERS,
 } from './drover/ha-fault-runs.ts'
@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
     await site.must(['apply', '-f', now, '--yes', '--wait'], { timeoutMs: 600_000 })
   }, 900_000)
   afterAll(() => site.close())
-  beforeEach(() => clearLedgers(site))
+  beforeEach(() => clearFakeK3sEventLogs(site))
 
   const runWithFaults = (command: readonly string[], faults: readonly Fault[]): Promise<string> =>
     runWithInjectedFaults(
@@ -120,9 +120,9 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
 
   test('a k3s upgrade and a downgrade complete despite killed processes and power cuts', async () => {
     expect(await runWithFaults(['apply', '-f', next], UPGRADE)).toBe('done')
-    expect(await waitForEndState(site, CLUSTER, next)).toEqual(UNCHANGED_CLUSTER)
+    expect(await waitForClusterEndState(site, CLUSTER, next)).toEqual(UNCHANGED_CLUSTER)
     expect(await runWithFaults(['apply', '-f', now], DOWNGRADE)).toBe('done')
-    expect(await waitForEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
+    expect(await waitForClusterEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
   }, 900_000)
 
   test.each([
@@ -133,7 +133,7 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
     '`drover rotate %s` completes despite killed processes and power cuts',
     async (what, faults) => {
       expect(await runWithFaults(['rotate', what, CLUSTER], faults)).toBe('done')
-      expect(await waitForEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
+      expect(await waitForClusterEndState(site, CLUSTER, now)).toEqual(UNCHANGED_CLUSTER)
     },
     600_000,
   )

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { ExecResult } from './command.ts'
-import { ledgerOf } from './drover/ledger.ts'
-import { journalsOf } from './drover/journal-triggers.ts'
+import { readFakeK3sEvents } from './drover/ledger.ts'
+import { readStepJournals } from './drover/journal-triggers.ts'
 import { diffFingerprints, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { listResources, openSite, describeHost, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
@@ -74,20 +74,23 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64',
       ],
     ] as const
-    test.each(CASES)('`drover plan` and `drover apply` reject a spec with %s and change nothing', async (_what, options, finding) => {
-      const output: string[] = []
-      expect(
-        await changesOf(async () => {
-          for (const done of [await planned(options), await applied(options)])
-            output.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
-        }),
-      ).toEqual([])
-      for (const one of output)
-        expect(one).toMatch(
-          new RegExp(`^3 Plan for cluster home[^]*ERROR +${finding.replaceAll('+', '\\+')}[^]*${REMEDY}$`),
-        )
-      expect(await site.must(['get', 'clusters', '-o', 'name'])).toBe('')
-    })
+    test.each(CASES)(
+      '`drover plan` and `drover apply` reject a spec with %s and change nothing',
+      async (_what, options, finding) => {
+        const output: string[] = []
+        expect(
+          await changesOf(async () => {
+            for (const done of [await planned(options), await applied(options)])
+              output.push(`${String(done.code)} ${done.stdout}${done.stderr}`)
+          }),
+        ).toEqual([])
+        for (const one of output)
+          expect(one).toMatch(
+            new RegExp(`^3 Plan for cluster home[^]*ERROR +${finding.replaceAll('+', '\\+')}[^]*${REMEDY}$`),
+          )
+        expect(await site.must(['get', 'clusters', '-o', 'name'])).toBe('')
+      },
+    )
 
     const HOST_CASES = [
       {
@@ -142,7 +145,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       const before = await stableState()
       const { code, stdout, stderr } = await work()
       expect(diffFingerprints(before, await stableState())).toEqual([])
-      expect(ledgerOf(one)).toEqual([])
+      expect(readFakeK3sEvents(one)).toEqual([])
       const status = await site.must(['status', 'home'])
       await deleteCluster('home')
       expect(diffFingerprints(before, await stableState())).toEqual([])
@@ -243,7 +246,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         stderr: expect.stringContaining('/etc/drover/policy.json: deny_types includes k3s.start') as string,
       })
       expect(await site.must(['status', 'home'])).toContain('Change /etc/drover/policy.json on the host.')
-      expect(ledgerOf(one)).toEqual([])
+      expect(readFakeK3sEvents(one)).toEqual([])
       expect(await one.sh('systemctl is-enabled k3s')).toMatchObject({ stdout: 'disabled\n' })
     })
 
@@ -251,12 +254,12 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       await one.must('rm /etc/drover/policy.json')
       await site.must(['retry', run, '--wait'], { timeoutMs: 200_000 })
       expect(await site.must(['status', 'home'])).toMatch(/^one +server +.*connected +active +ready/m)
-      const install = journalsOf(one, 0)
+      const install = readStepJournals(one, 0)
         .filter(({ kind }) => kind === 'binary.install')
         .at(-1)
       expect(install?.records.find(({ type }) => type === 'DONE')).toMatchObject({ result: { from: 'file' } })
       expect(await one.readFile('/var/lib/rancher/k3s/agent/images/extra.tar')).toBe('an image')
-      expect(ledgerOf(one).filter(({ event }) => event === 'start')).toHaveLength(1)
+      expect(readFakeK3sEvents(one).filter(({ event }) => event === 'start')).toHaveLength(1)
       await deleteCluster('home')
     })
   })

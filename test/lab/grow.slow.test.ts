@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ledgerOf } from './drover/ledger.ts'
-import { journalsOf, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
+import { readFakeK3sEvents } from './drover/ledger.ts'
+import { readStepJournals, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { haSpecWithServers } from './drover/ha-fault-runs.ts'
 import type { Host } from './host.ts'
@@ -89,7 +89,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     )
     await one.must('systemctl stop holder')
     expect(applied.code).not.toBe(0)
-    const [failed] = journalsOf(one, since).filter(({ kind }) => kind === 'k3s.to-etcd')
+    const [failed] = readStepJournals(one, since).filter(({ kind }) => kind === 'k3s.to-etcd')
     const end = failed?.records.find(({ type }) => type === 'FAILED')
     process.stdout.write(
       `grow: ${JSON.stringify(end ?? null).slice(0, 400)}\n${applied.stdout.slice(-600)}${applied.stderr.slice(-400)}\n`,
@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(killAgent(site.lab.name, one, 'run-step')).toBeGreaterThan(0)
     const ended = await applied
     expect([ended.code, ended.stderr]).toEqual([0, expect.anything()])
-    const moved = journalsOf(one, since).find(({ kind }) => kind === 'k3s.to-etcd')
+    const moved = readStepJournals(one, since).find(({ kind }) => kind === 'k3s.to-etcd')
     const end = moved?.records.find(({ type }) => type === 'DONE')
     process.stdout.write(`grow: ${JSON.stringify(end)}\n`)
     expect(end).toMatchObject({ type: 'DONE', recovered: true })
@@ -142,7 +142,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     )
     expect(
       ['one', 'two', 'three']
-        .flatMap((name) => ledgerOf(site.lab.host(name)))
+        .flatMap((name) => readFakeK3sEvents(site.lab.host(name)))
         .filter(({ event }) => event === 'wiped'),
     ).toHaveLength(0)
     expect((await site.drover(['apply', '-f', join(site.adminDir, 'three.yaml')])).stdout).toContain(

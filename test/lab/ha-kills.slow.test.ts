@@ -3,12 +3,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { InjectedFault } from './drover/inject-fault.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import {
-  waitForEndState,
-  clearLedgers,
+  waitForClusterEndState,
+  clearFakeK3sEventLogs,
   type HostRoles,
   plannedHostRoles,
   runWithInjectedFaults,
-  expectedEndState,
+  expectedClusterEndState,
   HA_SERVERS,
   haSpecWithServers,
 } from './drover/ha-fault-runs.ts'
@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())(
       alone = site.spec('alone', haSpecWithServers(['one']))
     })
     afterAll(() => site.close())
-    beforeEach(() => clearLedgers(site))
+    beforeEach(() => clearFakeK3sEventLogs(site))
     afterEach(async () => {
       await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
     })
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail())(
         { host: third, kind: 'k3s.start', type: 'DONE', victim: 'coordinator' },
       ])
       expect(ended).toBe('done')
-      expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
+      expect(await waitForClusterEndState(site, 'ha-three', three)).toEqual(expectedClusterEndState(site, 1))
     })
 
     test('a three-server cluster comes up despite six power cuts, even while etcd has only two voters', async () => {
@@ -168,42 +168,54 @@ describe.skipIf(skipOrFail())(
         { host: third, kind: 'k3s.start', type: 'DONE', victim: 'power' },
       ])
       expect(ended).toBe('done')
-      expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
+      expect(await waitForClusterEndState(site, 'ha-three', three)).toEqual(expectedClusterEndState(site, 1))
     })
 
-    test.each(BRING_UPS)('cluster creation survives six kills and power cuts (when: %s)', async (_when, faultsFor) => {
-      expect(
-        await runWithInjectedFaults(site, apply(three), faultsFor(await plannedHostRoles(site, three))),
-      ).toBe('done')
-      expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
-    })
+    test.each(BRING_UPS)(
+      'cluster creation survives six kills and power cuts (when: %s)',
+      async (_when, faultsFor) => {
+        expect(
+          await runWithInjectedFaults(site, apply(three), faultsFor(await plannedHostRoles(site, three))),
+        ).toBe('done')
+        expect(await waitForClusterEndState(site, 'ha-three', three)).toEqual(
+          expectedClusterEndState(site, 1),
+        )
+      },
+    )
 
     test.each(PROMOTIONS)(
       'growing from SQLite to three etcd servers survives six kills and power cuts (when: %s)',
       async (_when, faultsFor) => {
         await site.must(apply(alone), LONG_TIMEOUT)
-        await clearLedgers(site)
+        await clearFakeK3sEventLogs(site)
         expect(
           await runWithInjectedFaults(site, apply(three), faultsFor(await plannedHostRoles(site, three))),
         ).toBe('done')
         // Expect etcd to have been initialised once, by k3s's migration from SQLite.
-        expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 1))
+        expect(await waitForClusterEndState(site, 'ha-three', three)).toEqual(
+          expectedClusterEndState(site, 1),
+        )
       },
     )
 
-    test.each(RESTORES)('a snapshot restore survives five kills and power cuts (when: %s)', async (_when, faultsFor) => {
-      await site.must(apply(three), LONG_TIMEOUT)
-      await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
-      const parts = await rolesForRestore()
-      await clearLedgers(site)
-      expect(
-        await runWithInjectedFaults(
-          site,
-          ['restore', 'ha-three', '--latest', '--confirm', 'ha-three'],
-          faultsFor(parts),
-        ),
-      ).toBe('done')
-      expect(await waitForEndState(site, 'ha-three', three)).toEqual(expectedEndState(site, 0))
-    })
+    test.each(RESTORES)(
+      'a snapshot restore survives five kills and power cuts (when: %s)',
+      async (_when, faultsFor) => {
+        await site.must(apply(three), LONG_TIMEOUT)
+        await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
+        const parts = await rolesForRestore()
+        await clearFakeK3sEventLogs(site)
+        expect(
+          await runWithInjectedFaults(
+            site,
+            ['restore', 'ha-three', '--latest', '--confirm', 'ha-three'],
+            faultsFor(parts),
+          ),
+        ).toBe('done')
+        expect(await waitForClusterEndState(site, 'ha-three', three)).toEqual(
+          expectedClusterEndState(site, 0),
+        )
+      },
+    )
   },
 )

@@ -2,7 +2,7 @@ import { EtcdResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { stdoutOrThrow } from './command.ts'
 import { partitionHost, type PartitionDirection } from './drover/partition.ts'
-import { ledgerOf } from './drover/ledger.ts'
+import { readFakeK3sEvents } from './drover/ledger.ts'
 import { etcdMembersOn, etcdVotersOn } from './drover/etcd-members.ts'
 import { waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
       })
       expect(etcd).toMatchObject({ voters: 3, tolerates: 1 })
       // Only the fake k3s records a `member-added` event, so expect none with real k3s.
-      expect(ledgerOf(host('three')).filter(({ event }) => event === 'member-added')).toHaveLength(
+      expect(readFakeK3sEvents(host('three')).filter(({ event }) => event === 'member-added')).toHaveLength(
         site.k3s.isReal ? 0 : 1,
       )
     },

@@ -6,7 +6,7 @@ import { ClusterResponseSchema } from '@drover/protocol'
 import { serverTokenFingerprint } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { saveSnapshot } from '../contracts/k3s/save-snapshot.ts'
-import { ledgerOf } from './drover/ledger.ts'
+import { readFakeK3sEvents } from './drover/ledger.ts'
 import { etcdVotersOn } from './drover/etcd-members.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
@@ -157,7 +157,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
       'Nothing to do',
     )
     if (site.k3s.isReal) return
-    const events = SERVERS.flatMap((name) => ledgerOf(host(name))).map(({ event }) => event)
+    const events = SERVERS.flatMap((name) => readFakeK3sEvents(host(name))).map(({ event }) => event)
     expect(events.filter((event) => event === 'initialised' || event === 'reset')).toEqual([
       'initialised',
       'reset',

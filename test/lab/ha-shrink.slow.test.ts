@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { etcdVotersOn } from './drover/etcd-members.ts'
-import { type OrderJournal, journalsOf } from './drover/journal-triggers.ts'
+import { type StepJournal, readStepJournals } from './drover/journal-triggers.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -13,7 +13,7 @@ const specOf = (servers: string, agents = ''): string =>
   `cluster: shrink\nk3s: { version: VERSION, origin: cache }\ndatastore: etcd\nservers: { names: [${servers}], accept: { even: for a while } }\n${agents === '' ? '' : `agents: { names: [${agents}] }\n`}`
 
 /** Returns the earliest time at which a step can have ended: when it was received plus its duration. */
-const earliestEndOf = ({ at, records }: OrderJournal): number =>
+const earliestEndOf = ({ at, records }: StepJournal): number =>
   at + Math.max(0, ...records.map((record) => (record.type === 'DONE' ? record.elapsedMs : 0)))
 
 describe.skipIf(skipOrFail())('shrinking a cluster', () => {
@@ -59,12 +59,14 @@ describe.skipIf(skipOrFail())('shrinking a cluster', () => {
     await apply(specOf('one, two'))
     expect(await nodes()).toEqual(['one', 'two'])
     // k3s must be uninstalled only after the drain, because the kubelet has to stop the evicted pods.
-    const drained = journalsOf(host('one'), since)
+    const drained = readStepJournals(host('one'), since)
       .filter(({ kind }) => kind === 'node.drain')
       .map(earliestEndOf)
       .toSorted((a, b) => a - b)
     const uninstalled = ['three', 'four']
-      .map((name) => journalsOf(host(name), since).find(({ kind }) => kind === 'k3s.uninstall')?.at ?? 0)
+      .map(
+        (name) => readStepJournals(host(name), since).find(({ kind }) => kind === 'k3s.uninstall')?.at ?? 0,
+      )
       .toSorted((a, b) => a - b)
     expect([drained.length, drained.map((end, index) => end <= (uninstalled[index] ?? 0))]).toEqual([
       2,

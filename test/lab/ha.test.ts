@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { EtcdResponseSchema, PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
-import { ledgerOf } from './drover/ledger.ts'
+import { readFakeK3sEvents } from './drover/ledger.ts'
 import { etcdMembersOn, etcdVotersOn } from './drover/etcd-members.ts'
-import { journalsOf } from './drover/journal-triggers.ts'
+import { readStepJournals } from './drover/journal-triggers.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -90,7 +90,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     for (const name of SERVERS) expect(await etcdVotersOn(host(name))).toEqual(['one', 'three', 'two'])
     if (site.k3s.isReal) return
     expect(
-      SERVERS.flatMap((name) => ledgerOf(host(name))).filter(({ event }) => event === 'initialised'),
+      SERVERS.flatMap((name) => readFakeK3sEvents(host(name))).filter(({ event }) => event === 'initialised'),
     ).toHaveLength(1)
   })
 
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     }
     await allReady(site.k3s.version)
     if (site.k3s.isReal) return
-    const events = SERVERS.flatMap((name) => ledgerOf(host(name))).map(({ event }) => event)
+    const events = SERVERS.flatMap((name) => readFakeK3sEvents(host(name))).map(({ event }) => event)
     expect(events.filter((event) => event === 'reset')).toHaveLength(1)
   })
 
@@ -169,7 +169,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
       await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
       await allReady(next.version)
       const restartOf = (name: string): number =>
-        journalsOf(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
+        readStepJournals(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
       expect(restartOf('four')).toBeGreaterThan(Math.max(...SERVERS.map(restartOf)))
       expect(await memberIds()).toEqual(before)
       expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/kept\n')

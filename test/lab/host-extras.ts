@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import type { HostState, PluggedNic } from './lab-state.ts'
+import type { LabHostState, PluggedNic } from './lab-state.ts'
 import { stripPrefixLength } from './network.ts'
 
 /** The requested setup of a lab host. The lab adds only what `hostExtras` lists. */
-export interface HostRequirements {
-  readonly state: HostState
+export interface LabHostRequirements {
+  readonly state: LabHostState
   /** The lab router's address on the host's first network, or null for no default route. */
   readonly gateway: string | null
   readonly node: boolean
@@ -23,7 +23,7 @@ export interface HostExtra {
   readonly what: string
   readonly why: string
   readonly when: 'always' | 'node' | 'k3sReal'
-  readonly files?: (needs: HostRequirements) => ExtraFile[]
+  readonly files?: (needs: LabHostRequirements) => ExtraFile[]
   /** Symlinks to create, as a map from the path in the host to the target. */
   readonly links?: Readonly<Record<string, string>>
   /**
@@ -169,7 +169,7 @@ export const hostExtras: readonly HostExtra[] = [
 ]
 
 /** Selects the additions that apply to a host. */
-export function extrasFor(needs: HostRequirements): HostExtra[] {
+export function hostExtrasFor(needs: LabHostRequirements): HostExtra[] {
   return hostExtras.filter(
     ({ when }) =>
       when === 'always' || (when === 'node' && needs.node) || (when === 'k3sReal' && needs.k3sReal),

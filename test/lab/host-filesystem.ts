@@ -1,16 +1,16 @@
 import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stdoutOrThrow, runCommand, runOrThrow } from './command.ts'
-import { extrasFor, type ExtraFile, type HostExtra, type HostRequirements } from './host-extras.ts'
+import { hostExtrasFor, type ExtraFile, type HostExtra, type LabHostRequirements } from './host-extras.ts'
 import { writeHostState } from './lab-state.ts'
-import { hostFolder } from './paths.ts'
+import { labHostFolder } from './paths.ts'
 import { etcdBinaryOf } from './root-image.ts'
 
 /** Inputs for building a lab host's filesystem. */
 export interface HostFilesystemSpec {
   readonly lab: string
   readonly image: string
-  readonly needs: HostRequirements
+  readonly needs: LabHostRequirements
   /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without: readonly string[]
   /** A host to clone. The clone gets its files, including its identity and all changes made on it. */
@@ -20,16 +20,16 @@ export interface HostFilesystemSpec {
 /** Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer. */
 export async function createHostFilesystem(plan: HostFilesystemSpec): Promise<void> {
   const { name } = plan.needs.state
-  const folder = hostFolder(plan.lab, name)
+  const folder = labHostFolder(plan.lab, name)
   for (const part of ['upper', 'work', 'root', 'folders']) {
     mkdirSync(join(folder, part), { recursive: true, mode: 0o755 })
   }
   writeHostState(plan.lab, plan.needs.state)
-  if (plan.copyOf !== undefined) await copyLayers(hostFolder(plan.lab, plan.copyOf), folder)
+  if (plan.copyOf !== undefined) await copyLayers(labHostFolder(plan.lab, plan.copyOf), folder)
   const layers = `lowerdir=${plan.image},upperdir=${join(folder, 'upper')},workdir=${join(folder, 'work')}`
   await runOrThrow(['mount', '-t', 'overlay', `drover-lab-${name}`, '-o', layers, join(folder, 'root')])
   for (const path of plan.without) rmSync(join(folder, 'root', path), { recursive: true, force: true })
-  for (const extra of extrasFor(plan.needs)) await addExtra(folder, extra, plan)
+  for (const extra of hostExtrasFor(plan.needs)) await addExtra(folder, extra, plan)
 }
 
 const COPY_ATTEMPTS = 5

@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { runOrThrow, type ExecOptions, type ExecResult } from './command.ts'
 import { cgroupPids, killCgroup, signalProcess } from './cgroups.ts'
-import type { HostState } from './lab-state.ts'
-import { hostFolder, labFolder } from './paths.ts'
+import type { LabHostState } from './lab-state.ts'
+import { labHostFolder, labFolder } from './paths.ts'
 
 /** Power controls of a lab host. */
 export interface PowerControl {
@@ -26,7 +26,7 @@ export interface PowerControl {
 /** The parts of a lab host that its power controls need. */
 export interface PowerTarget {
   readonly lab: string
-  readonly state: HostState
+  readonly state: LabHostState
   readonly leader: () => number | undefined
   readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult>
 }
@@ -120,7 +120,7 @@ async function killHost({ lab, state }: PowerTarget): Promise<void> {
 // Starts the host's supervisor script, detached because a lab may outlive this process. Returns a function
 // that reports whether it has exited.
 function startSupervisor({ lab, state }: PowerTarget): () => boolean {
-  const log = openSync(join(hostFolder(lab, state.name), 'console.log'), 'a')
+  const log = openSync(join(labHostFolder(lab, state.name), 'console.log'), 'a')
   const child = spawn('sh', [SUPERVISOR_SCRIPT, 'keep', labFolder(lab), state.name], {
     detached: true,
     stdio: ['ignore', log, log],
@@ -133,7 +133,7 @@ function startSupervisor({ lab, state }: PowerTarget): () => boolean {
 }
 
 function consoleTail({ lab, state }: PowerTarget): string {
-  return readFileSync(join(hostFolder(lab, state.name), 'console.log'), 'utf8')
+  return readFileSync(join(labHostFolder(lab, state.name), 'console.log'), 'utf8')
     .trim()
     .split('\n')
     .slice(-15)

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
-import type { Bridge, HostState, PluggedNic } from './lab-state.ts'
-import { firstBridge, withHostNumber } from './network.ts'
+import type { Bridge, LabHostState, PluggedNic } from './lab-state.ts'
+import { firstBridge, withLastAddressPart } from './network.ts'
 import type { DebianSuite } from './root-image.ts'
 
 /** A lab host's NIC. By default, addresses are numbered from 11 and the MAC is generated and stable. */
@@ -38,7 +38,7 @@ export interface HostSpec {
 export interface LabTopology {
   readonly lab: string
   readonly bridges: readonly Bridge[]
-  readonly others: readonly HostState[]
+  readonly others: readonly LabHostState[]
 }
 
 const firstNumber = 11
@@ -48,7 +48,7 @@ export function resolveHostSpec(
   spec: HostSpec,
   index: number,
   { lab, bridges, others }: LabTopology,
-): HostState {
+): LabHostState {
   const copied = others.find((state) => state.name === spec.copyOf)?.machineId
   const nics = spec.nics ?? [{ bridge: firstBridge(bridges).name }]
   const plug = (nic: NicSpec, position: number): PluggedNic => ({
@@ -65,7 +65,7 @@ export function resolveHostSpec(
 function addressOf(nic: NicSpec, bridges: readonly Bridge[], index: number): string {
   const bridge = bridges.find((candidate) => candidate.name === nic.bridge)
   if (bridge === undefined) throw new Error(`the lab has no bridge "${nic.bridge}"`)
-  if (nic.address === undefined) return withHostNumber(bridge.address, firstNumber - 1 + index)
+  if (nic.address === undefined) return withLastAddressPart(bridge.address, firstNumber - 1 + index)
   return nic.address.includes('/') ? nic.address : `${nic.address}/${bridge.address.split('/')[1] ?? ''}`
 }
 

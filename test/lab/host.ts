@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { stdoutOrThrow, runCommand, type ExecOptions, type ExecResult } from './command.ts'
 import { cgroupPids, createJoinableCgroup } from './cgroups.ts'
 import { createPowerControl, type PowerControl } from './host-power.ts'
-import type { HostState } from './lab-state.ts'
+import type { LabHostState } from './lab-state.ts'
 import { stripPrefixLength, runInNamespace } from './network.ts'
-import { hostFolder } from './paths.ts'
+import { labHostFolder } from './paths.ts'
 import { cgroupExecPrefix } from './vantage.ts'
 
 /** A lab host: a container with its own systemd, filesystem and NICs. */
@@ -46,8 +46,8 @@ export interface Host extends PowerControl {
 
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 /** Creates the handle for a lab host whose directory already exists. */
-export function createHostHandle(lab: string, state: HostState): Host {
-  const folder = hostFolder(lab, state.name)
+export function createHostHandle(lab: string, state: LabHostState): Host {
+  const folder = labHostFolder(lab, state.name)
   const root = join(folder, 'root')
   const leader = initPidFinder(lab, state.name)
   const enter = (argv: readonly string[], options: ExecOptions = {}): string[] => {
@@ -126,10 +126,10 @@ interface Cable {
   readonly plugged: boolean
 }
 
-async function setCable(lab: string, state: HostState, { bridge, plugged }: Cable): Promise<void> {
+async function setCable(lab: string, state: LabHostState, { bridge, plugged }: Cable): Promise<void> {
   const nic = state.nics.find((candidate) => candidate.bridge === bridge)
   if (nic === undefined) throw new Error(`host ${state.name} has no NIC on ${bridge}`)
-  const marker = join(hostFolder(lab, state.name), `cable-out-${bridge}`)
+  const marker = join(labHostFolder(lab, state.name), `cable-out-${bridge}`)
   if (plugged) rmSync(marker, { force: true })
   else writeFileSync(marker, '')
   // Set the link state only if the bridge port exists. A powered-off host has none, and the `cable-out-*`

@@ -6,7 +6,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { nativeArch, nodeRuntimeFor } from '../../scripts/package/runtime.ts'
 import type { ExecResult } from './command.ts'
 import type { Host } from './host.ts'
-import { openDownloadSite, type DownloadSite, type AgentRelease } from './install/download-site.ts'
+import {
+  startDownloadServer,
+  type InstallerDownloadServer,
+  type AgentRelease,
+} from './install/download-site.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
@@ -28,7 +32,7 @@ const brokenNode = Buffer.from(
 describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-install-'))
   let lab: Lab
-  let site: DownloadSite
+  let site: InstallerDownloadServer
   let host: Host
   let bare: Host
 
@@ -64,7 +68,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       name: `install-${String(process.pid)}`,
       hosts: [{ name: 'host' }, { name: 'bare', without: ['/usr/bin/xz'] }],
     })
-    site = await openDownloadSite(lab, folder)
+    site = await startDownloadServer(lab, folder)
     host = lab.host('host')
     bare = lab.host('bare')
   })
@@ -328,13 +332,16 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { code: 1, said: 'could not be downloaded' },
         { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
       ],
-    ])('install.sh exits with an error and changes nothing when given %s', async (_, { code, said: message }, { line, stdin }) => {
-      expect(await script(bare, line(), stdin)).toMatchObject({
-        code,
-        stderr: expect.stringContaining(message) as string,
-      })
-      expect(await installedFiles(bare)).toBe(untouched)
-    })
+    ])(
+      'install.sh exits with an error and changes nothing when given %s',
+      async (_, { code, said: message }, { line, stdin }) => {
+        expect(await script(bare, line(), stdin)).toMatchObject({
+          code,
+          stderr: expect.stringContaining(message) as string,
+        })
+        expect(await installedFiles(bare)).toBe(untouched)
+      },
+    )
 
     test('install.sh reports all unmet host requirements together', async () => {
       await bare.must(

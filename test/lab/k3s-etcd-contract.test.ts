@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ETCD_CHAPTERS } from '../contracts/k3s/etcd-chapters.ts'
-import type { EtcdSite } from '../contracts/k3s/etcd-site.ts'
-import { installBinary } from '../contracts/k3s/install.ts'
+import { ETCD_CHECK_GROUPS } from '../contracts/k3s/etcd-chapters.ts'
+import type { EtcdTestHosts } from '../contracts/k3s/etcd-site.ts'
+import { installK3sBinary } from '../contracts/k3s/install.ts'
 import type { K3sUnderTest } from '../contracts/k3s/site.ts'
 import { prepareK3sBinaries } from '../contracts/k3s/binaries-under-test.ts'
 import { openLab, type Lab } from './lab.ts'
@@ -14,11 +14,11 @@ const skipped = skipOrFail()
 const folder = skipped ? '' : await mkdtemp(join(tmpdir(), 'k3s-etcd-contract-'))
 const contractSubjects = skipped ? [] : await prepareK3sBinaries(folder, process.env)
 
-async function openSite(subject: K3sUnderTest, lab: Lab): Promise<EtcdSite> {
+async function openSite(subject: K3sUnderTest, lab: Lab): Promise<EtcdTestHosts> {
   const need = subject.kind === 'k3s' ? { k3sReal: true } : { node: true }
   const host = async (name: string) => {
     const added = await lab.addHost({ name, ...need })
-    await installBinary(subject, added)
+    await installK3sBinary(subject, added)
     return added
   }
   const [first, second, third, agent] = await Promise.all([
@@ -35,7 +35,7 @@ describe.skipIf(skipped)('k3s behaviour with embedded etcd that Drover relies on
 
   describe.each(contractSubjects)('checked against the $kind', (subject) => {
     let lab: Lab
-    let site: EtcdSite
+    let site: EtcdTestHosts
 
     beforeAll(async () => {
       process.stdout.write(`k3s contract on etcd: held against the ${subject.kind} (${subject.binary})\n`)
@@ -44,7 +44,7 @@ describe.skipIf(skipped)('k3s behaviour with embedded etcd that Drover relies on
     })
     afterAll(() => lab.close())
 
-    describe.each(ETCD_CHAPTERS)('$title', (chapter) => {
+    describe.each(ETCD_CHECK_GROUPS)('$title', (chapter) => {
       beforeAll(() => chapter.prepare?.(site))
       it.each(chapter.facts)('k3s with embedded etcd behaves as Drover expects: $name', async (fact) => {
         await expect(fact.check(site)).resolves.toBeUndefined()

@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { RunResponseSchema } from '@drover/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { type ExecResult, stdoutOrThrow } from './command.ts'
-import { ledgerCountsOf, ledgerOf } from './drover/ledger.ts'
+import { countFakeK3sEvents, readFakeK3sEvents } from './drover/ledger.ts'
 import {
-  journalsOf,
+  readStepJournals,
   killAgent,
   waitForJournalRecord,
   type JournalTrigger,
@@ -71,7 +71,9 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
       throw new Error(`there was no ${victim} on ${host.name} to kill`)
   }
   const hasK3sStarted = (host: Host): boolean =>
-    site.k3s.isReal ? runsK3s(site.lab.name, host) : ledgerOf(host).some((line) => line.event === 'start')
+    site.k3s.isReal
+      ? runsK3s(site.lab.name, host)
+      : readFakeK3sEvents(host).some((line) => line.event === 'start')
   const waitForK3sStart = (host: Host): Promise<true> =>
     until(`k3s to begin on ${host.name}`, () => (hasK3sStarted(host) ? true : null), {
       everyMs: 3,
@@ -81,8 +83,8 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
    * Returns how often k3s was initialised, started and wiped on each host, as recorded by the fake k3s. Real
    * k3s has no such record.
    */
-  const starts = (): ReturnType<typeof ledgerCountsOf>[] | 'no ledger' =>
-    site.k3s.isReal ? 'no ledger' : [ledgerCountsOf(one), ledgerCountsOf(two)]
+  const starts = (): ReturnType<typeof countFakeK3sEvents>[] | 'no ledger' =>
+    site.k3s.isReal ? 'no ledger' : [countFakeK3sEvents(one), countFakeK3sEvents(two)]
 
   /**
    * Checks for the same result as without faults: one initialisation, every step done exactly once and both
@@ -102,12 +104,12 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
         .toSorted(),
     )
     if (!site.k3s.isReal)
-      expect([ledgerCountsOf(one).initialised, ledgerCountsOf(two).initialised]).toEqual([1, 0])
+      expect([countFakeK3sEvents(one).initialised, countFakeK3sEvents(two).initialised]).toEqual([1, 0])
     for (const [host, kinds] of [
       [one, STEPS_OF.one],
       [two, STEPS_OF.two],
     ] as const) {
-      const mine = journalsOf(host, since).filter(({ kind }) => kind !== 'kubeconfig.read')
+      const mine = readStepJournals(host, since).filter(({ kind }) => kind !== 'kubeconfig.read')
       expect(
         mine.map(
           ({ kind, records }) => `${kind} ${String(records.filter(({ type }) => type === 'DONE').length)}`,
@@ -151,7 +153,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     })
     await expectConverged(await applied)
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
-    const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
+    const start = readStepJournals(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.filter(({ type }) => type === 'CHECKED').length).toBeGreaterThan(1)
     expect(
       start?.records.at(-1)?.type === 'ACKED' ? start.records.at(-2) : start?.records.at(-1),
@@ -190,16 +192,16 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
     const isCut = (): boolean =>
       site.k3s.isReal
         ? existsSync(join(one.root, DATABASE))
-        : ledgerOf(one).some((line) => line.event === 'died')
+        : readFakeK3sEvents(one).some((line) => line.event === 'died')
     await until('the database to be begun', () => (isCut() ? true : null), { everyMs: 3, limitMs: 120_000 })
     await one.powerCut()
     await one.boot()
     await expectConverged(await applied)
-    const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
+    const start = readStepJournals(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ recovered: true })
     if (site.k3s.isReal) return // The remaining checks are about Drover repairing the datastore, which real k3s on SQLite doesn't need.
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ result: { cured: true } })
-    expect(ledgerOf(one).filter(({ event }) => event === 'ready')).toHaveLength(1)
+    expect(readFakeK3sEvents(one).filter(({ event }) => event === 'ready')).toHaveLength(1)
     expect(await one.must('cat /proc/sys/kernel/random/boot_id; ls /var/lib/rancher/k3s/server')).toMatch(
       /db\.aside-ord-/,
     )

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { hostFolder, labFolder, labsFolder } from './paths.ts'
+import { labHostFolder, labFolder, labsRootFolder } from './paths.ts'
 
 /** A virtual switch in the lab. The lab's router has an address on it and forwards traffic for its hosts. */
 export interface Bridge {
@@ -37,7 +37,7 @@ export interface PluggedNic {
 }
 
 /** The persisted state of a lab host. */
-export interface HostState {
+export interface LabHostState {
   readonly name: string
   readonly index: number
   readonly machineId: string
@@ -53,7 +53,7 @@ export const isOwnerAlive = (owner: LabOwner): boolean => startTime(owner.pid) =
 
 /** Lists the names of all labs on this machine. */
 export function labNames(): string[] {
-  const names = existsSync(labsFolder()) ? readdirSync(labsFolder()) : []
+  const names = existsSync(labsRootFolder()) ? readdirSync(labsRootFolder()) : []
   return names.filter((name) => readLabState(name) !== undefined)
 }
 
@@ -68,18 +68,18 @@ export function writeLabState(state: LabState): void {
 }
 
 /** Reads the states of a lab's hosts, in the order they were added. */
-export function readHostStates(lab: string): HostState[] {
+export function readHostStates(lab: string): LabHostState[] {
   const folder = join(labFolder(lab), 'hosts')
   const names = existsSync(folder) ? readdirSync(folder) : []
-  const states = names.map((name) => readJson<HostState>(join(hostFolder(lab, name), 'host.json')))
+  const states = names.map((name) => readJson<LabHostState>(join(labHostFolder(lab, name), 'host.json')))
   return states.filter((state) => state !== undefined).sort((a, b) => a.index - b.index)
 }
 
 /** Writes a host's state as JSON, and its NICs as a shell variable for `keep-host.sh`. */
-export function writeHostState(lab: string, state: HostState): void {
+export function writeHostState(lab: string, state: LabHostState): void {
   const nics = state.nics.map((nic) => [nic.bridge, nic.port, nic.name, nic.mac].join('/')).join(' ')
-  writeFileSync(join(hostFolder(lab, state.name), 'host.conf'), `nics="${nics}"\n`)
-  writeJson(join(hostFolder(lab, state.name), 'host.json'), state)
+  writeFileSync(join(labHostFolder(lab, state.name), 'host.conf'), `nics="${nics}"\n`)
+  writeJson(join(labHostFolder(lab, state.name), 'host.json'), state)
 }
 
 function startTime(pid: number): string | undefined {

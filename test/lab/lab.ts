@@ -13,8 +13,14 @@ import {
   type Bridge,
 } from './lab-state.ts'
 import { saveMachineSysctls } from './machine-sysctls.ts'
-import { adminAddress, stripPrefixLength, firstBridge, createLabNetwork, strangerNetwork } from './network.ts'
-import { validateLabName, hostFolder, labFolder, labsFolder, labsLockFile } from './paths.ts'
+import {
+  adminAddress,
+  stripPrefixLength,
+  firstBridge,
+  createLabNetwork,
+  outsideMachineNetwork,
+} from './network.ts'
+import { validateLabName, labHostFolder, labFolder, labsRootFolder, labsLockFile } from './paths.ts'
 import { ensureRootImage } from './root-image.ts'
 import { removeAbandonedLabs, tearDownLab, tearDownLabLocked, type LabLeftovers } from './teardown.ts'
 import { openTunnel, type Tunnel } from './tunnel.ts'
@@ -100,7 +106,7 @@ async function claimLab(name: string, bridges: readonly Bridge[]): Promise<void>
     throw new Error(`lab "${name}" is in use by process ${owner.pid}`)
   await removeAbandonedLabs()
   await tearDownLabLocked(name)
-  mkdirSync(labsFolder(), { recursive: true, mode: 0o755 })
+  mkdirSync(labsRootFolder(), { recursive: true, mode: 0o755 })
   saveMachineSysctls()
   writeLabState({ name, bridges, owner: currentProcessOwner() })
 }
@@ -116,7 +122,7 @@ function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
     folder: labFolder(name),
     gateway: stripPrefixLength(gateway),
     admin,
-    stranger: createVantagePoint(name, 'stranger', stripPrefixLength(strangerNetwork(bridges).address)),
+    stranger: createVantagePoint(name, 'stranger', stripPrefixLength(outsideMachineNetwork(bridges).address)),
     router: createVantagePoint(name, 'router', stripPrefixLength(gateway)),
     hosts: () => readHostStates(name).flatMap((state) => hosts.get(state.name) ?? []),
     host: (host) => {
@@ -125,7 +131,7 @@ function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
       return found
     },
     addHost: async (spec) => {
-      if (existsSync(hostFolder(name, validateLabName(spec.name))))
+      if (existsSync(labHostFolder(name, validateLabName(spec.name))))
         throw new Error(`lab "${name}" has a host "${spec.name}"`)
       number += 1
       const state = resolveHostSpec(spec, number, { lab: name, bridges, others: readHostStates(name) })

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { labsFolder } from './paths.ts'
+import { labsRootFolder } from './paths.ts'
 
 // The sysctls that k3s writes at startup (those that `protect-kernel-defaults` covers). They aren't
 // namespaced, so a lab host changes them for this whole machine. The inotify limit below is also
@@ -10,7 +10,7 @@ const inotify = 'fs.inotify.max_user_instances'
 const inotifyInstances = 8192
 
 const file = (key: string): string => join('/proc/sys', key.replaceAll('.', '/'))
-const saved = (): string => join(labsFolder(), 'sysctl.json')
+const saved = (): string => join(labsRootFolder(), 'sysctl.json')
 
 /**
  * Saves this machine's sysctls before the first lab starts, and raises the inotify limit. The caller must

@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { attachLab, openLab, type Lab } from './lab.ts'
 import { labNames } from './lab-state.ts'
 import { missingLabRequirements } from './requirements.ts'
-import { leftoversOf, tearDownLab, type LabLeftovers } from './teardown.ts'
+import { findLabLeftovers, tearDownLab, type LabLeftovers } from './teardown.ts'
 
 const help = `Real systemd hosts on this machine, in network namespaces of their own.
 
@@ -74,7 +74,7 @@ const commands: Readonly<Record<string, (parseCommandLine: CommandLine) => Promi
   down: async ({ values }) => {
     let left = 0
     for (const name of values.all ? labNames() : [values.lab]) {
-      const before = leftoversOf(name)
+      const before = findLabLeftovers(name)
       printLine(`lab "${name}" had ${formatCounts(before)}`)
       left += printLeftovers(await tearDownLab(name))
     }
@@ -82,7 +82,7 @@ const commands: Readonly<Record<string, (parseCommandLine: CommandLine) => Promi
   },
   list: async ({ values }) => list(await attachLab(values.lab), values.output),
   status: async ({ values }) => {
-    const found = leftoversOf(values.lab)
+    const found = findLabLeftovers(values.lab)
     if (values.output === 'json') printLine(JSON.stringify(found, null, 2))
     else
       printLine(

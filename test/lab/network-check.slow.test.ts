@@ -89,10 +89,13 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
       "packets above 1350 bytes don't get through the pod network",
     ],
     ['forward', 'drop', "two doesn't pass it on to its pods"],
-  ])('`drover check network` detects packets dropped in the nftables %s hook by the rule: %s', async (hook, rule, expected) => {
-    await injectRule('two', hook, rule)
-    expect(await check()).toEqual({ code: 3, text: expect.stringContaining(expected) as string })
-  })
+  ])(
+    '`drover check network` detects packets dropped in the nftables %s hook by the rule: %s',
+    async (hook, rule, expected) => {
+      await injectRule('two', hook, rule)
+      expect(await check()).toEqual({ code: 3, text: expect.stringContaining(expected) as string })
+    },
+  )
 
   test("`drover status` shows the last network check's findings until a later check finds them fixed", async () => {
     await injectRule('two', 'input', 'tcp dport 10250 drop')

@@ -14,24 +14,22 @@ export const isIpv6 = (address: string): boolean => address.includes(':')
  * Returns the network of the lab's outside machine: a documentation range (RFC 5737 or RFC 3849) in the
  * hosts' address family, routed by the lab's router.
  */
-export const strangerNetwork = (
+export const outsideMachineNetwork = (
   bridges: readonly Bridge[],
 ): { readonly gateway: string; readonly address: string } =>
   isIpv6(firstBridge(bridges).address)
     ? { gateway: '2001:db8:51::1/64', address: '2001:db8:51::9/64' }
     : { gateway: '198.51.100.1/24', address: '198.51.100.9/24' }
 
-/**
- * Returns the admin machine's address: the first bridge's address with 2 as its last part, e.g. 10.0.0.2/24.
- */
+/** Returns the admin machine's address: the first bridge's address with 2 as its last part, e.g. 10.0.0.2/24. */
 export const adminAddress = (bridges: readonly Bridge[]): string =>
-  withHostNumber(firstBridge(bridges).address, 2)
+  withLastAddressPart(firstBridge(bridges).address, 2)
 
 /**
  * Replaces the last part of an address. With 11, `10.0.0.1/24` becomes `10.0.0.11/24` and `fd0a::1/64`
  * becomes `fd0a::11/64`.
  */
-export const withHostNumber = (address: string, number: number): string =>
+export const withLastAddressPart = (address: string, number: number): string =>
   address.replace(/[^.:]*(?=\/)/, String(number))
 
 export const stripPrefixLength = (address: string): string => address.split('/')[0] ?? address
@@ -49,7 +47,7 @@ export function firstBridge(bridges: readonly Bridge[]): Bridge {
 /** Creates the lab's router and bridges, and attaches the namespaces of the admin and outside machines. */
 export async function createLabNetwork(lab: string, bridges: readonly Bridge[]): Promise<void> {
   for (const name of ['router', 'admin', 'stranger']) await makeNamespace(netnsFile(lab, name))
-  const stranger = strangerNetwork(bridges)
+  const stranger = outsideMachineNetwork(bridges)
   const outside = { name: 'out0', address: stranger.gateway }
   await runInNamespace(lab, 'router', [
     'ip link set lo up',

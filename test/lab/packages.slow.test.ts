@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { manifestPath, PACKAGE_SETS, packagesMarkerPath, RunResponseSchema } from '@drover/protocol'
+import { manifestPath, ADDON_OS_PACKAGES, packagesMarkerPath, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { runCommand } from './command.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -9,7 +9,7 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const PACKAGES = PACKAGE_SETS.longhorn.packages['apt-get']
+const PACKAGES = ADDON_OS_PACKAGES.longhorn.packages['apt-get']
 const SPEC = `cluster: home
 k3s: { version: VERSION, origin: cache }
 servers: { names: [one] }

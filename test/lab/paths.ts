@@ -5,15 +5,15 @@ import { join } from 'node:path'
  * The directory that holds one subdirectory per lab. `DROVER_LAB_DIR` overrides it. It must be on ext4 or
  * xfs, because the hosts' overlay layers are stored there.
  */
-export const labsFolder = (): string => process.env['DROVER_LAB_DIR'] ?? '/var/lib/drover-lab'
+export const labsRootFolder = (): string => process.env['DROVER_LAB_DIR'] ?? '/var/lib/drover-lab'
 
 /** The directory for root images and lock files. `DROVER_LAB_CACHE` overrides it. */
 export const labCacheFolder = (): string => process.env['DROVER_LAB_CACHE'] ?? '/var/cache/drover-lab'
 
-export const labFolder = (lab: string): string => join(labsFolder(), lab)
+export const labFolder = (lab: string): string => join(labsRootFolder(), lab)
 
 /** A lab host's directory, which holds its overlay layers, mounted root and console log. */
-export const hostFolder = (lab: string, host: string): string => join(labFolder(lab), 'hosts', host)
+export const labHostFolder = (lab: string, host: string): string => join(labFolder(lab), 'hosts', host)
 
 /** The mount point of one of a lab's network namespaces (`router`, `admin`, `stranger` or `host-<name>`). */
 export const netnsFile = (lab: string, namespace: string): string => join(labFolder(lab), 'net', namespace)

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { cgroupHierarchies } from './cgroups.ts'
-import { labsFolder } from './paths.ts'
+import { labsRootFolder } from './paths.ts'
 
 /** A lab requirement that this machine doesn't meet, and how to fix it. */
 export interface MissingRequirement {
@@ -48,9 +48,9 @@ function missingOfMachine(): MissingRequirement[] {
   if (!existsSync('/sys/fs/cgroup') || cgroupHierarchies().length === 0) {
     missing.push({ what: 'control groups', how: 'mount /sys/fs/cgroup writable' })
   }
-  if (statfsSync(nearestExisting(labsFolder())).type === OVERLAYFS_MAGIC) {
+  if (statfsSync(nearestExisting(labsRootFolder())).type === OVERLAYFS_MAGIC) {
     missing.push({
-      what: `a real file system at ${labsFolder()}`,
+      what: `a real file system at ${labsRootFolder()}`,
       how: 'set DROVER_LAB_DIR to a folder on ext4 or xfs',
     })
   }

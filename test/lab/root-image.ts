@@ -52,7 +52,7 @@ export const etcdBinaryOf = (root: string): string => join(root, '../etcd')
 const RECIPE_VERSION = 2
 
 /** Selects a root image by Debian release and extra packages. */
-export interface ImageSpec {
+export interface RootImageSpec {
   readonly suite?: DebianSuite
   readonly installed?: readonly string[]
 }
@@ -62,7 +62,7 @@ export interface ImageSpec {
  * takes about a minute, and later calls use the cache.
  */
 export async function ensureRootImage(
-  { suite = 'bookworm', installed = [] }: ImageSpec = {},
+  { suite = 'bookworm', installed = [] }: RootImageSpec = {},
   log: (line: string) => void = () => {},
 ): Promise<string> {
   const all = [...packages, ...installed]

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { RunResponseSchema, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { journalsOf, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
+import { readStepJournals, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -141,7 +141,8 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     expect([...after.keys()].toSorted()).toEqual([...before.keys()].toSorted())
     expect(await authorities()).toEqual(cas)
     const restarts = ALL.map(
-      (name) => journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
+      (name) =>
+        readStepJournals(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     )
     // Check that the worker restarted last, after all the servers.
     expect(restarts.at(-1)).toBe(Math.max(...restarts))

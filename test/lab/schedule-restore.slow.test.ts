@@ -10,13 +10,13 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { stdoutOrThrow } from './command.ts'
 import {
-  finalRecordOf,
-  finalRecordTypesOf,
+  finalJournalRecordOf,
+  finishedStepOutcomes,
   SNAPSHOT_EVERY_MINUTE_SPEC,
   SCHEDULE_POLL_OPTIONS,
   snapshotJournalsOf,
 } from './drover/scheduled-snapshots.ts'
-import { type OrderJournal, journalsOf, waitForJournalRecord } from './drover/journal-triggers.ts'
+import { type StepJournal, readStepJournals, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -40,9 +40,9 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     listResources(site, 'snapshots', SnapshotResponseSchema)
   const scheduledJobs = (): Promise<readonly ScheduledJobResponse[]> =>
     listResources(site, 'firings', ScheduledJobResponseSchema)
-  const restoreOf = (since: number): OrderJournal | undefined =>
-    journalsOf(one, since).find(({ kind }) => kind === 'k3s.restore')
-  const incarnationOf = ({ records: [first] }: OrderJournal): number =>
+  const restoreOf = (since: number): StepJournal | undefined =>
+    readStepJournals(one, since).find(({ kind }) => kind === 'k3s.restore')
+  const incarnationOf = ({ records: [first] }: StepJournal): number =>
     first?.type === 'FIRED' ? first.incarnation : 0
 
   beforeAll(async () => {
@@ -75,7 +75,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
       'the end of the restore',
       () => {
         const restore = restoreOf(since)
-        if (restore !== undefined && finalRecordOf(restore) !== undefined) return true
+        if (restore !== undefined && finalJournalRecordOf(restore) !== undefined) return true
         const waiting = snapshotJournalsOf(one, restore?.at ?? since)
         early.push(...waiting.filter(({ records }) => records.length > 1).map(({ kind }) => kind))
         return null
@@ -83,30 +83,30 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
       SCHEDULE_POLL_OPTIONS,
     )
     expect(early).toEqual([])
-    const jobsOfOldIncarnation = (): readonly OrderJournal[] =>
+    const jobsOfOldIncarnation = (): readonly StepJournal[] =>
       snapshotJournalsOf(one, restoreOf(since)?.at ?? since).filter((journal) => incarnationOf(journal) === 1)
     expect(jobsOfOldIncarnation().length).toBeGreaterThan(0)
     stdoutOrThrow(['drover restore'], await restored)
     const ended = await until(
       'the firings to end',
       () =>
-        finalRecordTypesOf(jobsOfOldIncarnation()).length === jobsOfOldIncarnation().length
+        finishedStepOutcomes(jobsOfOldIncarnation()).length === jobsOfOldIncarnation().length
           ? jobsOfOldIncarnation()
           : null,
       SCHEDULE_POLL_OPTIONS,
     )
-    expect(ended.map((journal) => finalRecordOf(journal))).toMatchObject(
+    expect(ended.map((journal) => finalJournalRecordOf(journal))).toMatchObject(
       ended.map(() => ({ type: 'FAILED', code: 'order.claim', undone: 'nothing-to-undo' })),
     )
     const good = await until(
       'a firing of the new life',
       () =>
         snapshotJournalsOf(one, since).find(
-          (journal) => incarnationOf(journal) === 2 && finalRecordOf(journal)?.type === 'DONE',
+          (journal) => incarnationOf(journal) === 2 && finalJournalRecordOf(journal)?.type === 'DONE',
         ) ?? null,
       SCHEDULE_POLL_OPTIONS,
     )
-    expect(finalRecordOf(good)).toMatchObject({ result: { incarnation: 2 } })
+    expect(finalJournalRecordOf(good)).toMatchObject({ result: { incarnation: 2 } })
   })
 
   test('a restore that overlaps a scheduled snapshot keeps its data, the old database and all snapshots', async () => {
@@ -149,11 +149,12 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     const tidy = await until(
       'its end',
       () =>
-        journalsOf(one, 0).find(
-          ({ kind, records }) => kind === 'snapshot.tidy' && finalRecordOf({ records })?.type === 'DONE',
+        readStepJournals(one, 0).find(
+          ({ kind, records }) =>
+            kind === 'snapshot.tidy' && finalJournalRecordOf({ records })?.type === 'DONE',
         ) ?? null,
     )
-    expect(finalRecordOf(tidy)).toMatchObject({
+    expect(finalJournalRecordOf(tidy)).toMatchObject({
       result: { snapshots: ['before-v1.32.0-1', 'before-v1.31.0-1'], folders: [] },
     })
   })

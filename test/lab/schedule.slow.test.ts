@@ -4,14 +4,14 @@ import { type ClusterResponse, ClusterResponseSchema, RunResponseSchema } from '
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { stdoutOrThrow } from './command.ts'
 import {
-  finalRecordOf,
-  finalRecordTypesOf,
+  finalJournalRecordOf,
+  finishedStepOutcomes,
   SNAPSHOT_EVERY_MINUTE_SPEC,
   SCHEDULE_POLL_OPTIONS,
   snapshotResultsOf,
   snapshotJournalsOf,
 } from './drover/scheduled-snapshots.ts'
-import { journalsOf, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
+import { readStepJournals, killAgent, waitForJournalRecord } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -60,11 +60,11 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
     const since = Date.now()
     await until(
       'three firings',
-      () => (finalRecordTypesOf(snapshotJournalsOf(one, since)).length >= 3 ? true : null),
+      () => (finishedStepOutcomes(snapshotJournalsOf(one, since)).length >= 3 ? true : null),
       SCHEDULE_POLL_OPTIONS,
     )
     const three = snapshotJournalsOf(one, since).slice(0, 3)
-    expect(finalRecordTypesOf(three)).toEqual(['DONE', 'DONE', 'DONE'])
+    expect(finishedStepOutcomes(three)).toEqual(['DONE', 'DONE', 'DONE'])
     const results = snapshotResultsOf(three)
     expect(new Set(results.map(({ name }) => name)).size).toBe(3)
     expect(results.map(({ grade }) => grade)).toEqual(['consistent', 'consistent', 'consistent'])
@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
   test('a server reports the results of its scheduled snapshots once the coordinator is back', async () => {
     await site.startCoordinator()
     const areAcked = (): boolean =>
-      journalsOf(one, startedAt)
+      readStepJournals(one, startedAt)
         .filter(({ records }) => records[0]?.type === 'FIRED')
         .slice(0, 3)
         .every(({ records }) => records.some(({ type }) => type === 'ACKED'))
@@ -92,7 +92,7 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
     const waitForJobs = (since: number, count: number): Promise<true> =>
       until(
         `${String(count)} firings`,
-        () => (finalRecordTypesOf(snapshotJournalsOf(one, since)).length >= count ? true : null),
+        () => (finishedStepOutcomes(snapshotJournalsOf(one, since)).length >= count ? true : null),
         SCHEDULE_POLL_OPTIONS,
       )
 
@@ -100,17 +100,22 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
       ['agent', 'FIRED', 'run'],
       ['agent', 'DONE', 'run'],
       ['child', 'CHECKED', 'run-step'],
-    ] as const)('a scheduled snapshot completes once when the %s process is killed at journal record %s', async (_name, type, victim) => {
-      const since = Date.now()
-      await waitForJournalRecord({ host: one, kind: 'snapshot.take', type, since })
-      killAgent(site.lab.name, one, victim)
-      await waitForJobs(since, 2)
-      const two = snapshotJournalsOf(one, since).slice(0, 2)
-      expect(finalRecordTypesOf(two)).toEqual(['DONE', 'DONE'])
-      expect(new Set(snapshotResultsOf(two).map(({ name }) => name)).size).toBe(2)
-      for (const { records } of two)
-        expect(records.filter((record) => record.type === 'FIRED' || record.type === 'DONE')).toHaveLength(2)
-    })
+    ] as const)(
+      'a scheduled snapshot completes once when the %s process is killed at journal record %s',
+      async (_name, type, victim) => {
+        const since = Date.now()
+        await waitForJournalRecord({ host: one, kind: 'snapshot.take', type, since })
+        killAgent(site.lab.name, one, victim)
+        await waitForJobs(since, 2)
+        const two = snapshotJournalsOf(one, since).slice(0, 2)
+        expect(finishedStepOutcomes(two)).toEqual(['DONE', 'DONE'])
+        expect(new Set(snapshotResultsOf(two).map(({ name }) => name)).size).toBe(2)
+        for (const { records } of two)
+          expect(records.filter((record) => record.type === 'FIRED' || record.type === 'DONE')).toHaveLength(
+            2,
+          )
+      },
+    )
 
     test('a power cut during a scheduled snapshot leaves no partial or duplicate one, and the next succeeds', async () => {
       const since = Date.now()
@@ -141,8 +146,8 @@ describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
       await waitForJournalRecord({ host: one, kind: 'k3s.start', type: 'APPLYING', since: startedAt })
       const since = Date.now()
       const isStarting = (): boolean =>
-        journalsOf(one, startedAt).some(
-          (journal) => journal.kind === 'k3s.start' && finalRecordOf(journal) === undefined,
+        readStepJournals(one, startedAt).some(
+          (journal) => journal.kind === 'k3s.start' && finalJournalRecordOf(journal) === undefined,
         )
       const early: string[] = []
       await until(

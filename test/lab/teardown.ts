@@ -5,7 +5,7 @@ import { labCgroupPaths, cgroupPids, killCgroup, removeLabCgroups } from './cgro
 import { withFileLock } from './file-lock.ts'
 import { isOwnerAlive, labNames, readLabState } from './lab-state.ts'
 import { restoreMachineSysctls } from './machine-sysctls.ts'
-import { labFolder, labsFolder, labsLockFile, mountsUnder } from './paths.ts'
+import { labFolder, labsRootFolder, labsLockFile, mountsUnder } from './paths.ts'
 
 /**
  * A lab's resources that still exist on this machine: PIDs, mount points (including network namespaces),
@@ -19,7 +19,7 @@ export interface LabLeftovers {
 }
 
 /** Finds all of a lab's resources on this machine. */
-export function leftoversOf(lab: string): LabLeftovers {
+export function findLabLeftovers(lab: string): LabLeftovers {
   const folder = labFolder(lab)
   return {
     processes: cgroupPids(lab),
@@ -40,11 +40,11 @@ export async function tearDownLabLocked(lab: string): Promise<LabLeftovers> {
   await unmountAll(labFolder(lab))
   await removeLabCgroups(lab)
   removeLabFolder(lab)
-  if (labNames().length === 0 && existsSync(labsFolder())) {
+  if (labNames().length === 0 && existsSync(labsRootFolder())) {
     restoreMachineSysctls()
-    if (readdirSync(labsFolder()).length === 0) rmdirSync(labsFolder())
+    if (readdirSync(labsRootFolder()).length === 0) rmdirSync(labsRootFolder())
   }
-  return leftoversOf(lab)
+  return findLabLeftovers(lab)
 }
 
 /** Removes labs whose owner died without closing them. The caller must hold the labs lock. */

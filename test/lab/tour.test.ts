@@ -4,10 +4,10 @@ import { HostResponseSchema, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { runCommand, runOrThrow, type ExecResult } from './command.ts'
-import { k3sBinary, type K3sBinary } from './drover/k3s-binary.ts'
+import { prepareK3sBinary, type K3sBinary } from './drover/k3s-binary.ts'
 import { waitForJournalRecord } from './drover/journal-triggers.ts'
 import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
-import { type TourBlock, readTour } from './drover/read-tour.ts'
+import { type ReadmeTourBlock, parseReadmeTour } from './drover/read-tour.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -19,7 +19,7 @@ const ARCHIVE = `drover-${version}-linux-amd64.tar.gz`
 const NAMES = ['one', 'two', 'three'] as const
 
 describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
-  const blocks = readTour(readFileSync(`${root}README.md`, 'utf8'))
+  const blocks = parseReadmeTour(readFileSync(`${root}README.md`, 'utf8'))
   const work = `/tmp/drover-tour-${String(process.pid)}`
   let lab: Lab
   let k3s: K3sBinary
@@ -27,13 +27,13 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   let bare: Readonly<Record<string, HostFingerprint>> = {}
   const outputsByBlock = new Map<string, string>()
 
-  const block = (snippet: string): TourBlock => {
+  const block = (snippet: string): ReadmeTourBlock => {
     const found = blocks.filter(({ text }) => text.includes(snippet))
     if (found.length !== 1 || found[0] === undefined)
       throw new Error(`${String(found.length)} blocks hold ${snippet}`)
     return found[0]
   }
-  const hostsOf = ({ on }: TourBlock): Host[] =>
+  const hostsOf = ({ on }: ReadmeTourBlock): Host[] =>
     on === 'each host' ? NAMES.map((name) => lab.host(name)) : [lab.host(on)]
   const runOn = (host: Host, text: string): Promise<ExecResult> => host.sh(text, { timeoutMs: 280_000 })
   const must = (host: Host, text: string): Promise<string> => host.must(text, { timeoutMs: 280_000 })
@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   }
 
   beforeAll(async () => {
-    k3s = await k3sBinary(work)
+    k3s = await prepareK3sBinary(work)
     process.stdout.write(`tour: on ${k3s.description}\n`)
     lab = await openLab({
       name: `tour-${String(process.pid)}`,

@@ -115,13 +115,16 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     })
   }
 
-  test.runIf(hasPool)("`drover status` shows Helm's error for a missing chart, and the old release keeps running", async () => {
-    await failsWith(
-      { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
-      /helm says: .*metallb-9\.9\.9\.tgz.*404/,
-    )
-    expect(await waitForService()).toBe(true)
-  })
+  test.runIf(hasPool)(
+    "`drover status` shows Helm's error for a missing chart, and the old release keeps running",
+    async () => {
+      await failsWith(
+        { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
+        /helm says: .*metallb-9\.9\.9\.tgz.*404/,
+      )
+      expect(await waitForService()).toBe(true)
+    },
+  )
 
   test.runIf(hasPool)(
     'a failed Helm upgrade uninstalls nothing, and the command shown in status recovers it',

@@ -1,6 +1,4 @@
-/**
- * Options for `until`. On timeout, `saw` is called once and its output is added to the error for debugging.
- */
+/** Options for `until`. On timeout, `saw` is called once and its output is added to the error for debugging. */
 type PollOptions = {
   readonly limitMs?: number
   readonly everyMs?: number

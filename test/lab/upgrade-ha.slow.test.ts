@@ -4,7 +4,7 @@ import { EtcdResponseSchema, RunResponseSchema, type RunResponse } from '@drover
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
-import { journalsOf } from './drover/journal-triggers.ts'
+import { readStepJournals } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -115,7 +115,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     await waitForRunState('done')
     const restarts = SERVERS.map((name) => ({
       name,
-      at: journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
+      at: readStepJournals(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     })).toSorted((a, b) => a.at - b.at)
     expect(restarts.at(-1)?.name).toBe(led)
     const after = { version: next.version, isCordoned: false, isMarked: false }

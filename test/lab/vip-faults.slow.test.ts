@@ -4,7 +4,7 @@ import { RunResponseSchema, type StepKind } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { applySpec } from './drover/example-specs.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
-import { journalsOf } from './drover/journal-triggers.ts'
+import { readStepJournals } from './drover/journal-triggers.ts'
 import { reachablePortsFrom } from './drover/port-probes.ts'
 import { waitForVipHolder, vipPackagesFor, VIP_PROVIDER } from './drover/vip.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
     const [holder, since] = [await waitForVipHolder(site, ADDRESS), Date.now()]
     await site.must(command)
     const hasBegun = (): true | null =>
-      site.lab.hosts().some((host) => journalsOf(host, since).some((one) => one.kind === kind)) || null
+      site.lab.hosts().some((host) => readStepJournals(host, since).some((one) => one.kind === kind)) || null
     await until(`a step ${kind}`, hasBegun, { ...LONG_POLL, everyMs: 200, saw: status })
     await holder.powerCut()
     await meanwhile?.()

@@ -12,7 +12,9 @@ const HAS_WIREGUARD = 'ip link add trial type wireguard && ip link del trial'
 describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
   'network.flannel: wireguard-native',
   () => {
-    test("flannel's wireguard-native backend carries pod traffic through the firewall with the right MTU", async ({ skip }) => {
+    test("flannel's wireguard-native backend carries pod traffic through the firewall with the right MTU", async ({
+      skip,
+    }) => {
       const site = await openSite({ name: 'native', hosts: { server: 'server', worker: 'worker' } })
       onTestFinished(async () => void (await site.close()))
       const [server, worker] = [site.lab.host('server'), site.lab.host('worker')]

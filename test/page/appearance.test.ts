@@ -6,7 +6,7 @@ import type { Page } from 'puppeteer-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { buildPageFiles } from '../../scripts/package/page-files.ts'
 import { hasNoBrowser, evaluateInPage, openBrowser, pageTextOf } from '../kit/page/browser.ts'
-import { PageSite } from '../kit/page/page-site.ts'
+import { WebPageFixture } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
@@ -65,7 +65,7 @@ it.skipIf(hasNoBrowser())(
   'no screen shows raw message codes, fails axe or scrolls sideways, in any theme or width',
   { timeout: 400_000 },
   async () => {
-    const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])
+    const [site, browser] = await Promise.all([WebPageFixture.open(), openBrowser()])
     onTestFinished(() => browser.close().then(() => site.close()))
     const [page, faults] = [await site.signIn(browser), [] as string[]]
     await visitScreens(

@@ -13,14 +13,14 @@ import {
   tabTo,
   pageTextOf,
 } from '../kit/page/browser.ts'
-import { PageSite, pageSiteSpec } from '../kit/page/page-site.ts'
+import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
 
-const THREE = pageSiteSpec('node-1', 'node-2', 'node-3')
+const THREE = webPageClusterSpec('node-1', 'node-2', 'node-3')
 
 describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { timeout: 120_000 }, () => {
   let browser: Browser
   let profile: BrowserContext
-  let site: PageSite
+  let site: WebPageFixture
   let page: Page
   const visit = async (path: string, pattern: RegExp): Promise<void> => (
     await page.goto(site.url + path),
@@ -32,9 +32,9 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
   beforeAll(async () => void (browser = await openBrowser()))
   afterAll(() => browser.close())
   beforeEach(async () => {
-    ;[site, profile] = await Promise.all([PageSite.open(), browser.createBrowserContext()])
+    ;[site, profile] = await Promise.all([WebPageFixture.open(), browser.createBrowserContext()])
     await site.enrol(6)
-    await (await site.plan(pageSiteSpec('node-1'))).approve()
+    await (await site.plan(webPageClusterSpec('node-1'))).approve()
     await site.until()
     page = await site.signIn(profile)
   })
@@ -137,7 +137,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await site.request('DELETE /api/v1/hosts/node-3')
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /This plan is out of date.*removed in the meantime. Nothing was done/, 'main')
-    const plan = await site.plan(pageSiteSpec('node-1', 'node-2', 'node-6'))
+    const plan = await site.plan(webPageClusterSpec('node-1', 'node-2', 'node-6'))
     await visit(plan.path, /Approve \d+/)
     await tabTo(page, /^Approve/)
     await Promise.all([plan.approve(), page.keyboard.press('Enter')])
@@ -211,7 +211,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
 
   it('the plan page shows a remedy for each warning, and requires ticking each before approval', async () => {
     await visit(
-      (await site.plan(pageSiteSpec('node-1').replace('node-4, node-5', 'node-4'))).path,
+      (await site.plan(webPageClusterSpec('node-1').replace('node-4, node-5', 'node-4'))).path,
       /node-5.* Next: /,
     )
     await tabToAndPress(page, /^Approve/)
@@ -240,12 +240,12 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
   })
 
-  it("the run page shows a failed step's error, and \"Try again\" continues the run", async () => {
+  it('the run page shows a failed step\'s error, and "Try again" continues the run', async () => {
     const spare = site.hosts[5]
     if (spare === undefined) throw new Error('there is a node-6')
     spare.script = ({ kind }) =>
       kind === 'k3s.start' ? { code: 'k3s.start', evidence: 'level=fatal msg="no"' } : null
-    const plan = await site.plan(pageSiteSpec('node-1').replace('node-5', 'node-5, node-6'))
+    const plan = await site.plan(webPageClusterSpec('node-1').replace('node-5', 'node-5, node-6'))
     await plan.approve()
     await site.until('asking')
     await waitForText(page, /^The run on home needs attention/)

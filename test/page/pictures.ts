@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { evaluateInPage, openBrowser } from '../kit/page/browser.ts'
-import { PageSite } from '../kit/page/page-site.ts'
+import { WebPageFixture } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
 /**
@@ -11,7 +11,7 @@ import { visitScreens } from '../kit/page/screens.ts'
  */
 const SETTLED_MS = 2_500
 
-const [site, browser] = await Promise.all([PageSite.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])
+const [site, browser] = await Promise.all([WebPageFixture.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])
 try {
   const page = await site.signIn(browser)
   await page.emulateTimezone('UTC')

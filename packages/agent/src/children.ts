@@ -17,7 +17,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
 dispatchCommand(
   {
     'run-step': async (args) => (await import('./main/run-step.ts')).runStepCommand(args),
-    due: async (args) => (await import('./main/due.ts')).runDueCommand(args),
+    due: async (args) => (await import('./main/due.ts')).runDueJobsCommand(args),
     inventory: async (args) => (await import('./main/inventory.ts')).runInventoryCommand(args),
   },
   HELP,

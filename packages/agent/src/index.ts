@@ -1,5 +1,5 @@
 export { createExecutor, type Executor } from './runner/executor.ts'
-export { type AppendHook, type AttemptId, journalName, openJournal } from './runner/journal.ts'
+export { type JournalAppendHook, type AttemptId, journalFileName, openJournal } from './runner/journal.ts'
 export { encodeRecord, decodeRecords } from './runner/journal-encoding.ts'
 export { runJournaledOrder } from './runner/run-journaled.ts'
 export { runStepPhases } from './runner/run-step-phases.ts'

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { proxySettingsFromEnv } from '@drover/protocol'
 import { promptUser } from './commands/prompt.ts'
-import type { CommandTarget } from './commands/init.ts'
+import type { DatabaseCommandContext } from './commands/init.ts'
 import { startSystemdWatchdog } from './system/systemd-watchdog.ts'
 import { runWithClockChangeRestart } from './startup/restart-on-clock-change.ts'
 import { createLog } from './system/log.ts'
@@ -14,7 +14,10 @@ const here = dirname(fileURLToPath(import.meta.url))
 /** The version of this build, put in by the bundler. */
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
-const serve = async ({ dataDir: home, nativeBinding }: CommandTarget, unlock: () => void): Promise<void> => {
+const serve = async (
+  { dataDir: home, nativeBinding }: DatabaseCommandContext,
+  unlock: () => void,
+): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
   const begin = () =>
     start({

@@ -6,7 +6,7 @@ import { runBackupCommand } from './commands/backup.ts'
 import {
   chownToDataDirOwner,
   runInitCommand,
-  type CommandTarget,
+  type DatabaseCommandContext,
   runRecoverCommand,
 } from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
@@ -50,7 +50,7 @@ export type ProgramEnvironment = Terminal & {
   readonly root: string
   readonly version: string
   /** Starts the server. The data directory stays locked until it calls `unlock` or the process exits. */
-  readonly serve: (target: CommandTarget, unlock: () => void) => Promise<void>
+  readonly serve: (target: DatabaseCommandContext, unlock: () => void) => Promise<void>
   readonly err: (text: string) => void
 }
 
@@ -62,7 +62,7 @@ type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<num
 
 const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnvironment): Commands => {
   const native = join(here, `sqlite-linux-${process.arch}.node`)
-  const target: CommandTarget = {
+  const target: DatabaseCommandContext = {
     dataDir: dataDirAt(root),
     now: Date.now(),
     ...(existsSync(native) ? { nativeBinding: native } : {}),

@@ -1,6 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
-import { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
+import {
+  INVENTORY_REQUEST_MESSAGES,
+  MESSAGE_LIMIT_CATEGORIES,
+  TO_COORDINATOR_SCHEMAS,
+} from '@drover/protocol'
 import { API_LIMITS, type ApiLimits } from './api/middleware/limits.ts'
 import type { Api } from './api/types.ts'
 import { buildApp } from './api/app.ts'
@@ -8,7 +12,7 @@ import { removePartialUploads } from './releases/partial-uploads.ts'
 import type { Context } from './context/context.ts'
 import { createContext, type StartOptions } from './startup/create-context.ts'
 import { createHostAdmission } from './enrolment/admit-host.ts'
-import { createHub, type Hub, type HubPolicy } from './hub/index.ts'
+import { createHub, type Hub, type HubLimits } from './hub/index.ts'
 import { createMessageHandlers } from './sessions/message-handlers.ts'
 import { createSessionEvents } from './sessions/session-events.ts'
 import { flushHostReports } from './context/host-reports.ts'
@@ -28,7 +32,7 @@ export type RunningCoordinator = {
  * Overrides for the rate and connection limits of the WebSocket hub and the API, for benchmarks in which all
  * hosts share one IP address.
  */
-type Limits = { readonly policy?: Partial<HubPolicy>; readonly limits?: ApiLimits }
+type Limits = { readonly policy?: Partial<HubLimits>; readonly limits?: ApiLimits }
 
 /** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
 export const start = async ({
@@ -72,7 +76,7 @@ export const start = async ({
   }
 }
 
-const buildHub = (context: Context, policy: Partial<HubPolicy>): Hub =>
+const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
   createHub({
     identity: {
       key: context.keys.signing,
@@ -90,5 +94,9 @@ const buildHub = (context: Context, policy: Partial<HubPolicy>): Hub =>
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: createMessageHandlers(context),
     events: createSessionEvents(context),
-    policy: { ...policy, classes: MESSAGE_CLASSES, inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES },
+    policy: {
+      ...policy,
+      classes: MESSAGE_LIMIT_CATEGORIES,
+      inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES,
+    },
   })

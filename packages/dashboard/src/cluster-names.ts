@@ -9,6 +9,6 @@ export const suggestClusterName = (taken: readonly string[]): string => {
 }
 
 /** Returns an error message if the cluster name is taken, otherwise false. */
-export const nameConflict = (name: string, taken: readonly string[] = []): string | false =>
+export const clusterNameConflictMessage = (name: string, taken: readonly string[] = []): string | false =>
   taken.includes(name) &&
   `Cluster ${name} exists already. Choose another name, such as ${suggestClusterName(taken)}. To change ${name}, open its Spec tab.`

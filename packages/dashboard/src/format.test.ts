@@ -20,11 +20,14 @@ it.each([
   [{ node: 'notReady', reached: true }, "unreachable; its Node isn't Ready"],
   [{ node: 'ready', reached: false }, "unreachable; the other servers can't reach it either"],
   [{ node: null, reached: null }, 'unreachable; k3s state unknown'],
-] as const)("a host's status says \"down\" or \"unreachable\" depending on what the other servers report: %j", (others, words) => {
-  expect(hostStatusLabel(buildOverviewHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
-    `${words}; last seen 07:11:00`,
-  )
-})
+] as const)(
+  'a host\'s status says "down" or "unreachable" depending on what the other servers report: %j',
+  (others, words) => {
+    expect(hostStatusLabel(buildOverviewHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
+      `${words}; last seen 07:11:00`,
+    )
+  },
+)
 
 it("a waiting host's status shows how long it has waited, what ends the wait and the time limit", () => {
   const wait = {

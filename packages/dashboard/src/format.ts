@@ -4,10 +4,10 @@ import {
   hasK3sFailed,
   describeUnreachableHost,
   isHostDown,
-  type StatusMark,
+  type StatusIconKind,
   formatMessage,
   UNREACHABLE_AFTER_MS,
-  informativeWaits,
+  withoutRunningStepWaits,
   formatWait,
 } from '@drover/protocol/summary'
 
@@ -51,7 +51,7 @@ export const formatHardware = ({ cpus, memoryMb }: HostOverview): string =>
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
 /** A host's status icon and short status text. The icon is null when there is nothing to report. */
-export type HostStatusLabel = readonly [StatusMark | null, string]
+export type HostStatusLabel = readonly [StatusIconKind | null, string]
 
 const offlineStatus = (host: HostOverview, since: number, now: number): HostStatusLabel => {
   const seen = `last seen ${formatDateTime(since, now, true)}`
@@ -79,7 +79,7 @@ export const hostStatusLabel = (
   if (does !== null) return ['work', formatMessage(does)]
   if (hasK3sFailed(host))
     return ['lost', [`k3s ${String(k3s)}`, ...(host.fatal === null ? [] : [host.fatal])].join(': ')]
-  const wait = informativeWaits(waits).find(({ on }) => on.includes(name))
+  const wait = withoutRunningStepWaits(waits).find(({ on }) => on.includes(name))
   if (wait !== undefined) return ['wait', formatWait(wait, now)]
   return [null, idleStatus(host)]
 }

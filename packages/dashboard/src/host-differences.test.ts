@@ -1,4 +1,4 @@
-import { buildOverviewHost, OVERVIEW_TIME } from '@drover/test/kit/builders/overview.ts'
+import { buildOverviewHost, TEST_OVERVIEW_TIMESTAMP } from '@drover/test/kit/builders/overview.ts'
 import { expect, it } from 'vitest'
 import { compareHosts } from './host-differences.ts'
 
@@ -10,12 +10,12 @@ it('compareHosts finds the most common host configuration and lists outliers, mo
     { clockMs: -4_200, kernel: '6.0' },
     { fsyncUs: 38_000 },
     { cluster: null, version: null },
-    { silentSince: OVERVIEW_TIME - 3 * 86_400_000 },
-    { silentSince: OVERVIEW_TIME - 60_000, clockMs: 900 },
+    { silentSince: TEST_OVERVIEW_TIMESTAMP - 3 * 86_400_000 },
+    { silentSince: TEST_OVERVIEW_TIMESTAMP - 60_000, clockMs: 900 },
   ]
   const { usual, alike, rest } = compareHosts(
     patches.map((patch, at) => buildOverviewHost(String(at), patch)),
-    OVERVIEW_TIME,
+    TEST_OVERVIEW_TIMESTAMP,
   )
   expect([usual.join(', '), alike]).toEqual([
     'Debian 12, kernel 6.1, amd64, k3s v1.36.2+k3s1, Drover agent 0.1.0',

@@ -1,5 +1,5 @@
 import type { RunResponse } from '@drover/protocol'
-import { isUnsuccessful, compareNames, formatMessage } from '@drover/protocol/summary'
+import { isStepUnsuccessful, compareNames, formatMessage } from '@drover/protocol/summary'
 
 /** One bar on a host's timeline: a step that ran on the host, or a period of waiting. */
 export type TimelineBar = {
@@ -47,7 +47,7 @@ export const buildTimeline = (
         label: kind.replace('k3s.', '').replace('.', '. ').split('.'),
         from: createdAt,
         to: endedAt ?? Math.max(now, createdAt),
-        is: isUnsuccessful({ state }) ? 'failed' : endedAt === null ? 'now' : 'done',
+        is: isStepUnsuccessful({ state }) ? 'failed' : endedAt === null ? 'now' : 'done',
       })),
     }))
     .map((lane) => withWait(lane, waits, now))

@@ -9,7 +9,7 @@ import { textDigest } from './text/text-digest.ts'
 export const AUDIT_RETENTION_DAYS = 365
 
 /** Hashes an audit entry. Each entry includes its predecessor's hash, which chains it to all earlier entries. */
-export const auditDigest = (entry: Omit<AuditEntry, 'digest'>): string => textDigest(canonicalJson(entry))
+export const hashAuditEntry = (entry: Omit<AuditEntry, 'digest'>): string => textDigest(canonicalJson(entry))
 
 /**
  * Checks an audit entry against its predecessor, or on its own if `last` is null. Returns the problem, or
@@ -20,7 +20,7 @@ export const findAuditChainBreak = (
   { digest, ...entry }: AuditEntry,
 ): string | null => {
   const { seq, before } = entry
-  if (auditDigest(entry) !== digest) return `line ${String(seq)} has been changed`
+  if (hashAuditEntry(entry) !== digest) return `line ${String(seq)} has been changed`
   if (last === null) return null
   if (seq !== last.seq + 1) return `line ${String(last.seq)} is followed by line ${String(seq)}`
   return before === last.digest

@@ -68,13 +68,17 @@ const ENTRY = /^capability\.([1-9]\d{0,5})$/
  * can't be a field of its own, because the coordinator of commit 3312bca9 rejects unknown fields but ignores
  * unknown list entries.
  */
-export const capabilityEntry = (capability: number): string => `capability.${String(capability)}`
+export const encodeCapabilityLevel = (capability: number): string => `capability.${String(capability)}`
 
 /**
  * Reads a Drover agent's capability level from its HELLO handshake message. Agents before 0.2.0 don't report
  * one: they are level 2 if they send `takes`, otherwise level 1.
  */
-export const capabilityOf = ({ takes }: { readonly takes?: readonly string[] | undefined }): number => {
+export const readCapabilityLevel = ({
+  takes,
+}: {
+  readonly takes?: readonly string[] | undefined
+}): number => {
   if (takes === undefined) return 1
   const reported = takes.map((entry) => ENTRY.exec(entry)?.[1]).find((number) => number !== undefined)
   return reported === undefined ? 2 : Number(reported)

@@ -6,9 +6,9 @@ import { ClusterNameSchema, HostIdSchema } from './ids.ts'
  * the first server (`seed`). It is fsynced before k3s starts, and a host refuses to initialise a cluster
  * unless this record names it as the first server.
  */
-export const ClaimSchema = z.strictObject({
+export const ClusterClaimSchema = z.strictObject({
   cluster: ClusterNameSchema,
   incarnation: z.int().min(1),
   seed: HostIdSchema,
 })
-export type Claim = z.infer<typeof ClaimSchema>
+export type ClusterClaim = z.infer<typeof ClusterClaimSchema>

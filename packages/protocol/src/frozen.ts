@@ -1,8 +1,8 @@
 type Primitive = string | number | boolean | null | undefined
 
 /** A deeply readonly JSON value. */
-export type Frozen<T> = T extends Primitive
+export type DeepReadonly<T> = T extends Primitive
   ? T
   : T extends readonly (infer E)[]
-    ? readonly Frozen<E>[]
-    : { readonly [K in keyof T]: Frozen<T[K]> }
+    ? readonly DeepReadonly<E>[]
+    : { readonly [K in keyof T]: DeepReadonly<T[K]> }

@@ -17,20 +17,20 @@ export {
 export { API_LEVEL, API_LEVEL_HEADER } from './api-level.ts'
 export { type ApiLevels } from './resources/api-level.ts'
 export { once } from './once.ts'
-export { AGENT_CAPABILITY, Capability, capabilityEntry, capabilityOf } from './capability.ts'
+export { AGENT_CAPABILITY, Capability, encodeCapabilityLevel, readCapabilityLevel } from './capability.ts'
 export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
-export { ClaimSchema, type Claim } from './claim.ts'
+export { ClusterClaimSchema, type ClusterClaim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
 export { type MessageCode, MessageSchema, type Message } from './message.ts'
 export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'
 export { FINDING_REMEDIES, remedyFor } from './messages/remedies.ts'
-export { HOST_CHECKS, type CheckCode, type CheckText } from './messages/catalog/check-messages.ts'
+export { HOST_CHECKS, type HostCheckCode, type HostCheckText } from './messages/catalog/check-messages.ts'
 export { explainCheck } from './messages/explain-check.ts'
 export { compareNames, formatNameList } from './messages/host-names.ts'
 export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
-export { type StepLine, buildStepLines } from './summary/step-lines.ts'
-export { lastAttempts } from './summary/step-states.ts'
+export { type PlanStepGroup, buildPlanStepGroups } from './summary/step-lines.ts'
+export { latestStepAttempts } from './summary/step-states.ts'
 export { stepRisks } from './summary/step-risks.ts'
 export { MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition } from './step.ts'
@@ -41,15 +41,15 @@ export {
   type HostFacts,
   type HostView,
   type View,
-  type ViewPatch,
-  splitFacts,
+  type ClusterViewPatch,
+  splitFactsBySource,
   STALE_AFTER_MS,
 } from './view.ts'
 export {
   REQUESTS,
   type RequestKind,
   type RequestParams,
-  type RequestOf,
+  type RequestOfKind,
   type Request,
 } from './requests/index.ts'
 export {
@@ -57,13 +57,13 @@ export {
   CredentialGenerationsSchema,
   hasCredentialGenerations,
   KEY_ROTATION_STAGES,
-  ROTATIONS,
+  ROTATABLE_CREDENTIALS,
   type RotationCounts,
   type Rotation,
 } from './rotation.ts'
 export {
   type ActionKey,
-  type ActionOf,
+  type ActionOfKind,
   type Action,
   type Wait,
   type Finding,
@@ -72,8 +72,8 @@ export {
   type LostHost,
   type ResolvedConfig,
   type ResolvedFirewall,
-  type Prober,
-  type Artifacts,
+  type FirewallProber,
+  type K3sArtifactHashes,
   type ActionHistory,
   type PlannerInput,
   type RuleResult,
@@ -135,16 +135,16 @@ export {
   type Ruleset,
   type FirewallRules,
   type RulesetDigests,
-  canonicalMembers,
+  normalizeMemberAddresses,
   canonicalRuleset,
   rulesDigest,
-  membersDigest,
+  memberAddressesDigest,
   rulesetDigests,
 } from './firewall/ruleset.ts'
 export {
-  type MembersRef,
-  type MemberParams,
-  toMembersRef,
+  type MemberListDigest,
+  type FirewallMemberParams,
+  toMemberListDigest,
   toRulesetParams,
   findMemberListProblem,
   verifiedMemberList,
@@ -152,15 +152,15 @@ export {
 export { EXAMPLE_RULESET } from './firewall/example.ts'
 export { rulesetAllows } from './firewall/admits.ts'
 export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
-export { type EtcdFact, type EtcdMember, reportsVoting, isVotingMember } from './facts/etcd.ts'
+export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
 export {
   type FirewallFact,
   MAX_REPORTED_SSH_SESSIONS,
   NO_FIREWALL,
   type SshSession,
-  UNKNOWN_DIGESTS,
+  UNREADABLE_RULESET_DIGESTS,
 } from './facts/firewall.ts'
-export { FRONT_END_NAMES, type FrontEndName } from './firewall/front-ends.ts'
+export { DISTRO_FIREWALLS, type DistroFirewall } from './firewall/front-ends.ts'
 export { FIREWALL_LAYOUT } from './firewall/paths.ts'
 export {
   sqliteRollbackPath,
@@ -193,7 +193,7 @@ export {
 } from './k3s/config.ts'
 export {
   KUBELET_SYSCTLS,
-  NO_SYSCTLS,
+  EMPTY_SYSCTL_STATE,
   SYSCTL_NAMES,
   type SysctlName,
   type Sysctls,
@@ -234,7 +234,12 @@ export { releaseBinaryName, K3S_RELEASES_URL, releaseUrl } from './k3s/releases.
 export { K3sVersionSchema, versionParts, compareVersions } from './k3s/version.ts'
 export { endOfLifeOf } from './k3s/end-of-life.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
-export { INVENTORY_SECTIONS, type SectionName, InventorySchema, type Inventory } from './inventory/index.ts'
+export {
+  INVENTORY_SECTIONS,
+  type InventorySectionName,
+  InventorySchema,
+  type Inventory,
+} from './inventory/index.ts'
 export { type HardwareSection } from './inventory/hardware.ts'
 export { type HostStateSection } from './inventory/host-state.ts'
 export { type HostMeasurements } from './inventory/measured.ts'
@@ -249,7 +254,7 @@ export {
   type LogLine,
   MAX_LOG_LINES,
 } from './wire-messages/component-logs.ts'
-export { INVENTORY_REQUEST_MESSAGES, MESSAGE_CLASSES } from './wire-messages/classes.ts'
+export { INVENTORY_REQUEST_MESSAGES, MESSAGE_LIMIT_CATEGORIES } from './wire-messages/classes.ts'
 export {
   HOST_FACTS,
   OWN_FACT_NAMES,
@@ -262,10 +267,10 @@ export {
 } from './facts/index.ts'
 export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/facts.ts'
 export {
-  NODES_LIMITS,
+  NODE_LIST_LIMITS,
   ObservedNodeSchema,
   type ObservedNode,
-  type NodesMessage,
+  type NodeListReport,
 } from './wire-messages/nodes.ts'
 export { OrderReportSchema, type OrderReport } from './wire-messages/order-report.ts'
 export { TO_AGENT_SCHEMAS, type ToAgentName, type ToAgentBody } from './wire-messages/to-agent.ts'
@@ -308,7 +313,12 @@ export {
   type SnapshotResponse,
   snapshotNameForRequest,
 } from './resources/snapshot.ts'
-export { type DialRequest, type OrderResponse, RunResponseSchema, type RunResponse } from './resources/run.ts'
+export {
+  type PortProbeRequest,
+  type OrderResponse,
+  RunResponseSchema,
+  type RunResponse,
+} from './resources/run.ts'
 export {
   JoinTokenBodySchema,
   type JoinTokenBody,
@@ -317,9 +327,9 @@ export {
   type TokenRevoked,
 } from './resources/token.ts'
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
-export { type RateClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
+export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {
-  type FileRoute,
+  type FileUploadRoute,
   type JsonRoute,
   type ParsedRouteInput,
   ROUTE_NAMES,
@@ -347,23 +357,32 @@ export {
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
-export { responseSealContextOf, sealContextOf, tokensSealContextOf } from './seal-context.ts'
-export { MAX_REPORTED_LATE_PODS } from './facts/late-pods.ts'
+export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './seal-context.ts'
+export { MAX_REPORTED_UNREADY_PODS } from './facts/late-pods.ts'
 export {
   cachedChartHash,
   type Chart,
   chartFileName,
   ADDON_CHARTS,
   type ChartValues,
-  knownChart,
+  builtInAddonChart,
   STATIC_CHARTS_DIR,
 } from './k3s/charts.ts'
-export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMarkerPath } from './k3s/packages.ts'
-export { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from './wire-messages/audit-heads.ts'
+export {
+  ADDON_OS_PACKAGES,
+  type PackageManager,
+  type PackageSet,
+  packagesMarkerPath,
+} from './k3s/packages.ts'
+export {
+  type AuditCheckpoint,
+  AuditCheckpointSchema,
+  AUDIT_CHECKPOINT_RETENTION,
+} from './wire-messages/audit-heads.ts'
 export {
   type AuditEntry,
   AuditEntrySchema,
-  type HostAuditHeads,
+  type HostAuditCheckpoints,
   type ActivityLogEntry,
 } from './resources/audit.ts'
 export type { Overview, OverviewChange, ClusterOverview, HostOverview } from './resources/overview.ts'
@@ -375,9 +394,9 @@ export {
   NOTIFICATION_FORMATS,
   type NotificationFormat,
 } from './resources/notification-channel.ts'
-export type { Recovery } from './resources/recovery.ts'
+export type { CoordinatorRecovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { RestorePoint } from './resources/snapshot.ts'
-export { AUDIT_RETENTION_DAYS, auditDigest, findAuditChainBreak } from './audit-chain.ts'
+export { AUDIT_RETENTION_DAYS, hashAuditEntry, findAuditChainBreak } from './audit-chain.ts'
 export type { TaskResponse } from './resources/task.ts'
 export { isK3sRunning } from './facts/k3s.ts'

@@ -9,7 +9,9 @@ describe('canonical JSON', () => {
     [[], '[]'],
     [{}, '{}'],
     [{ b: [1, { d: true, c: null }], a: 'x', B: 2 }, '{"B":2,"a":"x","b":[1,{"c":null,"d":true}]}'],
-  ])('canonicalJson serialises %j with sorted keys and no whitespace', (value, text) => expect(canonicalJson(value)).toBe(text))
+  ])('canonicalJson serialises %j with sorted keys and no whitespace', (value, text) =>
+    expect(canonicalJson(value)).toBe(text),
+  )
 
   it('canonicalJson ignores key order and omits undefined values', () => {
     const given: { readonly [key: string]: Json } = { z: 1, a: 2 }

@@ -12,7 +12,7 @@ import { JsonSchema } from './json.ts'
 import { isStepKind, STEPS, type StepKind, type StepParams } from './steps/index.ts'
 
 /** 32 raw bytes as base64url without padding. */
-export const Key32Schema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
+export const Base64Url32BytesSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
 
 /**
  * An order is one signed step for one host. Its exact bytes are signed and journaled, and are never
@@ -38,7 +38,7 @@ export const OrderSchema = z.strictObject({
   sealed: z
     .record(z.string().max(64), z.string().max(24_000))
     .describe('secret name to base64url of the sealed blob'),
-  answerTo: Key32Schema.nullable().describe('X25519 key that a secret result is sealed to'),
+  answerTo: Base64Url32BytesSchema.nullable().describe('X25519 key that a secret result is sealed to'),
 })
 export type Order = z.infer<typeof OrderSchema>
 

@@ -5,7 +5,7 @@ import type { RotationCounts } from './rotation.ts'
 import type { Message } from './message.ts'
 import type { StepKind, StepParams } from './steps/index.ts'
 import type { StepClass, HostChange } from './step.ts'
-import type { Role, View, ViewPatch } from './view.ts'
+import type { Role, View, ClusterViewPatch } from './view.ts'
 import type { ClusterSpec } from './resources/cluster-spec.ts'
 
 /**
@@ -45,7 +45,7 @@ type Authority =
   | { readonly kind: 'follow-up'; readonly after: readonly StepPattern[] }
 
 /** A step of one kind for one host. */
-export type ActionOf<K extends StepKind> = {
+export type ActionOfKind<K extends StepKind> = {
   readonly key: ActionKey
   readonly kind: K
   readonly host: HostId
@@ -64,7 +64,7 @@ export type ActionOf<K extends StepKind> = {
   readonly authority?: Authority
 }
 /** A step that the planner wants to run next on one host. `kind` determines the type of `params`. */
-export type Action = { readonly [K in StepKind]: ActionOf<K> }[StepKind]
+export type Action = { readonly [K in StepKind]: ActionOfKind<K> }[StepKind]
 
 /** What the planner is waiting for. Code must branch on this kind, never on the wait's key or message. */
 type WaitKind =
@@ -96,9 +96,7 @@ type WaitKind =
   | 'vip'
   | 'window'
 
-/**
- * Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out.
- */
+/** Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
   readonly kind: WaitKind
   /** Identifies the same wait from one planner pass to the next. Its start time is stored under this key. */
@@ -107,10 +105,8 @@ export type Wait = {
   readonly on: readonly HostId[]
   readonly endsWhen: Message
   readonly limit: Ms
-  /**
-   * The state changes to assume once the wait has ended, so that a plan can predict the steps that follow.
-   */
-  readonly assume: ViewPatch
+  /** The state changes to assume once the wait has ended, so that a plan can predict the steps that follow. */
+  readonly assume: ClusterViewPatch
 }
 
 /**
@@ -190,7 +186,7 @@ export type ResolvedConfig = {
   /** Host name or address that kubeconfig and SANs use, without scheme and port. */
   readonly apiEndpoint: string
   /** The SHA-256 of the k3s binary and of each image archive, for each architecture in use. */
-  readonly artifacts: Readonly<Partial<Record<'amd64' | 'arm64', Artifacts>>>
+  readonly artifacts: Readonly<Partial<Record<'amd64' | 'arm64', K3sArtifactHashes>>>
   /**
    * Counts changes to the settings that k3s agents inherit from their servers at startup. Omitted if they
    * never changed.
@@ -218,7 +214,7 @@ export type ResolvedConfig = {
  * Who tests new firewall rules by connecting from outside before they are made permanent: another host, the
  * coordinator, or the operator's CLI.
  */
-export type Prober = HostId | 'coordinator' | 'operator'
+export type FirewallProber = HostId | 'coordinator' | 'operator'
 /**
  * The firewall settings chosen for a plan: the interfaces to filter on each host, and who besides cluster
  * members can test new rules from outside.
@@ -242,7 +238,7 @@ export type ResolvedFirewall = {
       }
     >
   >
-  readonly witnesses: readonly Prober[]
+  readonly witnesses: readonly FirewallProber[]
   /**
    * The address that the operator's CLI connects from. Set if only the CLI can test the firewall from
    * outside.
@@ -250,7 +246,7 @@ export type ResolvedFirewall = {
   readonly operator?: string
 }
 /** The hashes of the k3s binary and image archives for one architecture. */
-export type Artifacts = {
+export type K3sArtifactHashes = {
   readonly binary: string
   readonly images: readonly { readonly name: string; readonly sha256: string }[]
 }

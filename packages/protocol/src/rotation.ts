@@ -1,9 +1,15 @@
 import * as z from 'zod'
 
 /** The credentials that can be rotated in a running cluster, in the order that the CLI help lists them. */
-export const ROTATIONS = ['certificates', 'ca', 'server-token', 'agent-token', 'encryption-keys'] as const
+export const ROTATABLE_CREDENTIALS = [
+  'certificates',
+  'ca',
+  'server-token',
+  'agent-token',
+  'encryption-keys',
+] as const
 
-export type Rotation = (typeof ROTATIONS)[number]
+export type Rotation = (typeof ROTATABLE_CREDENTIALS)[number]
 
 /** How many times each kind of credential has been rotated in a cluster. A missing key means never. */
 export type RotationCounts = { readonly [K in Rotation]?: number }

@@ -6,7 +6,7 @@ import type { SealContext } from './wire/signed-bytes.ts'
  * The encryption context for a secret that is sent to a host with a step (an order). The coordinator and the
  * host both derive it from the order, so the ciphertext can't be reused for another order or secret.
  */
-export const sealContextOf = (
+export const orderSecretSealContext = (
   order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>,
   secretName: string,
 ): SealContext => ({
@@ -19,14 +19,14 @@ export const sealContextOf = (
 })
 
 /** The encryption context for the cluster tokens that a host returns in a step's result. */
-export const tokensSealContextOf = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
-  sealContextOf({ ...order, notAfter: 0 }, 'cluster-tokens')
+export const clusterTokensSealContext = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
+  orderSecretSealContext({ ...order, notAfter: 0 }, 'cluster-tokens')
 
 /**
  * The encryption context for a secret returned to a user, such as a kubeconfig. It uses only the cluster and
  * request id, which the CLI knows.
  */
-export const responseSealContextOf = (cluster: ClusterName, request: RequestId): SealContext => ({
+export const userSecretSealContext = (cluster: ClusterName, request: RequestId): SealContext => ({
   purpose: 'answer',
   clusterId: cluster,
   nodeId: '',

@@ -2,7 +2,7 @@ import type * as z from 'zod'
 import type { HostId, Ms } from './ids.ts'
 import { once } from './once.ts'
 import type { Message } from './message.ts'
-import type { View, ViewPatch } from './view.ts'
+import type { View, ClusterViewPatch } from './view.ts'
 
 /**
  * How disruptive a step is, which determines what may run concurrently. Only one `disrupt`, `membership` or
@@ -13,7 +13,7 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
  * The consent that a step needs on the host: none, confirmation by a local user, or a grant from the holder
  * of the operator key.
  */
-export type StepConsent = 'allow' | 'confirm' | 'grant'
+export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
 /** A resource that a step creates, changes or removes on the host. */
 export type HostChange = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'
@@ -30,7 +30,7 @@ export type StepDefinition<K extends string, P, R> = {
   readonly params: z.ZodType<P>
   readonly result: z.ZodType<R>
   readonly class: (params: P) => StepClass
-  readonly consent: StepConsent
+  readonly consent: RequiredHostConsent
   /**
    * Returns the values that must match the approved plan, for a step whose host or params may change during a
    * run. By default the host and all params must match.
@@ -43,7 +43,7 @@ export type StepDefinition<K extends string, P, R> = {
    * Predicts how the step changes the cluster's observed state, so that the planner can plan the steps after
    * it.
    */
-  readonly effect: (view: View, host: HostId, params: P) => ViewPatch
+  readonly effect: (view: View, host: HostId, params: P) => ClusterViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
   readonly timeout: Ms

@@ -55,7 +55,7 @@ const EXTERNAL_FACT_NAMES = [
 const isExternalFact = (name: string): boolean => EXTERNAL_FACT_NAMES.some((one) => one === name)
 
 /** Splits a host's facts into those that it reports itself and those that come from other sources. */
-export const splitFacts = (
+export const splitFactsBySource = (
   facts: Partial<HostFacts>,
 ): { readonly own: Partial<OwnFacts>; readonly heard: Partial<ExternalFacts> } => {
   const all = Object.entries(facts)
@@ -136,7 +136,7 @@ export type View = {
  * An update to the planner's view of a cluster. Each given fact replaces the old value entirely, and gets the
  * planner input's timestamp.
  */
-export type ViewPatch = {
+export type ClusterViewPatch = {
   readonly hosts?: Readonly<Record<string, Partial<HostFacts>>>
   readonly cluster?: Partial<ClusterFacts>
 }

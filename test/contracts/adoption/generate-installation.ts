@@ -2,7 +2,7 @@ import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import { stringify } from 'yaml'
 
 /** The effective k3s settings, keyed by flag name. */
-export type EffectiveSettings = Readonly<Record<string, readonly string[]>>
+export type EffectiveK3sSettings = Readonly<Record<string, readonly string[]>>
 
 type Random = () => number
 type Choices = {
@@ -148,8 +148,8 @@ const filesOf = (
  * A generated k3s installation: its effective settings, the files that produce them, and its Node
  * annotations.
  */
-export type Installation = {
-  readonly intended: EffectiveSettings
+export type GeneratedK3sInstallation = {
+  readonly intended: EffectiveK3sSettings
   readonly files: Readonly<Record<string, string>>
   readonly annotations: Readonly<Record<string, string>>
 }
@@ -158,7 +158,7 @@ export type Installation = {
  * Picks random settings and spreads them over the command line, environment and config files, in varied
  * syntax.
  */
-export const generateInstallation = (random: Random, role: Role): Installation => {
+export const generateK3sInstallation = (random: Random, role: Role): GeneratedK3sInstallation => {
   const sources: Sources = { command: [], env: {}, main: {}, dropIn: {}, merged: {} }
   const intended: Record<string, readonly string[]> = {}
   for (const [name, choices] of Object.entries({ ...COMMON_FLAGS, ...ROLE_FLAGS[role] })) {

@@ -15,18 +15,25 @@ import { writeAdoptedSpec } from '../../../packages/coordinator/src/core/adoptio
 import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
-import { existingAgent, existingServer } from '../../kit/builders/existing-k3s.ts'
+import { unmanagedK3sAgent, unmanagedK3sServer } from '../../kit/builders/existing-k3s.ts'
 import { filesInMemory } from '../../kit/builders/files-in-memory.ts'
 import { hostIdOf } from '../../kit/builders/host-id.ts'
 import { buildHost } from '../../kit/builders/host.ts'
-import { TEST_ARTIFACTS, buildView } from '../../kit/builders/planner-input.ts'
+import { TEST_ARTIFACTS, buildClusterView } from '../../kit/builders/planner-input.ts'
 import { seededRandom } from '../../kit/builders/random.ts'
-import { generateInstallation, type Installation, type EffectiveSettings } from './generate-installation.ts'
+import {
+  generateK3sInstallation,
+  type GeneratedK3sInstallation,
+  type EffectiveK3sSettings,
+} from './generate-installation.ts'
 
 const SEEDS = 60
 
 /** Builds the Drover agent's report of an existing k3s installation. */
-const report = async (base: ExistingK3s, { annotations, files }: Installation): Promise<ExistingK3s> => {
+const report = async (
+  base: ExistingK3s,
+  { annotations, files }: GeneratedK3sInstallation,
+): Promise<ExistingK3s> => {
   const addresses = [{ type: 'InternalIP', address: base.ip }]
   const status = { addresses, nodeInfo: { kubeletVersion: base.version } }
   const flags =
@@ -37,14 +44,14 @@ const report = async (base: ExistingK3s, { annotations, files }: Installation): 
 const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
   const text = writeAdoptedSpec(
     found.map((existing) => ({ name: existing.node, existing, network: `${existing.ip}/24` })),
-    { cluster: 'home', sha256: { amd64: existingServer.sha256, arm64: null }, archOf: () => 'amd64' },
+    { cluster: 'home', sha256: { amd64: unmanagedK3sServer.sha256, arm64: null }, archOf: () => 'amd64' },
   )
   const { spec, faults } = parseSpec(text)
   if (spec === null) throw new Error(`Drover refuses its own spec: ${JSON.stringify(faults)}`)
   const hosts = found.map((existing) =>
     buildHost({ name: existing.node, ip: existing.ip, measured: { existing } }),
   )
-  const base = { now: 0, spec, view: buildView('home', hosts), requests: [], open: [], waiting: {} }
+  const base = { now: 0, spec, view: buildClusterView('home', hosts), requests: [], open: [], waiting: {} }
   const { settled: resolved } = resolveConfig({
     ...base,
     incarnation: 1,
@@ -56,7 +63,7 @@ const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
 }
 
 /** The settings that k3s reads from the files that the host's adoption step writes. */
-const settingsAfterAdoption = (input: PlannerInput, name: string): EffectiveSettings => {
+const settingsAfterAdoption = (input: PlannerInput, name: string): EffectiveK3sSettings => {
   const id = hostIdOf(name)
   // The planner adopts the first server before any other host, so list only this host to get its step right
   // away.
@@ -99,8 +106,8 @@ const normalize = (values: readonly string[] = []): string =>
  */
 const silentLosses = (
   input: PlannerInput,
-  intended: EffectiveSettings,
-  next: EffectiveSettings,
+  intended: EffectiveK3sSettings,
+  next: EffectiveK3sSettings,
 ): readonly string[] => {
   const { findings } = planRound(input)
   const warnings = findings.flatMap(({ level, said: message }) =>
@@ -119,9 +126,12 @@ const silentLosses = (
 it('every random k3s setting survives adoption of the cluster, or the plan warns that it is lost', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const random = seededRandom(seed)
-    const [server, agent] = [generateInstallation(random, 'server'), generateInstallation(random, 'agent')]
-    const one = await report({ ...existingServer, datastore: 'etcd' }, server)
-    const two = await report(existingAgent, agent)
+    const [server, agent] = [
+      generateK3sInstallation(random, 'server'),
+      generateK3sInstallation(random, 'agent'),
+    ]
+    const one = await report({ ...unmanagedK3sServer, datastore: 'etcd' }, server)
+    const two = await report(unmanagedK3sAgent, agent)
     const input = inputOf([one, two])
     const fatal = planRound(input).findings.filter(({ level }) => level === 'fatal')
     expect({ seed, fatal }).toEqual({ seed, fatal: [] })

@@ -4,8 +4,11 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Snapshot, STEPS } from '@drover/protocol'
 import { encodeBackupHeader } from '@drover/protocol/node'
-import type { BackupStage, BackupStore } from '../../../packages/coordinator/src/backups/backup-store.ts'
-import { createFolderStore } from '../../../packages/coordinator/src/backups/folder-store.ts'
+import type {
+  BackupUploadStage,
+  BackupStore,
+} from '../../../packages/coordinator/src/backups/backup-store.ts'
+import { createFolderBackupStore } from '../../../packages/coordinator/src/backups/folder-store.ts'
 import { createMemoryBackupStore } from '../../kit/coordinator/memory-backup-store.ts'
 
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
@@ -15,7 +18,7 @@ const HEAD = Buffer.from(encodeBackupHeader(SNAPSHOT)).toString()
 const WEEK_MS = 7 * 86_400_000
 
 const STORES: readonly (readonly [string, (folder: string) => BackupStore])[] = [
-  ['a folder', (folder) => createFolderStore(folder, async () => 10 ** 12)],
+  ['a folder', (folder) => createFolderBackupStore(folder, async () => 10 ** 12)],
   ['memory', () => createMemoryBackupStore()],
 ]
 
@@ -36,7 +39,7 @@ describe.each(STORES)('BackupStore in %s', (_what, create) => {
   })
   afterEach(() => rmSync(fixture.folder, { recursive: true }))
 
-  const textOf = async (snapshot: Snapshot, stage: BackupStage): Promise<string> => {
+  const textOf = async (snapshot: Snapshot, stage: BackupUploadStage): Promise<string> => {
     const { bytes, data } = await fixture.store.read(snapshot, stage)
     const chunks: Uint8Array[] = []
     for await (const chunk of data) chunks.push(chunk)

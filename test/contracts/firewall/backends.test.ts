@@ -3,15 +3,15 @@ import { FIREWALL_BACKENDS } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
 import { flushNftRuleset, expireFirewallTrial, powerCycle } from '../../kit/fake-host/fake-host.ts'
 import { captureHostState } from '../step/execute-order.ts'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '../step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '../step/step-case.ts'
 
 const RULES: Ruleset = EXAMPLE_RULESET
 const OTHERS: Ruleset = { ...RULES, admins: ['192.0.2.0/24'], nodes: ['10.0.0.11', 'fd00::12'] }
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(removeHostRoot))
+afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
 
 const freshRoot = (): string => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   roots.push(root)
   return root
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
+import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 import type { K3sUnderTest } from './site.ts'
 
 /** Builds the fake k3s into `folder` and returns it, plus the real k3s if `K3S_BIN` is set. */
@@ -7,7 +7,7 @@ export async function prepareK3sBinaries(
   folder: string,
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<K3sUnderTest[]> {
-  const built = await buildK3sStandIn(`${folder}/k3s`, { version: 'v1.36.2+k3s1' })
+  const built = await buildFakeK3s(`${folder}/k3s`, { version: 'v1.36.2+k3s1' })
   const standIn: K3sUnderTest = { kind: 'stand-in', binary: built.path, images: undefined }
   const real = env['K3S_BIN'] ?? ''
   if (real === '') return [standIn]

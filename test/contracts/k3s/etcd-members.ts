@@ -11,7 +11,7 @@ const MemberSchema = z.object({
 })
 
 /** An etcd member as the gRPC gateway returns it. The ID is a decimal string. */
-export type GatewayMember = z.infer<typeof MemberSchema>
+export type EtcdGatewayMember = z.infer<typeof MemberSchema>
 
 const ListSchema = z.object({ members: z.array(MemberSchema) })
 const BODY_AND_STATUS = /^([^]*)\n(\d+)$/
@@ -32,11 +32,14 @@ export async function callEtcdGateway(
 }
 
 /** Lists the members known to the server's local etcd member. */
-export const readEtcdMembers = async (host: Host): Promise<GatewayMember[]> =>
+export const readEtcdMembers = async (host: Host): Promise<EtcdGatewayMember[]> =>
   ListSchema.parse(JSON.parse((await callEtcdGateway(host, '/v3/cluster/member/list')).body)).members
 
 /** Finds a host's etcd member by its name (up to the last dash) or by its peer address. */
-export const findHostMember = (members: readonly GatewayMember[], host: Host): GatewayMember | undefined =>
+export const findEtcdMemberOfHost = (
+  members: readonly EtcdGatewayMember[],
+  host: Host,
+): EtcdGatewayMember | undefined =>
   members.find(
     (member) =>
       member.name.replace(/-[^-]*$/, '') === host.name ||
@@ -44,24 +47,24 @@ export const findHostMember = (members: readonly GatewayMember[], host: Host): G
   )
 
 /** Waits until a host is listed as a voter. */
-export const waitForVoter = (server: Host, host: Host): Promise<GatewayMember> =>
+export const waitForVoter = (server: Host, host: Host): Promise<EtcdGatewayMember> =>
   pollUntil(
     `${host.name} votes`,
     async () => {
-      const found = findHostMember(await readEtcdMembers(server).catch(() => []), host)
+      const found = findEtcdMemberOfHost(await readEtcdMembers(server).catch(() => []), host)
       return found !== undefined && !found.isLearner && found.name !== '' && found
     },
     120_000,
   )
 
 /** Promotes a host's learner through a voter's gateway, retrying until the promotion succeeds. */
-export async function promoteLearner(server: Host, host: Host): Promise<GatewayMember> {
+export async function promoteLearner(server: Host, host: Host): Promise<EtcdGatewayMember> {
   const learner = await pollUntil(`${host.name} is listed`, async () =>
-    findHostMember(await readEtcdMembers(server), host),
+    findEtcdMemberOfHost(await readEtcdMembers(server), host),
   )
   return pollUntil(`${host.name} is promoted`, async () => {
     await callEtcdGateway(server, '/v3/cluster/member/promote', { ID: learner.ID })
-    const found = findHostMember(await readEtcdMembers(server), host)
+    const found = findEtcdMemberOfHost(await readEtcdMembers(server), host)
     return found?.isLearner === false && found
   })
 }

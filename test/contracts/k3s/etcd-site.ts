@@ -1,9 +1,9 @@
 import type { Host } from '../../lab/host.ts'
-import { k3sUnitText, writeConfig } from './install.ts'
-import { SECRETS, type ChapterOf, type FactOf, type K3sUnderTest } from './site.ts'
+import { k3sUnitText, writeK3sConfigFile } from './install.ts'
+import { K3S_TOKEN_SECRETS, type CheckGroup, type BehaviourCheck, type K3sUnderTest } from './site.ts'
 
 /** Three hosts that become k3s servers with etcd, and one that later joins them as an agent. */
-export type EtcdSite = {
+export type EtcdTestHosts = {
   readonly subject: K3sUnderTest
   readonly first: Host
   readonly second: Host
@@ -12,10 +12,10 @@ export type EtcdSite = {
 }
 
 /** One behaviour of k3s servers with etcd that Drover relies on. */
-export type EtcdFact = FactOf<EtcdSite>
+export type EtcdCheck = BehaviourCheck<EtcdTestHosts>
 
 /** A group of etcd checks that share their setup. */
-export type EtcdChapter = ChapterOf<EtcdSite>
+export type EtcdCheckGroup = CheckGroup<EtcdTestHosts>
 
 /** Returns the output of `systemctl is-active k3s` on the host. */
 export const readK3sActiveState = async (host: Host): Promise<string> =>
@@ -39,9 +39,9 @@ export async function configureEtcdServer(host: Host, extraConfig: string): Prom
     'etcd-arg: [heartbeat-interval=100, election-timeout=1000]',
     extraConfig,
   ]
-  await writeConfig(host, 'server-token', `${SECRETS.server}\n`)
-  await writeConfig(host, 'agent-token', `${SECRETS.agent}\n`)
-  await writeConfig(host, 'config.yaml', `${own.join('\n')}\n`)
+  await writeK3sConfigFile(host, 'server-token', `${K3S_TOKEN_SECRETS.server}\n`)
+  await writeK3sConfigFile(host, 'agent-token', `${K3S_TOKEN_SECRETS.agent}\n`)
+  await writeK3sConfigFile(host, 'config.yaml', `${own.join('\n')}\n`)
   await host.writeFile('/etc/systemd/system/k3s.service', k3sUnitText('server'))
   await host.must('systemctl daemon-reload')
 }

@@ -1,5 +1,5 @@
 /** Returns the pieces that appear in `text` in sequence, stopping at the first one that is missing. */
-export function findInOrder(text: string, pieces: readonly string[]): string[] {
+export function findSubstringsInOrder(text: string, pieces: readonly string[]): string[] {
   const found: string[] = []
   let at = 0
   for (const piece of pieces) {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Host } from '../../lab/host.ts'
-import { SECRETS, type K3sContractSite, type K3sUnderTest } from './site.ts'
+import { K3S_TOKEN_SECRETS, type K3sTestHosts, type K3sUnderTest } from './site.ts'
 
 const DISABLED_COMPONENTS =
   'disable: [traefik, servicelb, metrics-server, local-storage, coredns]\ndisable-helm-controller: true\n'
@@ -35,7 +35,7 @@ ExecStart=/usr/local/bin/k3s ${command}
 `
 
 /** Installs the k3s binary, its symlinks and the container images on a host. */
-export async function installBinary(subject: K3sUnderTest, host: Host): Promise<void> {
+export async function installK3sBinary(subject: K3sUnderTest, host: Host): Promise<void> {
   await host.writeFile('/usr/local/bin/k3s', readFileSync(subject.binary), 0o755)
   await host.must('ln -sf k3s /usr/local/bin/kubectl')
   const images = subject.images === undefined ? [] : readdirSync(subject.images)
@@ -47,11 +47,11 @@ export async function installBinary(subject: K3sUnderTest, host: Host): Promise<
 }
 
 /** Writes one file of `/etc/rancher/k3s`. */
-export const writeConfig = (host: Host, name: string, text: string): Promise<void> =>
+export const writeK3sConfigFile = (host: Host, name: string, text: string): Promise<void> =>
   host.writeFile(`/etc/rancher/k3s/${name}`, text, 0o600)
 
 /** Writes the server's config file, two drop-ins, and a file that k3s must not read as a drop-in. */
-export async function configureServer(site: K3sContractSite): Promise<void> {
+export async function configureServer(site: K3sTestHosts): Promise<void> {
   const { server } = site
   const own = [
     'token-file: /etc/rancher/k3s/server-token',
@@ -64,21 +64,21 @@ export async function configureServer(site: K3sContractSite): Promise<void> {
     'node-label: [from-file=1, both=file]',
     'nosuchkey: 1',
   ]
-  await writeConfig(server, 'server-token', `${SECRETS.server}\n`)
-  await writeConfig(server, 'agent-token', `${SECRETS.agent}\n`)
-  await writeConfig(server, 'config.yaml', `${own.join('\n')}\n${DISABLED_COMPONENTS}`)
-  await writeConfig(
+  await writeK3sConfigFile(server, 'server-token', `${K3S_TOKEN_SECRETS.server}\n`)
+  await writeK3sConfigFile(server, 'agent-token', `${K3S_TOKEN_SECRETS.agent}\n`)
+  await writeK3sConfigFile(server, 'config.yaml', `${own.join('\n')}\n${DISABLED_COMPONENTS}`)
+  await writeK3sConfigFile(
     server,
     'config.yaml.d/20-more.yaml',
     'node-label+: [from-drop-in=2]\nnode-name: nor-this-one\n',
   )
-  await writeConfig(server, 'config.yaml.d/30-last.yaml', `node-name: ${server.name}\n`)
-  await writeConfig(server, 'config.yaml.d/40-not-yaml.txt', 'node-name: never\n')
+  await writeK3sConfigFile(server, 'config.yaml.d/30-last.yaml', `node-name: ${server.name}\n`)
+  await writeK3sConfigFile(server, 'config.yaml.d/40-not-yaml.txt', 'node-name: never\n')
   await server.writeFile('/etc/systemd/system/k3s.service', k3sUnitText('server'))
 }
 
 /** Writes the agent's token, config file and systemd unit. */
-export async function configureAgent(site: K3sContractSite, extraConfig = ''): Promise<void> {
+export async function configureAgent(site: K3sTestHosts, extraConfig = ''): Promise<void> {
   const { agent, server } = site
   const own = [
     'token-file: /etc/rancher/k3s/agent-token',
@@ -88,8 +88,8 @@ export async function configureAgent(site: K3sContractSite, extraConfig = ''): P
     'node-label: [tier=web, gpu=true]',
     'node-taint: ["dedicated=web:NoSchedule"]',
   ]
-  await writeConfig(agent, 'agent-token', `${SECRETS.agent}\n`)
-  await writeConfig(agent, 'config.yaml', `${own.join('\n')}\n${extraConfig}`)
+  await writeK3sConfigFile(agent, 'agent-token', `${K3S_TOKEN_SECRETS.agent}\n`)
+  await writeK3sConfigFile(agent, 'config.yaml', `${own.join('\n')}\n${extraConfig}`)
   await agent.writeFile('/etc/systemd/system/k3s-agent.service', k3sUnitText('agent'))
 }
 
@@ -108,5 +108,5 @@ export const writeStaticPod = (host: Host): Promise<void> =>
   host.writeFile('/var/lib/rancher/k3s/agent/pod-manifests/sleeper.yaml', POD, 0o600)
 
 /** Returns the minimal config for a standalone server. */
-export const standaloneConfig = (host: Host): string =>
+export const standaloneServerConfig = (host: Host): string =>
   `node-ip: ${host.address}\nflannel-iface: eth0\n${DISABLED_COMPONENTS}`

@@ -5,18 +5,18 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { type Claim, K3S_LAYOUT } from '@drover/protocol'
+import { type ClusterClaim, K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { desiredK3sFiles } from '../../../packages/agent/src/core/k3s/install/config-files.ts'
 import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
-import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
+import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 
 const SECRETS = { 'server-token': 'the-server-token', 'agent-token': 'the-agent-token' }
-const claim = { cluster: 'home', incarnation: 1, seed: 'h-aaaaaaaaaaaaaaaa' } as Claim
+const claim = { cluster: 'home', incarnation: 1, seed: 'h-aaaaaaaaaaaaaaaa' } as ClusterClaim
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-rogue-'))
 beforeAll(async () => {
-  await buildK3sStandIn(`${folder}/k3s`, { version: 'v1.36.2+k3s1', node: process.execPath })
+  await buildFakeK3s(`${folder}/k3s`, { version: 'v1.36.2+k3s1', node: process.execPath })
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 

@@ -10,7 +10,7 @@ export type K3sUnderTest = {
 }
 
 /** The hosts that the k3s contract tests use: a server, its agent, and a spare host for failure cases. */
-export type K3sContractSite = {
+export type K3sTestHosts = {
   readonly subject: K3sUnderTest
   readonly server: Host
   readonly agent: Host
@@ -18,20 +18,20 @@ export type K3sContractSite = {
 }
 
 /** The secret parts of the server token and the agent token. */
-export const SECRETS = { server: 'contract-server-secret', agent: 'contract-agent-secret' } as const
+export const K3S_TOKEN_SECRETS = { server: 'contract-server-secret', agent: 'contract-agent-secret' } as const
 
 /** One k3s behaviour that Drover relies on. `check` throws if k3s behaves differently. */
-export type FactOf<S> = { readonly name: string; readonly check: (site: S) => Promise<void> }
+export type BehaviourCheck<S> = { readonly name: string; readonly check: (site: S) => Promise<void> }
 
 /** A group of checks that share their setup and run in order. */
-export type ChapterOf<S> = {
+export type CheckGroup<S> = {
   readonly title: string
   readonly prepare?: (site: S) => Promise<void>
-  readonly facts: readonly FactOf<S>[]
+  readonly facts: readonly BehaviourCheck<S>[]
 }
 
 /** A k3s behaviour that is checked on one server and its agent. */
-export type K3sFact = FactOf<K3sContractSite>
+export type K3sCheck = BehaviourCheck<K3sTestHosts>
 
 /** A group of checks that run on one server and its agent. */
-export type K3sChapter = ChapterOf<K3sContractSite>
+export type K3sCheckGroup = CheckGroup<K3sTestHosts>

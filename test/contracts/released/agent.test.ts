@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { countBoot } from '../../../packages/agent/src/resident/state/boot-count.ts'
-import { openLinkStore } from '../../../packages/agent/src/resident/state/link-store.ts'
+import { openEnrolmentStore } from '../../../packages/agent/src/resident/state/link-store.ts'
 import { readNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
 import { readFences } from '../../../packages/agent/src/runner/fences.ts'
 import { readJournalHead } from '../../../packages/agent/src/runner/journal-head.ts'
@@ -38,7 +38,7 @@ describe.each(HOSTS)(
 
     it('the current Drover agent loads the keys, enrolment and coordinator URL of an older release', async () => {
       const { coordinator } = readAgentConfig(join(root, 'etc/drover/agent.json'))
-      const store = openLinkStore({
+      const store = openEnrolmentStore({
         record: join(state, 'enrolment.json'),
         token: join(state, 'none'),
         coordinator,

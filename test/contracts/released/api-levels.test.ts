@@ -8,12 +8,12 @@ import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { useSite } from '../../kit/coordinator/use-site.ts'
-import { readReleasedApi } from './released-api.ts'
+import { readReleasedApiSchemas } from './released-api.ts'
 import { RELEASED_FIXTURES_DIR, unpackReleaseFixture } from './unpack.ts'
 
 const RELEASES = [
-  { commit: '0d90f54', level: 1, api: readReleasedApi('0d90f54') },
-  { commit: '3312bca9', level: 2, api: readReleasedApi('3312bca9') },
+  { commit: '0d90f54', level: 1, api: readReleasedApiSchemas('0d90f54') },
+  { commit: '3312bca9', level: 2, api: readReleasedApiSchemas('3312bca9') },
 ]
 
 const schemaErrors = (schema: z.ZodType, text: string): string[] =>

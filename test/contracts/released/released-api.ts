@@ -11,7 +11,7 @@ type Document = {
 }
 
 /** Validators built from a release's openapi.json. */
-export type ReleasedApi = {
+export type ReleasedApiSchemas = {
   /** The paths that respond to GET with JSON. */
   readonly getPaths: readonly string[]
   /** Returns the success response schema of an operation, such as `get /api/v1/hosts/{name}`. */
@@ -25,7 +25,7 @@ const jsonOf = (operation: Operation | undefined): object | undefined =>
   ]?.schema
 
 /** Loads the openapi.json of a released commit. */
-export const readReleasedApi = (commit: string): ReleasedApi => {
+export const readReleasedApiSchemas = (commit: string): ReleasedApiSchemas => {
   const text = gunzipSync(readFileSync(join(RELEASED_FIXTURES_DIR, `openapi-${commit}.json.gz`))).toString()
   // zod compiles patterns without the `u` flag, so replace the Unicode classes.
   const plain = text

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { afterAll, beforeAll } from 'vitest'
-import { k3sLedgerOf } from '../../kit/fake-host/fake-host.ts'
-import { executeTestOrder, captureHostState } from './execute-order.ts'
+import { readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
+import { executeStepOnFakeHost, captureHostState } from './execute-order.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
-import { orderForCase, type StepCase } from './step-case.ts'
+import { orderForCase, type StepTestCase } from './step-case.ts'
 
 /**
  * Where to kill the child process. Crash points lie before and after each journal append (`append`) and each
@@ -19,15 +19,15 @@ export type CrashPoints = { readonly append?: number; readonly change?: number }
 /** Runs steps on fake hosts in a child process that is killed at chosen points. */
 export type StepCrashHarness = {
   /** Creates a fake host that has the preconditions of this test case. */
-  readonly fresh: (kind: StepCase) => Promise<string>
+  readonly fresh: (kind: StepTestCase) => Promise<string>
   /** Executes the step in a child process. Returns true if the child was killed before it finished. */
-  readonly runUntilCrash: (root: string, kind: StepCase, crashPoints: CrashPoints) => Promise<boolean>
+  readonly runUntilCrash: (root: string, kind: StepTestCase, crashPoints: CrashPoints) => Promise<boolean>
   /**
    * Kills the step at each crash point, resumes it and compares the result with an uninterrupted run. Returns
    * the number of crash points and the mismatches.
    */
   readonly crashAtEachPoint: (
-    kind: StepCase,
+    kind: StepTestCase,
     name: keyof CrashPoints,
     stride: number,
   ) => Promise<{ crashPoints: number; mismatches: readonly unknown[] }>
@@ -60,7 +60,7 @@ const isRepeat = (line: string, at: number, all: readonly string[]): boolean =>
  */
 const outcome = (root: string): string => {
   const files = Object.entries(captureHostState(root, true)).filter(([path]) => !VOLATILE_FILES.test(path))
-  const ledger = k3sLedgerOf(root).filter((line, at, all) => !isRepeat(line, at, all))
+  const ledger = readK3sEventLog(root).filter((line, at, all) => !isRepeat(line, at, all))
   return JSON.stringify([ledger, files.toSorted(([a], [b]) => (a < b ? -1 : 1))], null, 1)
 }
 
@@ -95,14 +95,14 @@ export const createStepCrashHarness = (): StepCrashHarness => {
     runUntilCrash: inChild,
     crashAtEachPoint: async (kind, name, stride) => {
       const undisturbed = await fresh(kind)
-      const end = await executeTestOrder({ root: undisturbed, order: orderForCase(kind) })
+      const end = await executeStepOnFakeHost({ root: undisturbed, order: orderForCase(kind) })
       const wanted = { end: end.type, outcome: outcome(undisturbed) }
       const mismatches: unknown[] = []
       for (let crashPoint = 1; ; crashPoint += stride) {
         const root = await fresh(kind)
         if (!(await inChild(root, kind, { [name]: crashPoint })))
           return { crashPoints: crashPoint - 1, mismatches }
-        const again = await executeTestOrder({ root, order: orderForCase(kind) })
+        const again = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
         const got = { end: again.type, outcome: outcome(root) }
         if (got.end !== wanted.end || got.outcome !== wanted.outcome)
           mismatches.push({ place: crashPoint, again, got: got.outcome, wanted: wanted.outcome })

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { createStepCrashHarness } from './crash-harness.ts'
-import { STEP_CASES } from './step-case.ts'
+import { STEP_TEST_CASES } from './step-case.ts'
 
 const harness = createStepCrashHarness()
 /** These steps make at most one change to the host, in a single call. */
 const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
-describe.each(STEP_CASES)('step %s', (kind) => {
+describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it('a step resumed after a kill before or after any journal append reaches the normal result', async () => {
     const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 1)
     expect(otherwise).toEqual([])
@@ -14,7 +14,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
   })
 })
 
-describe.each(STEP_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it('a step resumed after a kill before or after any change to the host reaches the normal result', async () => {
     const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'change', 1)
     expect(otherwise).toEqual([])

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { k3sLedgerOf, powerCycle } from '../../kit/fake-host/fake-host.ts'
-import { executeTestOrder } from './execute-order.ts'
+import { readK3sEventLog, powerCycle } from '../../kit/fake-host/fake-host.ts'
+import { executeStepOnFakeHost } from './execute-order.ts'
 import { createStepCrashHarness } from './crash-harness.ts'
-import { STEP_CASES, orderForCase } from './step-case.ts'
+import { STEP_TEST_CASES, orderForCase } from './step-case.ts'
 
 const harness = createStepCrashHarness()
 
 // These tests sample the crash points. crash.slow.test.ts covers all of them.
-describe.each(STEP_CASES)('step %s', (kind) => {
+describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it(
     'a step killed around a journal append (every fifth point) resumes to the normal result',
     { timeout: 120_000 },
@@ -19,7 +19,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
   )
 })
 
-describe.each(STEP_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it(
     'a step killed around a change to the host (every tenth point) resumes to the normal result',
     { timeout: 120_000 },
@@ -42,10 +42,10 @@ describe('a power cut', () => {
       const root = await harness.fresh('k3s.start')
       expect(await harness.runUntilCrash(root, 'k3s.start', { append })).toBe(true)
       powerCycle(root)
-      expect(await executeTestOrder({ root, order: orderForCase('k3s.start') })).toMatchObject({
+      expect(await executeStepOnFakeHost({ root, order: orderForCase('k3s.start') })).toMatchObject({
         type: 'DONE',
       })
-      expect(k3sLedgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
+      expect(readK3sEventLog(root).filter((line) => line === 'initialise')).toHaveLength(1)
     },
   )
 })

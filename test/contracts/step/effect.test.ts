@@ -4,23 +4,23 @@ import {
   toPlannerFacts,
   STEPS,
   type View,
-  type ViewPatch,
+  type ClusterViewPatch,
 } from '@drover/protocol'
 import { readFacts, interceptMutations } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
-import { executeTestOrder, prepareHostForCase } from './execute-order.ts'
+import { executeStepOnFakeHost, prepareHostForStepTest } from './execute-order.ts'
 import {
-  STEP_CASES,
-  removeHostRoot,
-  CASE_HOST_ID,
+  STEP_TEST_CASES,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
   stepKindOf,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
 } from './step-case.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(removeHostRoot))
+afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
 
 type Observed = { readonly facts: Readonly<Record<string, unknown>> }
 
@@ -46,7 +46,7 @@ const viewOf = ({ facts }: Observed): View => {
     seenAt: 0,
     heard: {},
   }
-  return { cluster: 'home', hosts: { [CASE_HOST_ID]: host }, facts: {} } as View
+  return { cluster: 'home', hosts: { [STEP_TEST_HOST_ID]: host }, facts: {} } as View
 }
 
 /** True if every predicted value matches. The observed value may have more fields. */
@@ -62,8 +62,8 @@ const isSubset = (wanted: unknown, got: unknown): boolean => {
 /** Counts keys, because a deleted snapshot is predicted only by its absence. */
 const sizeOf = (record: unknown): number => Object.keys(record ?? {}).length
 
-const includes = ({ facts }: Observed, patch: ViewPatch): boolean => {
-  const predicted = patch.hosts?.[CASE_HOST_ID] ?? {}
+const includes = ({ facts }: Observed, patch: ClusterViewPatch): boolean => {
+  const predicted = patch.hosts?.[STEP_TEST_HOST_ID] ?? {}
   return OWN_FACT_NAMES.every((name) => {
     if (!(name in predicted)) return true
     return (
@@ -73,16 +73,20 @@ const includes = ({ facts }: Observed, patch: ViewPatch): boolean => {
   })
 }
 
-describe.each(STEP_CASES)('step %s', (kind) => {
+describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it("running a step changes the host's reported state as the step's `effect` function predicts", async () => {
-    const root = createHostRoot()
+    const root = createFakeHostDir()
     roots.push(root)
-    await prepareHostForCase(root, kind)
+    await prepareHostForStepTest(root, kind)
     const order = orderForCase(kind)
     const seen: Observed[] = [await observe(root)]
-    const effect = STEPS[stepKindOf(kind)].effect as (view: View, host: string, params: unknown) => ViewPatch
-    const patch = effect(viewOf(seen[0] ?? (await observe(root))), CASE_HOST_ID, order.params)
-    const predictsHost = OWN_FACT_NAMES.some((name) => name in (patch.hosts?.[CASE_HOST_ID] ?? {}))
+    const effect = STEPS[stepKindOf(kind)].effect as (
+      view: View,
+      host: string,
+      params: unknown,
+    ) => ClusterViewPatch
+    const patch = effect(viewOf(seen[0] ?? (await observe(root))), STEP_TEST_HOST_ID, order.params)
+    const predictsHost = OWN_FACT_NAMES.some((name) => name in (patch.hosts?.[STEP_TEST_HOST_ID] ?? {}))
     const matchedBefore = predictsHost && seen.some((one) => includes(one, patch))
     expect(matchedBefore).toBe(false)
     const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
@@ -90,7 +94,7 @@ describe.each(STEP_CASES)('step %s', (kind) => {
       seen.push(await observe(root))
       return result
     })
-    expect(await executeTestOrder({ root, order, host })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({ type: 'DONE' })
     seen.push(await observe(root))
     expect(seen.filter((one) => includes(one, patch))).not.toHaveLength(0)
   })

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, readlinkSync, statSync, lstatSync } 
 import { createHash } from 'node:crypto'
 import { K3S_LAYOUT, type ProxySettings, type TypedOrder } from '@drover/protocol'
 import {
-  type AppendHook,
+  type JournalAppendHook,
   type FinalRecord,
   type HostWriter,
   stepModuleOf,
@@ -14,18 +14,18 @@ import { readHostState, hostStateFile } from '../../kit/fake-host/host-state.ts'
 import {
   fakeHostAt,
   stepKindOf,
-  prerequisiteOrder,
-  seedPreconditions,
-  CASE_SECRETS,
-  type StepCase,
-  prerequisitesOf,
+  prerequisiteStepOrder,
+  createStepPreconditions,
+  STEP_TEST_SECRETS,
+  type StepTestCase,
+  prerequisiteStepsOf,
 } from './step-case.ts'
 
-export type ExecuteOrderOptions = {
+export type ExecuteStepOrderOptions = {
   readonly root: string
   readonly order: TypedOrder
   readonly host?: HostWriter
-  readonly hook?: AppendHook
+  readonly hook?: JournalAppendHook
   readonly proxies?: ProxySettings
   readonly secrets?: Readonly<Record<string, string>>
 }
@@ -34,14 +34,14 @@ export type ExecuteOrderOptions = {
  * Executes one step on a fake host with the real step runner, using a real journal file next to the host's
  * root directory.
  */
-export const executeTestOrder = async ({
+export const executeStepOnFakeHost = async ({
   root,
   order,
   host = fakeHostAt(root),
   hook,
   proxies = { http: '', https: '', except: '' },
-  secrets = CASE_SECRETS,
-}: ExecuteOrderOptions): Promise<FinalRecord> => {
+  secrets = STEP_TEST_SECRETS,
+}: ExecuteStepOrderOptions): Promise<FinalRecord> => {
   const journal = openJournal(`${root}.journal`, { order: order.id, attempt: order.attempt }, hook)
   try {
     return await runStepPhases({
@@ -65,19 +65,19 @@ export const executeTestOrder = async ({
 }
 
 /** Runs the steps that must precede a test case, and creates its other preconditions. */
-export const prepareHostForCase = async (root: string, of: StepCase): Promise<void> => {
-  for (const before of prerequisitesOf(of)) {
-    const end = await executeTestOrder({ root, order: prerequisiteOrder(before, of) })
+export const prepareHostForStepTest = async (root: string, of: StepTestCase): Promise<void> => {
+  for (const before of prerequisiteStepsOf(of)) {
+    const end = await executeStepOnFakeHost({ root, order: prerequisiteStepOrder(before, of) })
     if (end.type !== 'DONE') throw new Error(`${before} before ${of}: ${JSON.stringify(end)}`)
   }
-  seedPreconditions(root, stepKindOf(of))
+  createStepPreconditions(root, stepKindOf(of))
   // In production, the Drover agent opens the committed rules' ports in ufw or firewalld within seconds. No
   // agent runs here, so do it directly.
   if (of === 'firewall.replace') await fakeHostAt(root).firewall.align()
 }
 
 /** Makes an exact copy of a fake host. */
-export const copyHost = (root: string, to: string): void => {
+export const copyFakeHost = (root: string, to: string): void => {
   cpSync(root, to, { recursive: true, preserveTimestamps: true, verbatimSymlinks: true, force: true })
   cpSync(hostStateFile(root), hostStateFile(to))
 }

@@ -10,21 +10,28 @@ import {
   interceptMutations,
 } from '@drover/agent'
 import { describe, expect, it } from 'vitest'
-import { k3sLedgerOf } from '../../kit/fake-host/fake-host.ts'
-import { executeTestOrder, captureHostState } from './execute-order.ts'
+import { readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
+import { executeStepOnFakeHost, captureHostState } from './execute-order.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
-import { STEP_CASES, fakeHostAt, stepKindOf, orderForCase, CASE_SECRETS, type StepCase } from './step-case.ts'
+import {
+  STEP_TEST_CASES,
+  fakeHostAt,
+  stepKindOf,
+  orderForCase,
+  STEP_TEST_SECRETS,
+  type StepTestCase,
+} from './step-case.ts'
 
 const fresh = createPreparedHostFactory()
 
-const contextOf = (kind: StepCase): StepContext<StepKind> => {
+const contextOf = (kind: StepTestCase): StepContext<StepKind> => {
   const order = orderForCase(kind)
   const settings = { releaseBase: DEFAULT_RELEASE_URL, coordinators: ['https://10.0.0.1:8443'], pin: 'cGlu' }
   const signal = new AbortController().signal
   return {
     order,
     params: order.params,
-    secrets: CASE_SECRETS,
+    secrets: STEP_TEST_SECRETS,
     settings,
     reportProgress: () => undefined,
     signal,
@@ -49,7 +56,7 @@ const foreignOn = (root: string): readonly string[] => {
  * that k3s never looks like an installation that Drover doesn't manage. Returns the result and the number of
  * changes attempted.
  */
-const runWithFailure = async (root: string, kind: StepCase, fault: { at: number; after: boolean }) => {
+const runWithFailure = async (root: string, kind: StepTestCase, fault: { at: number; after: boolean }) => {
   const foreign: string[] = []
   const changes: HostMutationName[] = []
   let undoing = false
@@ -64,7 +71,7 @@ const runWithFailure = async (root: string, kind: StepCase, fault: { at: number;
   const hook = (when: 'before' | 'after', record: { type: string }): void => {
     if (when === 'after' && record.type === 'UNDOING') undoing = true
   }
-  const end = await executeTestOrder({ root, order: orderForCase(kind), host, hook })
+  const end = await executeStepOnFakeHost({ root, order: orderForCase(kind), host, hook })
   // k3s is legitimately unmanaged before adoption and after release.
   if (kind !== 'k3s.adopt' && kind !== 'k3s.release')
     expect({ ...fault, foreign: [...foreign, ...foreignOn(root)] }).toEqual({ ...fault, foreign: [] })
@@ -72,15 +79,15 @@ const runWithFailure = async (root: string, kind: StepCase, fault: { at: number;
 }
 
 /** Returns the host's state after the undo. For a step without undo, returns the result of running it again. */
-const afterFailure = async (root: string, kind: StepCase): Promise<unknown> =>
+const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> =>
   typeof stepModuleOf(stepKindOf(kind)).undo === 'function'
     ? captureHostState(root)
-    : (await executeTestOrder({ root, order: orderForCase(kind, 1) })).type
+    : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
-describe.each(STEP_CASES)('step %s', (kind) => {
+describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it('after a step has run, its check reports it as satisfied, except for reads and drains', async () => {
     const root = await fresh(kind)
-    const end = await executeTestOrder({ root, order: orderForCase(kind) })
+    const end = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
     const check = await stepModuleOf(stepKindOf(kind)).check(fakeHostAt(root), contextOf(kind))
@@ -89,11 +96,11 @@ describe.each(STEP_CASES)('step %s', (kind) => {
 
   it('running a step a second time leaves the host unchanged', async () => {
     const root = await fresh(kind)
-    await executeTestOrder({ root, order: orderForCase(kind) })
-    const once = { picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }
-    const again = await executeTestOrder({ root, order: orderForCase(kind, 1) })
+    await executeStepOnFakeHost({ root, order: orderForCase(kind) })
+    const once = { picture: captureHostState(root, true), ledger: readK3sEventLog(root) }
+    const again = await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })
     expect(again).toMatchObject({ type: 'DONE' })
-    expect({ picture: captureHostState(root, true), ledger: k3sLedgerOf(root) }).toEqual(once)
+    expect({ picture: captureHostState(root, true), ledger: readK3sEventLog(root) }).toEqual(once)
   })
 
   it('a step that fails at any change is undone or can be rerun, and k3s never looks unmanaged', async () => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import {
-  type Claim,
+  type ClusterClaim,
   ClusterNameSchema,
   type HostId,
   HostIdSchema,
@@ -11,7 +11,7 @@ import {
   NameSchema,
   OrderIdSchema,
   RequestIdSchema,
-  toMembersRef,
+  toMemberListDigest,
   rulesDigest,
   toRulesetParams,
   EXAMPLE_RULESET,
@@ -24,24 +24,24 @@ import {
   type TypedOrder,
   renderManifest,
 } from '@drover/protocol'
-import { generateSealPair, toBase64Url } from '@drover/protocol/node'
+import { generateEncryptionKeyPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
-import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
+import { createFakeHost, fakeK3sBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
-import { writeDamagedSettings, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
+import { writeCorruptAdoptedConfig, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 
 /** The host that all step test cases run on. */
-export const CASE_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
+export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
 /** Another host of the cluster, and its Node. */
 const OTHER: HostId = HostIdSchema.parse('h-bbbbbbbbbbbbbbbb')
 const TWO = NameSchema.parse('two')
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const VERSION = 'v1.36.2+k3s1'
-const CLAIM: Claim = { cluster: CLUSTER, incarnation: 1, seed: CASE_HOST_ID }
+const CLAIM: ClusterClaim = { cluster: CLUSTER, incarnation: 1, seed: STEP_TEST_HOST_ID }
 const IMAGE = new TextEncoder().encode('images')
 const CHART = new TextEncoder().encode('chart')
 const RULESET = EXAMPLE_RULESET
@@ -53,7 +53,7 @@ const OLDER = new TextEncoder().encode('an older snapshot')
 const MANIFEST = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
 
 /** The secrets that are sent with the steps in these tests. */
-export const CASE_SECRETS = {
+export const STEP_TEST_SECRETS = {
   'server-token': 'server-token-of-the-case',
   'agent-token': 'agent-token-of-the-case',
   'snapshot-key': 'A'.repeat(43),
@@ -71,15 +71,15 @@ const OLDER_SNAPSHOT: Snapshot = {
   grade: 'consistent',
   objects: 2,
   version: VERSION,
-  token: sha(new TextEncoder().encode(`${CASE_SECRETS['server-token']}\n`)).slice(0, 12),
+  token: sha(new TextEncoder().encode(`${STEP_TEST_SECRETS['server-token']}\n`)).slice(0, 12),
 }
 
 /** Typical parameters for each step kind, for a host that becomes a server. */
-export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
+export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'binary.install': {
     version: VERSION,
     arch: 'amd64',
-    sha256: sha(fakeBinary(VERSION)),
+    sha256: sha(fakeK3sBinary(VERSION)),
     origin: 'release',
     images: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: sha(IMAGE) }],
   },
@@ -95,7 +95,7 @@ export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     config: { 'node-name': 'one', 'node-ip': '10.0.0.11', disable: ['traefik'] },
     kept: { 'write-kubeconfig-mode': '644' },
     version: VERSION,
-    sha256: sha(fakeBinary(VERSION)),
+    sha256: sha(fakeK3sBinary(VERSION)),
     datastore: 'sqlite',
     tells: true,
   },
@@ -131,7 +131,7 @@ export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'k3s.restore': {
     cluster: CLUSTER,
     incarnation: 2,
-    seed: CASE_HOST_ID,
+    seed: STEP_TEST_HOST_ID,
     datastore: 'sqlite',
     snapshot: 'older',
     sha256: sha(OLDER),
@@ -165,7 +165,7 @@ export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'packages.install': { addon: 'longhorn' },
   'firewall.stage': { ...toRulesetParams(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
   'firewall.commit': { rules: rulesDigest(RULESET) },
-  'firewall.members': { rules: rulesDigest(RULESET), members: toMembersRef(MEMBERS), list: MEMBERS },
+  'firewall.members': { rules: rulesDigest(RULESET), members: toMemberListDigest(MEMBERS), list: MEMBERS },
   'firewall.remove': {},
   'firewall.replace': { frontEnd: 'ufw', turn: 'off' },
 }
@@ -174,16 +174,16 @@ export const CASE_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
  * A case in the step contract suite: a step kind, or a variant that behaves differently with etcd or with
  * other parameters.
  */
-export type StepCase =
+export type StepTestCase =
   | StepKind
   | 'vip.set for other servers'
   | 'vip.set for none'
   | 'snapshot.take on etcd'
   | 'k3s.start for new certificates'
 
-const VARIANT_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = {
-  'snapshot.take on etcd': { ...CASE_PARAMS['snapshot.take'], datastore: 'etcd' },
-  'k3s.start for new certificates': { ...CASE_PARAMS['k3s.start'], certificates: 1 },
+const VARIANT_PARAMS: { readonly [C in Exclude<StepTestCase, StepKind>]: object } = {
+  'snapshot.take on etcd': { ...STEP_TEST_PARAMS['snapshot.take'], datastore: 'etcd' },
+  'k3s.start for new certificates': { ...STEP_TEST_PARAMS['k3s.start'], certificates: 1 },
   'vip.set for other servers': {
     cluster: CLUSTER,
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12'] },
@@ -191,12 +191,12 @@ const VARIANT_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = 
   'vip.set for none': { cluster: CLUSTER, vip: null },
 }
 
-export const STEP_CASES: readonly StepCase[] = [
+export const STEP_TEST_CASES: readonly StepTestCase[] = [
   ...(Object.keys(STEPS) as StepKind[]),
-  ...(Object.keys(VARIANT_PARAMS) as Exclude<StepCase, StepKind>[]),
+  ...(Object.keys(VARIANT_PARAMS) as Exclude<StepTestCase, StepKind>[]),
 ]
 
-export const stepKindOf = (of: StepCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
+export const stepKindOf = (of: StepTestCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
 
 const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
 
@@ -241,7 +241,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
 }
 
 /** Returns the steps that must run on a host before a case. */
-export const prerequisitesOf = (of: StepCase): readonly StepKind[] => {
+export const prerequisiteStepsOf = (of: StepTestCase): readonly StepKind[] => {
   if (of === 'k3s.start for new certificates') return RUNNING
   return of.startsWith('vip.set for ')
     ? [...PREREQUISITES['vip.set'], 'vip.set']
@@ -249,26 +249,30 @@ export const prerequisitesOf = (of: StepCase): readonly StepKind[] => {
 }
 
 /** The etcd member that the `etcd.promote` case promotes. */
-export const JOINING_MEMBER = { id: '14335973555231798580', name: 'two-f4edddc2', ip: '10.0.0.12' } as const
+export const JOINING_ETCD_MEMBER = {
+  id: '14335973555231798580',
+  name: 'two-f4edddc2',
+  ip: '10.0.0.12',
+} as const
 
-const ANSWER_TO = toBase64Url(generateSealPair().publicKey)
+const ANSWER_TO = toBase64Url(generateEncryptionKeyPair().publicKey)
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 
 /**
  * Builds the order (the message that tells a host to run a step) for a test case. Pass a different `index` to
  * get another order ID.
  */
-export const orderForCase = (of: StepCase, index = 0): TypedOrder =>
+export const orderForCase = (of: StepTestCase, index = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
-      `ord-${'a'.repeat(14)}${LETTERS[STEP_CASES.indexOf(of)] ?? 'z'}${LETTERS[index] ?? 'z'}`,
+      `ord-${'a'.repeat(14)}${LETTERS[STEP_TEST_CASES.indexOf(of)] ?? 'z'}${LETTERS[index] ?? 'z'}`,
     ),
     run: null,
     request: null,
     cluster: CLUSTER,
-    audience: CASE_HOST_ID,
+    audience: STEP_TEST_HOST_ID,
     kind: stepKindOf(of),
-    params: { ...CASE_PARAMS, ...VARIANT_PARAMS }[of],
+    params: { ...STEP_TEST_PARAMS, ...VARIANT_PARAMS }[of],
     incarnation: 1,
     epoch: 1,
     fence: { resource: 'home', value: 1 },
@@ -284,7 +288,7 @@ export const orderForCase = (of: StepCase, index = 0): TypedOrder =>
 
 /** Returns the bytes served at a download URL, or null if the URL is unknown. */
 export const fakeDownload = (url: string): Uint8Array | null => {
-  if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeBinary(VERSION)
+  if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeK3sBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${textDigest(MANIFEST)}`)) return new TextEncoder().encode(MANIFEST)
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
@@ -295,7 +299,7 @@ export const fakeDownload = (url: string): Uint8Array | null => {
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
 /** Creates a fake host in a temporary directory, with the files of a fresh system that runs the Drover agent. */
-export const createHostRoot = (): string => {
+export const createFakeHostDir = (): string => {
   const root = join(mkdtempSync(join(folder(), 'drover-step-')), 'root')
   for (const folder of [
     '/etc/systemd/system',
@@ -327,13 +331,13 @@ export const createHostRoot = (): string => {
 /** Parameter overrides for clusters whose datastore is etcd. */
 const ON_ETCD: { readonly [K in 'k3s.config' | 'k3s.start']: StepParams<K> } = {
   'k3s.config': {
-    ...CASE_PARAMS['k3s.config'],
-    config: { ...CASE_PARAMS['k3s.config'].config, 'cluster-init': true },
+    ...STEP_TEST_PARAMS['k3s.config'],
+    config: { ...STEP_TEST_PARAMS['k3s.config'].config, 'cluster-init': true },
   },
-  'k3s.start': { ...CASE_PARAMS['k3s.start'], datastore: 'etcd' },
+  'k3s.start': { ...STEP_TEST_PARAMS['k3s.start'], datastore: 'etcd' },
 }
 
-const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
+const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
   'etcd.promote',
   'etcd.remove',
   'etcd.leave',
@@ -342,7 +346,7 @@ const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
 ])
 
 /** Builds the message that tells a host to run `before`, a prerequisite step of the test case `of`. */
-export const prerequisiteOrder = (before: StepKind, of: StepCase): TypedOrder =>
+export const prerequisiteStepOrder = (before: StepKind, of: StepTestCase): TypedOrder =>
   NEEDS_ETCD.has(of) && (before === 'k3s.config' || before === 'k3s.start')
     ? ({ ...orderForCase(before), params: ON_ETCD[before] } as TypedOrder)
     : orderForCase(before)
@@ -357,9 +361,9 @@ const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {
 
 /** Setup done by something other than a Drover step, on the host or elsewhere in the cluster. */
 const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
-  'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_MEMBER),
+  'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
   'k3s.adopt': makeK3sUnmanaged,
-  'k3s.repair-settings': writeDamagedSettings,
+  'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,
   'tokens.read': writeK3sTokenFiles,
 }
@@ -371,10 +375,10 @@ const HAVE_NODE: ReadonlySet<StepKind> = new Set(['node.drain', 'node.delete', '
  * Creates preconditions that no step produces: older snapshots, rollback copies from restores, and a joining
  * server.
  */
-export const seedPreconditions = (root: string, kind: StepKind): void => {
+export const createStepPreconditions = (root: string, kind: StepKind): void => {
   EXTERNAL_SETUP[kind]?.(root)
   if (kind === 'etcd.remove')
-    updateHostState(root, ({ etcd }) => void etcd?.members.push({ ...JOINING_MEMBER, learner: false }))
+    updateHostState(root, ({ etcd }) => void etcd?.members.push({ ...JOINING_ETCD_MEMBER, learner: false }))
   if (HAVE_NODE.has(kind)) updateHostState(root, (state) => void (state.nodes['two'] = false))
   if (kind === 'node.uncordon')
     updateHostState(root, (state) => void ((state.nodes['two'] = true), state.marked.push('two')))
@@ -405,5 +409,5 @@ export const fakeHostAt = (root: string, answer?: FakeHostOptions['answer']): Ho
   createFakeHost({ root, origin: fakeDownload, ...(answer === undefined ? {} : { answer }) })
 
 /** Removes a fake host's root directory and the files next to it. */
-export const removeHostRoot = (root: string): void =>
+export const removeFakeHostDir = (root: string): void =>
   rmSync(join(root, '..'), { recursive: true, force: true })

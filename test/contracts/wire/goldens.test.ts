@@ -8,15 +8,15 @@ import {
   parseToken,
   readHandshakeReply,
   readChallenge,
-  splitHello,
+  parseHandshakeHello,
   transcriptHash,
   type VerifyKey,
 } from '@drover/protocol/node'
-import { GOLDEN, makeGoldens } from '../../kit/wire/goldens.ts'
+import { GOLDEN_FILE_INPUTS, generateGoldenMessages } from '../../kit/wire/goldens.ts'
 import { verifyKeyOf } from '../../kit/wire/identity.ts'
 
 const folder = new URL('../../fixtures/wire/v1/', import.meta.url)
-const generated = makeGoldens()
+const generated = generateGoldenMessages()
 // DROVER_UPDATE_GOLDENS=1 rewrites the golden files. Version 1 is deployed, so any difference affects
 // existing installations.
 if (process.env['DROVER_UPDATE_GOLDENS'] === '1') {
@@ -27,7 +27,7 @@ const stored = (name: string): Record<string, string> =>
   JSON.parse(readFileSync(new URL(`${name}.json`, folder), 'utf8')) as Record<string, string>
 const bytes = (name: string, field: string): Uint8Array =>
   new Uint8Array(Buffer.from(stored(name)[field] ?? '', 'hex'))
-const coordinator: VerifyKey = verifyKeyOf(GOLDEN.coordinator)
+const coordinator: VerifyKey = verifyKeyOf(GOLDEN_FILE_INPUTS.coordinator)
 
 describe('wire protocol version 1', () => {
   it.each(Object.keys(generated))('%s is encoded exactly as in the golden file', (name) => {
@@ -37,13 +37,13 @@ describe('wire protocol version 1', () => {
   it('the golden handshake parses and its transcript verifies', () => {
     expect(readChallenge(bytes('handshake', 'challenge'))).toMatchObject({
       ok: true,
-      value: { versions: [1], serverTime: GOLDEN.at },
+      value: { versions: [1], serverTime: GOLDEN_FILE_INPUTS.at },
     })
-    expect(splitHello(bytes('handshake', 'helloEnrol'))).toMatchObject({
+    expect(parseHandshakeHello(bytes('handshake', 'helloEnrol'))).toMatchObject({
       ok: true,
       hello: { mode: 'enrol', tokenId: 'abcdefgh23' },
     })
-    const resume = splitHello(bytes('handshake', 'helloResume'))
+    const resume = parseHandshakeHello(bytes('handshake', 'helloResume'))
     const unsigned = resume.ok ? resume.hello.unsigned : new Uint8Array()
     const transcript = transcriptHash(bytes('handshake', 'challenge'), unsigned)
     expect(transcript).toEqual(bytes('handshake', 'transcript'))
@@ -62,10 +62,15 @@ describe('wire protocol version 1', () => {
     const hub = createFrameChannel({
       sends: 'c2a',
       sessionId,
-      key: GOLDEN.coordinator,
-      peer: verifyKeyOf(GOLDEN.node),
+      key: GOLDEN_FILE_INPUTS.coordinator,
+      peer: verifyKeyOf(GOLDEN_FILE_INPUTS.node),
     })
-    const host = createFrameChannel({ sends: 'a2c', sessionId, key: GOLDEN.node, peer: coordinator })
+    const host = createFrameChannel({
+      sends: 'a2c',
+      sessionId,
+      key: GOLDEN_FILE_INPUTS.node,
+      peer: coordinator,
+    })
     const kinds = ['agentData', 'agentAck', 'agentBye'].map((field) => hub.open(bytes('frames', field)))
     expect(kinds).toMatchObject([
       { frame: { kind: 'data' } },
@@ -77,9 +82,17 @@ describe('wire protocol version 1', () => {
 
   it('the golden enrolment record, coordinator public key and join token still parse', () => {
     const { enrolmentRecord: record = '', enrolmentSignature: signature = '' } = stored('records')
-    expect(verifyEnrolment({ record, signature }, coordinator)).toMatchObject({ serial: 1, at: GOLDEN.at })
-    expect(parsePublicKey(stored('texts')['coordinatorKey'] ?? '')).toEqual(GOLDEN.coordinator.publicKey)
-    expect(parseToken('join', stored('texts')['joinToken'] ?? '')).toEqual({ ok: true, token: GOLDEN.token })
+    expect(verifyEnrolment({ record, signature }, coordinator)).toMatchObject({
+      serial: 1,
+      at: GOLDEN_FILE_INPUTS.at,
+    })
+    expect(parsePublicKey(stored('texts')['coordinatorKey'] ?? '')).toEqual(
+      GOLDEN_FILE_INPUTS.coordinator.publicKey,
+    )
+    expect(parseToken('join', stored('texts')['joinToken'] ?? '')).toEqual({
+      ok: true,
+      token: GOLDEN_FILE_INPUTS.token,
+    })
   })
 
   it('the golden sealed secret still decrypts', async () => {
@@ -88,7 +101,7 @@ describe('wire protocol version 1', () => {
       clusterId: 'prod',
       nodeId: 'h-a',
       orderId: 'ord-a',
-      notAfter: GOLDEN.at,
+      notAfter: GOLDEN_FILE_INPUTS.at,
       sealSerial: 1,
     }
     const secretKey = new Uint8Array(Buffer.from(stored('sealed')['secretKey'] ?? '', 'hex'))

@@ -140,13 +140,16 @@ const FIRST_FRAMES: readonly (readonly [
 ]
 
 describe('invalid frames from an authenticated host', () => {
-  it.each(FIRST_FRAMES)('the coordinator closes the session on an invalid frame: %s', async (name, make, close) => {
-    const session = await openRawSession(coordinator)
-    session.send(make(session))
-    expect(await session.raw.closed).toBe(close)
-    coordinator.received.splice(0, name.startsWith('14') ? 1_000 : 0)
-    await expectUnharmed()
-  })
+  it.each(FIRST_FRAMES)(
+    'the coordinator closes the session on an invalid frame: %s',
+    async (name, make, close) => {
+      const session = await openRawSession(coordinator)
+      session.send(make(session))
+      expect(await session.raw.closed).toBe(close)
+      coordinator.received.splice(0, name.startsWith('14') ? 1_000 : 0)
+      await expectUnharmed()
+    },
+  )
 
   it('the coordinator closes the session on a WebSocket text message', async () => {
     const session = await openRawSession(coordinator)

@@ -51,12 +51,15 @@ const BROKEN: readonly (readonly [name: string, bytes: Uint8Array, codes: readon
 ]
 
 describe('WebSocket protocol violations', () => {
-  it.each(BROKEN)('the coordinator closes the connection on a WebSocket protocol violation: %s', async (_name, bytes, codes) => {
-    const session = await openRawSession(coordinator)
-    session.raw.write(bytes)
-    expect(codes).toContain(await session.raw.closed)
-    await expectUnharmed()
-  })
+  it.each(BROKEN)(
+    'the coordinator closes the connection on a WebSocket protocol violation: %s',
+    async (_name, bytes, codes) => {
+      const session = await openRawSession(coordinator)
+      session.raw.write(bytes)
+      expect(codes).toContain(await session.raw.closed)
+      await expectUnharmed()
+    },
+  )
 
   it('the coordinator closes, with bounded memory, on a message of nine or of 131,000 tiny fragments', async () => {
     const nine = await openRawSession(coordinator)

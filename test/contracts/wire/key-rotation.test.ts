@@ -1,4 +1,4 @@
-import { capabilityEntry } from '@drover/protocol'
+import { encodeCapabilityLevel } from '@drover/protocol'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,10 +15,14 @@ import { insertJoinToken } from '../../../packages/coordinator/src/store/join-to
 import { createMemoryLog } from '../../kit/coordinator/memory-log.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
-import { connectTestHost, type LinkedHost, type TestStore } from '../../kit/wire/linked-host.ts'
+import {
+  connectTestHost,
+  type ConnectedTestHost,
+  type InMemoryEnrolmentStore,
+} from '../../kit/wire/linked-host.ts'
 import { freePort } from '../../kit/free-port.ts'
 
-const fixture = {} as { root: string; port: number; running: RunningCoordinator; links: LinkedHost[] }
+const fixture = {} as { root: string; port: number; running: RunningCoordinator; links: ConnectedTestHost[] }
 
 const commandOptions = () => ({ dataDir: dataDirAt(join(fixture.root, 'coordinator')), now: Date.now() })
 const startCoordinator = async (): Promise<void> => {
@@ -70,11 +74,11 @@ const newToken = async (): Promise<TokenParts> => {
  * return.
  */
 const hostOf = (name: string, pin: string) => {
-  const host = createTestHost({ hostname: name, takes: [capabilityEntry(1)] })
-  const store: TestStore = { token: null, accepted: null, writes: 0 }
+  const host = createTestHost({ hostname: name, takes: [encodeCapabilityLevel(1)] })
+  const store: InMemoryEnrolmentStore = { token: null, accepted: null, writes: 0 }
   const key = verifyKeyOf(fixture.running.context.keys.signing)
   const url = fixture.running.url
-  return async (token: TokenParts | null): Promise<LinkedHost> => {
+  return async (token: TokenParts | null): Promise<ConnectedTestHost> => {
     store.token = token
     const followed = openCoordinatorIdentity(join(fixture.root, `${name}.json`), {
       key,

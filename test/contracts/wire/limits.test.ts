@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
+import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { startRawHandshake, noteFrame, openRawSession } from '../../kit/wire/raw-session.ts'
 import { openRawSocket, rawFrame } from '../../kit/wire/raw-socket.ts'
@@ -11,7 +11,7 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 const running = createWireFixture()
 afterEach(running.stopAll)
 
-const times = { ...HUB_POLICY.times, check: 10 }
+const times = { ...DEFAULT_HUB_LIMITS.times, check: 10 }
 const slow = { perSecond: 0.001, burst: 0 }
 
 describe('connection timeouts', () => {
@@ -97,7 +97,7 @@ describe('limits on unauthenticated peers', () => {
 
 describe('per-host limits', () => {
   it('the coordinator closes a session that exceeds the rate limit for frames or pings', async () => {
-    const perNode = { ...HUB_POLICY.perNode, frames: { ...slow, burst: 20 } }
+    const perNode = { ...DEFAULT_HUB_LIMITS.perNode, frames: { ...slow, burst: 20 } }
     const coordinator = await running.coordinator({ policy: { perNode } })
     for (const flood of ['frames', 'pings']) {
       const session = await openRawSession(coordinator)
@@ -111,7 +111,7 @@ describe('per-host limits', () => {
   })
 
   it('log messages over the rate limit are dropped, counted and acknowledged, and the session stays open', async () => {
-    const perNode = { ...HUB_POLICY.perNode, logBytes: { ...slow, burst: 100 } }
+    const perNode = { ...DEFAULT_HUB_LIMITS.perNode, logBytes: { ...slow, burst: 100 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { logs: 'log' } } })
     const linked = await running.openHost(coordinator)
     for (const line of ['a'.repeat(60), 'b'.repeat(60), 'c'.repeat(60)])
@@ -122,7 +122,7 @@ describe('per-host limits', () => {
   })
 
   it('the coordinator closes a session that sends too many inventory reports', async () => {
-    const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 2 } }
+    const perNode = { ...DEFAULT_HUB_LIMITS.perNode, inventory: { ...slow, burst: 2 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { note: 'inventory' } } })
     const session = await openRawSession(coordinator)
     for (let sent = 0; sent < 3; sent += 1) session.send(session.channel.seal(noteFrame()))
@@ -131,7 +131,7 @@ describe('per-host limits', () => {
   })
 
   it("an inventory report that the coordinator requested doesn't count against the rate limit", async () => {
-    const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 1 } }
+    const perNode = { ...DEFAULT_HUB_LIMITS.perNode, inventory: { ...slow, burst: 1 } }
     const coordinator = await running.coordinator({
       policy: { perNode, classes: { note: 'inventory' }, inventoryRequestTypes: new Set(['ping']) },
     })

@@ -3,15 +3,15 @@ import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DEFAULT_REPORTED_FACTS, type HostId, type NodesMessage } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type HostId, type NodeListReport } from '@drover/protocol'
 import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { createReadCluster, type ReadCluster } from '../../../packages/agent/src/facts/read-cluster.ts'
-import { openLinkStore } from '../../../packages/agent/src/resident/state/link-store.ts'
+import { openEnrolmentStore } from '../../../packages/agent/src/resident/state/link-store.ts'
 import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
 import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
-import { type Resident, runResident } from '../../../packages/agent/src/resident/run-resident.ts'
+import { type AgentDaemon, startAgentDaemon } from '../../../packages/agent/src/resident/run-resident.ts'
 import type { HubHandler, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { patchState } from '../../../packages/coordinator/src/state/patch-state.ts'
 import { buildPlannerView } from '../../../packages/coordinator/src/state/planner-view.ts'
@@ -53,7 +53,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
   let notReady: ReadonlySet<number>
   let half: TestHubServer
   let coordinator: TestCoordinator
-  let residents: Resident[]
+  let residents: AgentDaemon[]
   let session: HubSession | null
   let server: HostId
 
@@ -107,11 +107,11 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     const keys = openNodeKeys(join(folder, 'keys'))
     server = hostIdOf(keys.node.publicKey) as HostId
     residents.push(
-      await runResident({
+      await startAgentDaemon({
         link: {
           coordinator: { urls: config.urls, pin: config.pin, key: config.coordinator },
           keys: { node: keys.node, sealPub: keys.seal.publicKey },
-          store: openLinkStore({
+          store: openEnrolmentStore({
             record: join(folder, 'enrolment.json'),
             token: join(folder, 'join-token'),
             coordinator: config.coordinator,
@@ -242,7 +242,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     await half.send('observe', { everyMs: 250, forMs: 60_000 })
     const receivedOfType = (t: string): ReceivedMessage[] => half.received.filter((one) => one.t === t)
     await eventually('eight facts', () => receivedOfType('facts').length >= 8)
-    const parts = receivedOfType('nodes').map(({ body }) => (body as NodesMessage).parts)
+    const parts = receivedOfType('nodes').map(({ body }) => (body as NodeListReport).parts)
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
 

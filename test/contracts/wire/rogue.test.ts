@@ -11,7 +11,7 @@ import {
   sessionIdOf,
   signEnrolment,
   signingKeyFromSeed,
-  splitHello,
+  parseHandshakeHello,
   toBase64Url,
   transcriptHash,
   type SigningKey,
@@ -20,7 +20,11 @@ import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
 import type { LinkState } from '../../../packages/agent/src/link/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
-import { connectTestHost, type LinkedHost, type LinkedHostOptions } from '../../kit/wire/linked-host.ts'
+import {
+  connectTestHost,
+  type ConnectedTestHost,
+  type TestHostConnectOptions,
+} from '../../kit/wire/linked-host.ts'
 import { rawFrame } from '../../kit/wire/raw-socket.ts'
 import { createTestRegistry } from '../../kit/wire/registry.ts'
 import { startImpostor, startRecordingTlsServer, type RogueServer } from '../../kit/wire/rogue.ts'
@@ -42,7 +46,7 @@ const started = async <R extends RogueServer>(rogue: Promise<R>): Promise<R> => 
   stops.push(one.stop)
   return one
 }
-const hostAt = (url: string, options: Partial<LinkedHostOptions> = {}): LinkedHost => {
+const hostAt = (url: string, options: Partial<TestHostConnectOptions> = {}): ConnectedTestHost => {
   const token = createTestRegistry().token()
   const linked = connectTestHost({
     urls: [url],
@@ -54,7 +58,7 @@ const hostAt = (url: string, options: Partial<LinkedHostOptions> = {}): LinkedHo
   stops.push(linked.link.close)
   return linked
 }
-const firstWait = async (linked: LinkedHost): Promise<LinkState> =>
+const firstWait = async (linked: ConnectedTestHost): Promise<LinkState> =>
   eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
 
 /**
@@ -73,7 +77,7 @@ const answering =
     })
     socket.send(challenge)
     socket.once('message', (data: Buffer) => {
-      const split = splitHello(new Uint8Array(data))
+      const split = parseHandshakeHello(new Uint8Array(data))
       if (split.ok)
         socket.send(answer(socket, transcriptHash(challenge, split.hello.unsigned), split.hello.nodePub))
     })
@@ -110,11 +114,11 @@ describe('an impostor coordinator', () => {
       'tried again',
       () => linked.states.filter((state) => state.kind === 'waiting').length >= 2,
     )
-    expect(rogue.applySuccession).toEqual([])
+    expect(rogue.received).toEqual([])
     expect(linked.store).toMatchObject({ accepted: null })
     const trustingHost = hostAt(rogue.url, { pin: other.pin })
     await eventually('request', () =>
-      Buffer.concat(rogue.applySuccession).toString().startsWith('GET /agent/v1 HTTP/1.1'),
+      Buffer.concat(rogue.received).toString().startsWith('GET /agent/v1 HTTP/1.1'),
     )
     await trustingHost.link.close()
   })
@@ -131,7 +135,7 @@ describe('an impostor coordinator', () => {
     expect(linked.store.accepted).toBeNull()
   })
 
-  it("a host doesn't believe a \"revoked\" reply from an impostor coordinator, and retries soon", async () => {
+  it('a host doesn\'t believe a "revoked" reply from an impostor coordinator, and retries soon', async () => {
     const refuse = (_socket: WebSocket, transcript: Uint8Array): Uint8Array =>
       encodeRefuse(
         { code: 'revoked', retryAfterMs: 0, transcriptHash: toBase64Url(transcript) },
@@ -149,7 +153,7 @@ describe('an impostor coordinator', () => {
     const rogue = await started(startRecordingTlsServer(certificate, 'TLSv1.2'))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'unreachable' } })
-    expect(rogue.applySuccession).toEqual([])
+    expect(rogue.received).toEqual([])
   })
 
   it("a host never connects to a coordinator URL that isn't HTTPS", async () => {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { HUB_POLICY } from '../../../packages/coordinator/src/hub/index.ts'
+import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost } from '../../kit/wire/identity.ts'
 import { openRawSession, noteFrame } from '../../kit/wire/raw-session.ts'
@@ -98,7 +98,7 @@ describe('an agent session', () => {
 
 describe('batched reads for idle hosts', () => {
   const quietWithin = (round: number) => ({
-    policy: { times: { ...HUB_POLICY.times, idle: -1, batch: round } },
+    policy: { times: { ...DEFAULT_HUB_LIMITS.times, idle: -1, batch: round } },
   })
 
   it("the coordinator delivers and acknowledges an idle host's batched messages in order", async () => {

@@ -1,7 +1,7 @@
 import type { ExistingK3s } from '@drover/protocol'
 
 /** The report of an unmanaged k3s server named `one` that uses SQLite. */
-export const existingServer: ExistingK3s = {
+export const unmanagedK3sServer: ExistingK3s = {
   role: 'server',
   version: 'v1.36.2+k3s1',
   sha256: 'a'.repeat(64),
@@ -15,7 +15,7 @@ export const existingServer: ExistingK3s = {
 }
 
 /** The report of an unmanaged k3s agent named `two` that has joined the server above. */
-export const existingAgent: ExistingK3s = {
+export const unmanagedK3sAgent: ExistingK3s = {
   role: 'agent',
   version: 'v1.36.2+k3s1',
   sha256: 'a'.repeat(64),

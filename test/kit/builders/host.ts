@@ -6,12 +6,12 @@ import {
   type HostView,
   type HostMeasurements,
   type OwnFacts,
-  splitFacts,
+  splitFactsBySource,
   type Time,
 } from '@drover/protocol'
 
 /** A machine that qualifies for any role: 4 CPUs, 8 GB, a fast disk, and one NIC with the default route. */
-export const DEFAULT_MEASUREMENTS: HostMeasurements = {
+export const DEFAULT_HOST_MEASUREMENTS: HostMeasurements = {
   cpus: 4,
   memoryMb: 8192,
   fsyncP99Us: 1_200,
@@ -29,7 +29,7 @@ const OWN: OwnFacts = {
   ...DEFAULT_OWN_FACTS,
   relabels: true,
   firewall: { ...DEFAULT_OWN_FACTS.firewall, outside: true },
-  sysctls: { ...DEFAULT_OWN_FACTS.sysctls, now: DEFAULT_MEASUREMENTS.kernel },
+  sysctls: { ...DEFAULT_OWN_FACTS.sysctls, now: DEFAULT_HOST_MEASUREMENTS.kernel },
 }
 const PEER_REPORTED: ExternalFacts = {
   node: 'absent',
@@ -45,7 +45,7 @@ const PEER_REPORTED: ExternalFacts = {
 export const BARE_HOST_FACTS: HostFacts = { ...OWN, ...PEER_REPORTED }
 
 /** Overrides for `buildHost`, whose default is a host without k3s at 10.0.0.11. */
-export type HostPatch = {
+export type BuildHostOptions = {
   readonly name: string
   readonly now?: Time
   readonly ip?: string
@@ -61,7 +61,7 @@ export type HostPatch = {
 }
 
 /** Builds a host as the planner sees it, with its state last observed at `now` (default 0). */
-export const buildHost = (patch: HostPatch): HostView => {
+export const buildHost = (patch: BuildHostOptions): HostView => {
   const {
     name,
     now = 0,
@@ -74,7 +74,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     state,
     clone,
   } = patch
-  const { own, heard } = splitFacts({ ...BARE_HOST_FACTS, ...patch.facts })
+  const { own, heard } = splitFactsBySource({ ...BARE_HOST_FACTS, ...patch.facts })
   const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
   return {
     name,
@@ -86,7 +86,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     cluster,
     ...(state === undefined ? {} : { state }),
     ...(clone === undefined ? {} : { clone }),
-    measured: { value: { ...DEFAULT_MEASUREMENTS, addresses, ...patch.measured }, seenAt: now },
+    measured: { value: { ...DEFAULT_HOST_MEASUREMENTS, addresses, ...patch.measured }, seenAt: now },
     own: { ...OWN, ...own },
     seenAt: now,
     heard,

@@ -6,19 +6,19 @@ import {
   type HostId,
   type HostView,
   KUBELET_SYSCTLS,
-  NO_SYSCTLS,
+  EMPTY_SYSCTL_STATE,
   type PlannerInput,
   renderK3sConfig,
   type Role,
   serializeSchedules,
-  splitFacts,
+  splitFactsBySource,
   serializeVipConfig,
 } from '@drover/protocol'
 import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/desired-state/host-status.ts'
 import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/desired-state/node-labels.ts'
 import { hostConfig } from '../../../packages/coordinator/src/core/planner/desired-state/host-config.ts'
 import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/snapshot-servers.ts'
-import { desiredSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/desired-schedules.ts'
+import { desiredSnapshotSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/desired-schedules.ts'
 import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'
 
 const memberOf = ({ settled: resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>
@@ -50,7 +50,7 @@ const convergedVip = (
 })
 
 /** The facts of a host that matches the desired state: k3s is running and the Node is Ready. */
-export const convergedFacts = (input: PlannerInput, id: HostId): HostFacts => {
+export const convergedHostFacts = (input: PlannerInput, id: HostId): HostFacts => {
   const role = input.settled.roles[id] ?? 'agent'
   const { incarnation, seed, artifacts } = input.settled
   const arch = input.view.hosts[id]?.arch ?? 'amd64'
@@ -60,14 +60,16 @@ export const convergedFacts = (input: PlannerInput, id: HostId): HostFacts => {
     binary: { version: input.spec.k3s.version, sha256: artifacts[arch]?.binary ?? '' },
     images: Object.fromEntries((artifacts[arch]?.images ?? []).map(({ name, sha256 }) => [name, sha256])),
     config: { text: renderK3sConfig(hostConfig(input, id)), overridden: {}, held: {} },
-    sysctls: { ...NO_SYSCTLS, now: KUBELET_SYSCTLS, kept: desiredSysctls(input, { role }) },
+    sysctls: { ...EMPTY_SYSCTL_STATE, now: KUBELET_SYSCTLS, kept: desiredSysctls(input, { role }) },
     claim: { cluster: ClusterNameSchema.parse(input.spec.cluster), incarnation, seed },
     k3s: runningAs(input, role),
     route: 'real',
     snapshots: {},
     etcd: memberOf(input, role),
     schedule:
-      role === 'server' ? serializeSchedules(desiredSchedules(input.spec, serverIndexOf(input, id))) : null,
+      role === 'server'
+        ? serializeSchedules(desiredSnapshotSchedules(input.spec, serverIndexOf(input, id)))
+        : null,
     vip: convergedVip(input, { id, role }),
     node: 'ready',
     kubelet: null,
@@ -80,8 +82,8 @@ export const convergedFacts = (input: PlannerInput, id: HostId): HostFacts => {
 }
 
 /** The facts of a server that is installed and configured, but whose k3s has never run. */
-export const preparedFacts = (input: PlannerInput, id: HostId): HostFacts => ({
-  ...convergedFacts(input, id),
+export const unstartedServerFacts = (input: PlannerInput, id: HostId): HostFacts => ({
+  ...convergedHostFacts(input, id),
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   etcd: 'none',
   listed: 'none',
@@ -89,7 +91,7 @@ export const preparedFacts = (input: PlannerInput, id: HostId): HostFacts => ({
 })
 
 /** Returns the planner input with the given hosts offline since time 0. */
-export const withOffline = (input: PlannerInput, ...ids: readonly HostId[]): PlannerInput => {
+export const withHostsOffline = (input: PlannerInput, ...ids: readonly HostId[]): PlannerInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => [
       key,
@@ -100,7 +102,7 @@ export const withOffline = (input: PlannerInput, ...ids: readonly HostId[]): Pla
 }
 
 /** Returns the planner input with a different capability level for one host's Drover agent. */
-export const withCapability = (input: PlannerInput, id: HostId, capability: number): PlannerInput => {
+export const withAgentCapability = (input: PlannerInput, id: HostId, capability: number): PlannerInput => {
   const host = input.view.hosts[id]
   if (host === undefined) throw new Error(`there is no host ${id}`)
   return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [id]: { ...host, capability } } } }
@@ -114,7 +116,7 @@ export const withFacts = (
 ): PlannerInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => {
-      const { own, heard } = splitFacts(facts[key as HostId] ?? {})
+      const { own, heard } = splitFactsBySource(facts[key as HostId] ?? {})
       const isChanged = facts[key as HostId] !== undefined
       return [
         key,
@@ -136,7 +138,7 @@ const convergeOnce = (input: PlannerInput): PlannerInput =>
   withFacts(
     input,
     Object.fromEntries(
-      Object.keys(input.settled.roles).map((id) => [id, convergedFacts(input, id as HostId)]),
+      Object.keys(input.settled.roles).map((id) => [id, convergedHostFacts(input, id as HostId)]),
     ),
     'up',
   )
@@ -145,4 +147,4 @@ const convergeOnce = (input: PlannerInput): PlannerInput =>
  * Returns the planner input of a fully converged cluster. It takes two passes, because a host's config
  * depends on which servers are voters.
  */
-export const convergedInput = (input: PlannerInput): PlannerInput => convergeOnce(convergeOnce(input))
+export const convergedPlannerInput = (input: PlannerInput): PlannerInput => convergeOnce(convergeOnce(input))

@@ -1,7 +1,7 @@
 import type { Overview, ClusterOverview, HostOverview } from '@drover/protocol'
 
 /** The timestamp of test overviews: 07:12 UTC. */
-export const OVERVIEW_TIME = Date.UTC(2026, 11, 14, 7, 12)
+export const TEST_OVERVIEW_TIMESTAMP = Date.UTC(2026, 11, 14, 7, 12)
 
 /** Builds an idle k3s agent of cluster `home`. */
 export const buildOverviewHost = (name: string, patch: Partial<HostOverview> = {}): HostOverview => ({
@@ -51,7 +51,7 @@ export const buildOverviewCluster = (patch: Partial<ClusterOverview> = {}): Clus
   datastore: 'etcd',
   createdAt: 0,
   votes: { of: 3, up: 3, needed: 2 },
-  restorePoint: OVERVIEW_TIME - 3_600_000,
+  restorePoint: TEST_OVERVIEW_TIMESTAMP - 3_600_000,
   snapshotDueAt: 0,
   nextSnapshots: [],
   run: null,
@@ -71,7 +71,7 @@ export const buildTestOverview = (
   hosts: readonly HostOverview[] = [],
 ): Overview => ({
   seq: 1,
-  at: OVERVIEW_TIME,
+  at: TEST_OVERVIEW_TIMESTAMP,
   startedAt: 0,
   version: '0.1.0',
   clusters: [buildOverviewCluster(cluster)],

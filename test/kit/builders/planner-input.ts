@@ -33,7 +33,7 @@ export const TEST_ARTIFACTS: ResolvedConfig['artifacts'] = {
 }
 
 /** Builds a cluster view of the given hosts, keyed by the ID derived from each name. */
-export const buildView = (cluster: string, hosts: readonly HostView[]): View => ({
+export const buildClusterView = (cluster: string, hosts: readonly HostView[]): View => ({
   cluster,
   hosts: Object.fromEntries(hosts.map((host) => [hostIdOf(host.name), host])),
   facts: {},
@@ -47,7 +47,7 @@ export const buildPlannerInput = (
   patch: PlannerInputOptions,
 ): ResolveResult & { readonly input: PlannerInput } => {
   const { hosts, spec = buildSpec(), now = 0, requests = [], previous = null, incarnation = 1 } = patch
-  const base = { now, spec, view: buildView(spec.cluster, hosts), requests, open: [], waiting: {} }
+  const base = { now, spec, view: buildClusterView(spec.cluster, hosts), requests, open: [], waiting: {} }
   const approved = patch.approved === undefined ? {} : { approved: patch.approved }
   const result = resolveConfig({ ...base, incarnation, artifacts: TEST_ARTIFACTS, previous, ...approved })
   return { ...result, input: { ...base, settled: result.settled } }

@@ -41,17 +41,17 @@ export type FakeIoOptions = {
 }
 
 /** The fake clock's start time. The clock only advances when a command sleeps. */
-export const NOW = 1_780_000_000_000
+export const FAKE_CLOCK_START = 1_780_000_000_000
 
 /** The default permissions of the fake profile's token. */
-export const OWN_ACCESS = {
+export const FAKE_ADMIN_TOKEN = {
   id: 'a'.repeat(10),
   name: 'admin',
   role: 'admin',
   cluster: null,
   createdBy: null,
-  createdAt: NOW,
-  expiresAt: NOW + 365 * 86_400_000,
+  createdAt: FAKE_CLOCK_START,
+  expiresAt: FAKE_CLOCK_START + 365 * 86_400_000,
   revokedAt: null,
 } satisfies ApiTokenResponse
 
@@ -60,7 +60,7 @@ export const OWN_ACCESS = {
  * coordinators lack.
  */
 const defaultResponse = (line: string): unknown => {
-  if (line === 'GET /api/v1/access/own') return OWN_ACCESS
+  if (line === 'GET /api/v1/access/own') return FAKE_ADMIN_TOKEN
   if (line === 'GET /api/v1/findings') return []
   return line.endsWith('/checks') || line.endsWith('/live')
     ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
@@ -72,7 +72,7 @@ export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   const sent: string[] = []
   const bodies: unknown[] = []
   const callCounts = new Map<string, number>()
-  const clock = { now: NOW }
+  const clock = { now: FAKE_CLOCK_START }
   const responseFor = (line: string): unknown => {
     const configured = options.answers?.[line] ?? defaultResponse(line)
     if (configured === undefined) throw new Error(`the test has no answer to ${line}`)
@@ -134,4 +134,4 @@ class Sequence {
 }
 
 /** Returns each response in turn on successive calls, and then repeats the last. */
-export const inSequence = (...items: readonly unknown[]): unknown => new Sequence(items)
+export const responsesInSequence = (...items: readonly unknown[]): unknown => new Sequence(items)

@@ -7,7 +7,7 @@ import {
   type RunResponse,
   createMessage,
 } from '@drover/protocol'
-import { NOW } from './fake-io.ts'
+import { FAKE_CLOCK_START } from './fake-io.ts'
 
 /** Well-formed IDs for fixtures. */
 export const SAMPLE_IDS = {
@@ -23,17 +23,22 @@ export const SAMPLE_HOST = {
   name: 'node-1',
   state: 'active',
   online: true,
-  lastSeen: NOW,
+  lastSeen: FAKE_CLOCK_START,
   address: '10.0.0.11',
   agentVersion: '0.1.0',
   labels: { role: 'server' },
   cluster: 'home',
   role: 'server',
   node: 'ready',
-  enrolledAt: NOW - 7_200_000,
+  enrolledAt: FAKE_CLOCK_START - 7_200_000,
   fingerprint: 'SHA256:abc',
   clockOffsetMs: 3,
-  seenAt: { facts: NOW - 4000, hardware: NOW - 60_000, network: NOW - 60_000, state: NOW - 1_000_000 },
+  seenAt: {
+    facts: FAKE_CLOCK_START - 4000,
+    hardware: FAKE_CLOCK_START - 60_000,
+    network: FAKE_CLOCK_START - 60_000,
+    state: FAKE_CLOCK_START - 1_000_000,
+  },
   stale: ['state'],
   findings: [],
   k3s: { state: 'active', version: 'v1.36.2+k3s1', lastFatal: null },
@@ -85,7 +90,7 @@ const WAIT = {
   endsWhen: createMessage('wait.node.ends', {}),
   limitMs: 300_000,
   atLimit: 'ask',
-  since: NOW - 4000,
+  since: FAKE_CLOCK_START - 4000,
 } as unknown as RunResponse['waits'][number]
 
 /** A plan being executed, with one finished step, one running step and a wait for a Node. */
@@ -96,11 +101,11 @@ export const SAMPLE_RUN = {
   state: 'running',
   said: null,
   approvedBy: 'admin',
-  startedAt: NOW - 60_000,
+  startedAt: FAKE_CLOCK_START - 60_000,
   endedAt: null,
   planned: 6,
   orders: [
-    order('ord-a', 'node-1', { state: 'done', detail: '', endedAt: NOW - 30_000 }),
+    order('ord-a', 'node-1', { state: 'done', detail: '', endedAt: FAKE_CLOCK_START - 30_000 }),
     order('ord-b', 'node-2', { state: 'applying', detail: 'fetched 12 MB', endedAt: null }),
   ],
   waits: [WAIT],
@@ -117,7 +122,7 @@ function order(id: string, host: string, more: object): object {
     code: null,
     remedy: null,
     evidence: '',
-    createdAt: NOW - 40_000,
+    createdAt: FAKE_CLOCK_START - 40_000,
     ...more,
   }
 }
@@ -125,7 +130,7 @@ function order(id: string, host: string, more: object): object {
 export const FINISHED_RUN: RunResponse = {
   ...SAMPLE_RUN,
   state: 'done',
-  endedAt: NOW,
+  endedAt: FAKE_CLOCK_START,
   waits: [],
   orders: SAMPLE_RUN.orders.map((one) => ({ ...one, state: 'done' as const, detail: '' })),
 }
@@ -141,7 +146,7 @@ export const RUN_NEEDING_ATTENTION: RunResponse = {
 }
 
 /** Three etcd members: the leader, a learner with no known host, and an unhealthy voter. */
-export const SAMPLE_ETCD: EtcdResponse = {
+export const SAMPLE_ETCD_STATUS: EtcdResponse = {
   members: [
     {
       id: '10501334649042878790',
@@ -153,7 +158,7 @@ export const SAMPLE_ETCD: EtcdResponse = {
       etcdIsVoter: true,
       peer: 'https://10.0.0.11:2380',
       apart: ['node-3-0a1b2c3d'],
-      seenAt: NOW - 4000,
+      seenAt: FAKE_CLOCK_START - 4000,
     },
     {
       id: '8176878664021242557',
@@ -177,7 +182,7 @@ export const SAMPLE_ETCD: EtcdResponse = {
       etcdIsVoter: false,
       peer: 'https://10.0.0.13:2380',
       apart: [],
-      seenAt: NOW - 8000,
+      seenAt: FAKE_CLOCK_START - 8000,
     },
   ],
   voters: 2,
@@ -209,8 +214,8 @@ export const SAMPLE_CLUSTER = {
       timeZone: 'UTC',
       keep: 8,
       offsetS: 0,
-      lastAt: NOW - 3_600_000,
-      nextAt: NOW + 18_000_000,
+      lastAt: FAKE_CLOCK_START - 3_600_000,
+      nextAt: FAKE_CLOCK_START + 18_000_000,
     },
   ],
   members: [
@@ -223,7 +228,7 @@ export const SAMPLE_CLUSTER = {
       k3s: 'active',
       version: 'v1.36.2+k3s1',
       firewall: 'on',
-      seenAt: NOW - 4000,
+      seenAt: FAKE_CLOCK_START - 4000,
       stale: false,
     },
   ],
@@ -232,7 +237,7 @@ export const SAMPLE_CLUSTER = {
   pending: null,
   waits: [WAIT],
   findings: [],
-  createdAt: NOW - 86_400_000,
+  createdAt: FAKE_CLOCK_START - 86_400_000,
 } as unknown as ClusterResponse
 
 const LINE = {
@@ -253,7 +258,7 @@ export const SAMPLE_PLAN = {
   id: SAMPLE_IDS.forecast,
   hash: 'a'.repeat(64),
   cluster: 'home',
-  createdAt: NOW,
+  createdAt: FAKE_CLOCK_START,
   createdBy: 'admin',
   approvedAt: null,
   run: null,

@@ -22,7 +22,7 @@ const paramsOf = (
  * Requests a one-time operation, such as a snapshot, and prints its plan if it needs approval. A restore is
  * planned with the cluster's restore generation (incarnation) raised by one.
  */
-export const askCommand: ScenarioCommand = {
+export const requestOperationCommand: ScenarioCommand = {
   name: 'ask',
   example: 'ask restore home manual-aaaaaaaaaaaaaaab',
   run: (harness, { words: [word = '', name, snapshot = '', from = ''] }) => {

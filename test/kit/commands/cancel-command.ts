@@ -2,9 +2,7 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
-/**
- * Cancels the execution of the approved plan. Steps already sent to hosts finish, and no new ones are sent.
- */
+/** Cancels the execution of the approved plan. Steps already sent to hosts finish, and no new ones are sent. */
 export const cancelCommand: ScenarioCommand = {
   name: 'cancel',
   example: 'cancel home',

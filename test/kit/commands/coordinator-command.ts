@@ -2,7 +2,7 @@ import { hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
 /** Sets the host that the coordinator runs on, using port 8443. */
-export const coordinatorCommand: ScenarioCommand = {
+export const setCoordinatorHostCommand: ScenarioCommand = {
   name: 'coordinator',
   example: 'coordinator one',
   run: (harness, { words: [name = ''] }) => {

@@ -11,7 +11,7 @@ const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>
   )
 
 /** Gives a host an unmanaged k3s with the given role and flags. All such hosts belong to the same cluster. */
-export const existingCommand: ScenarioCommand = {
+export const addUnmanagedK3sCommand: ScenarioCommand = {
   name: 'existing',
   example: 'existing one server disable=traefik',
   run: (harness, { words: [name = '', role, ...flags] }) => {

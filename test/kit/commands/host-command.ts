@@ -1,5 +1,5 @@
 import type { HostFacts, HostMeasurements, PackageSet } from '@drover/protocol'
-import { BARE_HOST_FACTS, DEFAULT_MEASUREMENTS } from '../builders/host.ts'
+import { BARE_HOST_FACTS, DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
 import { hostIdOf } from '../builders/host-id.ts'
 import { hostNamed, type PlannerHarness, type HarnessHost } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
@@ -18,7 +18,7 @@ const makeHost = (harness: PlannerHarness, name: string): HarnessHost => ({
   seenAt: harness.now,
   cluster: null,
   measured: {
-    ...DEFAULT_MEASUREMENTS,
+    ...DEFAULT_HOST_MEASUREMENTS,
     addresses: [{ iface: 'eth0', ip: `10.0.0.${11 + harness.hosts.size}`, prefix: 24, dynamic: false }],
   },
   facts: BARE_HOST_FACTS,
@@ -124,7 +124,7 @@ const set = (host: HarnessHost, key: string, value: string): void => {
  * are missing. `etcd`, `k3s`, `node`: their states. `rtt`: the round-trip time to another host, in ms.
  * `volumes`: volumes whose data is only on this host. `gpus`: the vendors, or `none`.
  */
-export const hostCommand: ScenarioCommand = {
+export const defineHostCommand: ScenarioCommand = {
   name: 'host',
   example: 'host two role=worker cpus=8 online=no',
   run: (harness, { words: [name = '', ...pairs] }) => {

@@ -1,5 +1,5 @@
 import { advanceHarness } from '../planner-harness/advance.ts'
-import { type ScenarioCommand, takeLog } from './command.ts'
+import { type ScenarioCommand, drainHarnessLog } from './command.ts'
 
 /** Runs the reconcile loop for the given number of seconds (default 900), or until nothing is left to do. */
 export const runCommand: ScenarioCommand = {
@@ -7,6 +7,6 @@ export const runCommand: ScenarioCommand = {
   example: 'run 60',
   run: (harness, { words: [seconds = '900'] }) => {
     advanceHarness(harness, Number(seconds) * 1000)
-    return takeLog(harness)
+    return drainHarnessLog(harness)
   },
 }

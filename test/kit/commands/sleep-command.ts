@@ -1,5 +1,5 @@
 import { advanceHarness } from '../planner-harness/advance.ts'
-import { type ScenarioCommand, takeLog } from './command.ts'
+import { type ScenarioCommand, drainHarnessLog } from './command.ts'
 
 /** Runs the reconcile loop for the given number of seconds, even if nothing is left to do. */
 export const sleepCommand: ScenarioCommand = {
@@ -7,6 +7,6 @@ export const sleepCommand: ScenarioCommand = {
   example: 'sleep 60',
   run: (harness, { words: [seconds = '60'] }) => {
     advanceHarness(harness, Number(seconds) * 1000, true)
-    return takeLog(harness)
+    return drainHarnessLog(harness)
   },
 }

@@ -120,7 +120,7 @@ export const draftPlan = (
  * Parses the spec in the command's body, and prints its errors or its plan. The `upgrade` option resolves the
  * release channel again, and `adopt` adopts the k3s that already runs on the hosts.
  */
-export const specCommand: ScenarioCommand = {
+export const planSpecCommand: ScenarioCommand = {
   name: 'spec',
   example: 'spec',
   run: (harness, { words: [option], body }) => {

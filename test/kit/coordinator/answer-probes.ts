@@ -2,10 +2,8 @@ import type { ToAgentBody } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
-/**
- * Answers the coordinator's pending requests for a fake host to probe ports, using the host's `probeOutcome`.
- */
-export const answerProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
+/** Answers the coordinator's pending requests for a fake host to probe ports, using the host's `probeOutcome`. */
+export const answerPortProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   const probes = (coordinator.hub.sent.get(host.id) ?? [])

@@ -1,22 +1,20 @@
-import { type AuditHead, type HostId, TO_AGENT_SCHEMAS } from '@drover/protocol'
+import { type AuditCheckpoint, type HostId, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import {
-  type AuditHeadStore,
-  openAuditHeadStore,
+  type AuditHashStore,
+  openAuditHashStore,
 } from '../../../packages/agent/src/resident/state/audit-heads.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
-/**
- * Makes a connected fake host store the audit log's latest hashes in the file `path`, as a Drover agent does.
- */
-export const enableAuditHeads = (
+/** Makes a connected fake host store the audit log's latest hashes in the file `path`, as a Drover agent does. */
+export const enableAuditHashStorage = (
   { hub, handlers }: TestCoordinator,
   id: HostId,
   path: string,
-): { readonly heads: AuditHeadStore; readonly told: readonly AuditHead[] } => {
+): { readonly heads: AuditHashStore; readonly told: readonly AuditCheckpoint[] } => {
   const [session, heads, told] = [
     hub.session(id),
-    openAuditHeadStore(path, () => undefined),
-    [] as AuditHead[],
+    openAuditHashStore(path, () => undefined),
+    [] as AuditCheckpoint[],
   ]
   if (session === undefined) throw new Error(`${id} isn't connected`)
   const { send: originalSend, hello } = session

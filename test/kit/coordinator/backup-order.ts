@@ -19,7 +19,7 @@ import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
 /** Builds the metadata of a snapshot with the given content. */
-export const snapshotOfBytes = (
+export const snapshotMetadataFor = (
   plain: Uint8Array,
   more: { readonly name?: string; readonly cluster?: string; readonly at?: number } = {},
 ): Snapshot => {
@@ -39,15 +39,19 @@ export const snapshotOfBytes = (
  * A backup transfer step already sent to a host, with the authorization header and URL path that the host
  * uses for it.
  */
-export type TicketOrder = { readonly id: OrderId; readonly authorization: string; readonly path: string }
+export type BackupTransferOrder = {
+  readonly id: OrderId
+  readonly authorization: string
+  readonly path: string
+}
 /** An upload step already sent to a host, with the encryptor that the host applies to the snapshot. */
-export type BackupOrder = TicketOrder & { readonly sealer: BackupEncryptor }
+export type BackupUploadOrder = BackupTransferOrder & { readonly sealer: BackupEncryptor }
 
 const send = async (
   { context }: TestCoordinator,
   action: Action,
   snapshot: Snapshot,
-): Promise<TicketOrder> => {
+): Promise<BackupTransferOrder> => {
   const cluster = { name: snapshot.cluster, settled: { incarnation: 1 } as ResolvedConfig }
   const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'test' })
   const id = orders[0]?.id as OrderId
@@ -63,7 +67,7 @@ export const orderBackupUpload = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   snapshot: Snapshot,
-): Promise<BackupOrder> => {
+): Promise<BackupUploadOrder> => {
   const order = await send(
     coordinator,
     makeAction(['snapshot.copy', host.id], { snapshot }, createMessage('why.snapshot.copy')),
@@ -80,7 +84,7 @@ export const orderBackupDownload = (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   snapshot: Snapshot,
-): Promise<TicketOrder> =>
+): Promise<BackupTransferOrder> =>
   send(
     coordinator,
     makeAction(
@@ -92,7 +96,7 @@ export const orderBackupDownload = (
   )
 
 /** Encrypts a snapshot into a complete backup file. */
-export const sealBackup = ({ head, layout, seal }: BackupEncryptor, plain: Uint8Array): Buffer => {
+export const encryptBackupFile = ({ head, layout, seal }: BackupEncryptor, plain: Uint8Array): Buffer => {
   const size = 1_048_576
   return Buffer.concat([
     head,

@@ -2,9 +2,15 @@ import { join } from 'node:path'
 import { callApi } from './call-api.ts'
 import { createTestClock } from './clock.ts'
 import { startTestCoordinator, type TestCoordinator, type TestCoordinatorOptions } from './coordinator.ts'
-import { type ScriptedSite, SMALL_SPEC } from './drive.ts'
-import { loadSite, saveSite } from './saved-site.ts'
-import { executeNewOrders, connectHost, enrolHost, reportFacts, flushOutbox } from './scripted-host.ts'
+import { type ScriptedFleet, SMALL_SPEC } from './drive.ts'
+import { loadScriptedHosts, saveScriptedHosts } from './saved-site.ts'
+import {
+  executeNewOrders,
+  connectHost,
+  enrolHost,
+  reportFacts,
+  sendPendingStepResults,
+} from './scripted-host.ts'
 
 const START = 1_780_000_000_000
 const RESTART_GAP_MS = 100_000
@@ -19,8 +25,8 @@ export const runClusterLifecycle = async (
   onCommit?: TestCoordinatorOptions['onCommit'],
 ): Promise<string[]> => {
   const file = join(root, 'hosts.json')
-  const { site, starts } = loadSite(file)
-  saveSite(file, site, starts)
+  const { site, starts } = loadScriptedHosts(file)
+  saveScriptedHosts(file, site, starts)
   const clock = createTestClock(START + starts * RESTART_GAP_MS)
   const coordinator = await startTestCoordinator({
     root,
@@ -30,7 +36,7 @@ export const runClusterLifecycle = async (
   const lifecycle: Lifecycle = {
     coordinator,
     site,
-    save: () => saveSite(file, site, starts),
+    save: () => saveScriptedHosts(file, site, starts),
     admin: await coordinator.token('admin'),
   }
   for (const host of site.hosts)
@@ -48,7 +54,7 @@ export const runClusterLifecycle = async (
 
 type Lifecycle = {
   readonly coordinator: TestCoordinator
-  readonly site: ScriptedSite
+  readonly site: ScriptedFleet
   readonly save: () => void
   readonly admin: string
 }
@@ -59,7 +65,7 @@ const step = async ({ coordinator, site, save }: Lifecycle): Promise<void> => {
   for (const host of site.hosts) {
     executeNewOrders(coordinator, host, site.nodes)
     save()
-    await flushOutbox(coordinator, host)
+    await sendPendingStepResults(coordinator, host)
     save()
     await reportFacts(coordinator, host, site.nodes)
   }

@@ -18,13 +18,13 @@ snapshots: false
 `
 
 /** Two or more enrolled scripted hosts, and the Nodes of their cluster. */
-export type ScriptedSite = {
+export type ScriptedFleet = {
   readonly hosts: readonly [ScriptedHost, ScriptedHost, ...ScriptedHost[]]
   readonly nodes: ScriptedNodes
 }
 
 /** Enrols two hosts, one labelled as a server and one as a worker. */
-export const enrolSite = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
+export const enrolServerAndWorker = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
   const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })
   const worker = makeScriptedHost({ name: 'node-2', ip: '10.0.0.12', labels: { role: 'worker' } })
   await enrolHost(coordinator, server)
@@ -39,8 +39,8 @@ export const LARGE_SPEC = SMALL_SPEC.replace(
 )
 
 /** Enrols three hosts labelled as servers and one labelled as a worker. */
-export const enrolLargeSite = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
-  const { hosts, nodes } = await enrolSite(coordinator)
+export const enrolThreeServersAndWorker = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
+  const { hosts, nodes } = await enrolServerAndWorker(coordinator)
   const more = [3, 4].map((number) =>
     makeScriptedHost({
       name: `node-${String(number)}`,
@@ -53,26 +53,26 @@ export const enrolLargeSite = async (coordinator: TestCoordinator): Promise<Scri
 }
 
 /** Connects all the fake hosts, as happens after a coordinator restart. */
-export const connectSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
+export const connectAllHosts = async (coordinator: TestCoordinator, site: ScriptedFleet): Promise<void> => {
   for (const host of site.hosts) await connectHost(coordinator, host, site.nodes)
 }
 
 /** Advances one second: the coordinator reconciles, and then the hosts execute the steps that it sent. */
-export const tickSite = async (coordinator: TestCoordinator, site: ScriptedSite): Promise<void> => {
+export const advanceOneSecond = async (coordinator: TestCoordinator, site: ScriptedFleet): Promise<void> => {
   coordinator.clock.advance(1000)
   await coordinator.plan()
   for (const host of site.hosts) await processOrders(coordinator, host, site.nodes)
 }
 
 /** Advances second by second until the condition holds. Throws after `maxSeconds` (default 60). */
-export const driveUntil = async (
+export const advanceSecondsUntil = async (
   coordinator: TestCoordinator,
-  site: ScriptedSite,
+  site: ScriptedFleet,
   options: { readonly until: () => boolean; readonly maxSeconds?: number },
 ): Promise<void> => {
   for (let second = 0; second < (options.maxSeconds ?? 60); second += 1) {
     if (options.until()) return
-    await tickSite(coordinator, site)
+    await advanceOneSecond(coordinator, site)
   }
   if (!options.until())
     throw new Error(

@@ -1,7 +1,7 @@
 import { parseBackupHeader } from '@drover/protocol/node'
 import type {
   BackupRef,
-  BackupStage,
+  BackupUploadStage,
   BackupStore,
 } from '../../../packages/coordinator/src/backups/backup-store.ts'
 import { backupKey } from '../../../packages/coordinator/src/store/backups.ts'
@@ -12,13 +12,13 @@ const WEEK_MS = 7 * 86_400_000
 
 /** An in-memory `BackupStore`, so tests of code that uses a store need no directory. */
 export const createMemoryBackupStore = (now: () => number = Date.now): BackupStore => {
-  const stored: Readonly<Record<BackupStage, Map<string, StoredBackup>>> = {
+  const stored: Readonly<Record<BackupUploadStage, Map<string, StoredBackup>>> = {
     begun: new Map(),
     whole: new Map(),
   }
-  const keyOf = ({ cluster, uid = cluster, name, sha256 }: BackupRef, stage: BackupStage): string =>
+  const keyOf = ({ cluster, uid = cluster, name, sha256 }: BackupRef, stage: BackupUploadStage): string =>
     stage === 'whole' ? backupKey(uid, name) : `${backupKey(uid, name)} ${sha256}`
-  const found = (snapshot: BackupRef, stage: BackupStage): StoredBackup => {
+  const found = (snapshot: BackupRef, stage: BackupUploadStage): StoredBackup => {
     const copy = stored[stage].get(keyOf(snapshot, stage))
     if (copy === undefined) throw new Error(`no copy of ${snapshot.name} is ${stage}`)
     return copy

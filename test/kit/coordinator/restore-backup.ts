@@ -10,7 +10,7 @@ import type { SiteFixture } from './use-site.ts'
  * Copies the database directly, so that nothing in the copy identifies it as one of Drover's own backups.
  * Returns the path.
  */
-export const copyDatabaseUnmarked = async ({
+export const copyDatabaseManually = async ({
   coordinator: { root, context },
 }: SiteFixture): Promise<string> => {
   const file = join(root, 'older.db')
@@ -23,7 +23,7 @@ export const copyDatabaseUnmarked = async ({
  * Stops the coordinator, runs `work` on its directory, and starts it again a minute later with no hosts
  * connected.
  */
-export const restartWith = async (
+export const restartCoordinatorWith = async (
   fixture: SiteFixture,
   work: (root: string) => unknown = () => undefined,
 ): Promise<void> => {
@@ -38,7 +38,7 @@ export const restartWith = async (
 export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string): Promise<string> => {
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
-  await restartWith(fixture, (root) =>
+  await restartCoordinatorWith(fixture, (root) =>
     runRestoreCommand([file, '--yes'], { dataDir: dataDirAt(root), now: 0 }, terminal),
   )
   return printed.join('')
@@ -46,7 +46,7 @@ export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string):
 
 /** Overwrites the database during a restart, as when an operator copies back an older data directory. */
 export const replaceDatabaseManually = (fixture: SiteFixture, file: string): Promise<void> =>
-  restartWith(fixture, (root) => {
+  restartCoordinatorWith(fixture, (root) => {
     for (const end of ['-wal', '-shm']) rmSync(dataDirAt(root).database + end, { force: true })
     cpSync(file, dataDirAt(root).database)
   })

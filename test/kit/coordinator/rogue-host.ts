@@ -8,21 +8,24 @@ import {
   type OwnFactName,
   type ToCoordinatorName,
   type ReportedFacts,
-  UNKNOWN_DIGESTS,
+  UNREADABLE_RULESET_DIGESTS,
 } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
-import { SNAPSHOT_BYTES, factsMessageOf, scriptedInventoryOf, type ScriptedHost } from './scripted-host.ts'
+import {
+  FAKE_SNAPSHOT_CONTENT,
+  factsMessageOf,
+  scriptedInventoryOf,
+  type ScriptedHost,
+} from './scripted-host.ts'
 
 /** The compromised host, and the host that it lies about. */
-export type RoguePair = { readonly host: ScriptedHost; readonly victim: ScriptedHost }
+export type RogueHostAndVictim = { readonly host: ScriptedHost; readonly victim: ScriptedHost }
 
 const OTHER = 'e'.repeat(64)
 
-/**
- * A false value for each part of a host's reported state. The type makes it a compile error to leave one out.
- */
+/** A false value for each part of a host's reported state. The type makes it a compile error to leave one out. */
 export const FORGED_FACTS: {
-  readonly [Name in OwnFactName]: (rogue: RoguePair) => ReportedFacts[Name]
+  readonly [Name in OwnFactName]: (rogue: RogueHostAndVictim) => ReportedFacts[Name]
 } = {
   binary: () => ({ version: 'v9.9.9+k3s1', sha256: OTHER }),
   images: () => ({ 'other.tar': OTHER }),
@@ -50,7 +53,7 @@ export const FORGED_FACTS: {
       incarnation: 99,
       datastore: 'sqlite',
       at: 10 ** 12 + index,
-      bytes: SNAPSHOT_BYTES.length,
+      bytes: FAKE_SNAPSHOT_CONTENT.length,
       sha256: OTHER,
       grade: 'consistent',
       objects: 10 ** 6,
@@ -60,7 +63,11 @@ export const FORGED_FACTS: {
     })),
   schedule: () => ({ text: '[]', fired: { daily: 10 ** 12 } as never }),
   manifests: () => ({ apps: { sha256: OTHER, changed: false, applied: true, ready: true, said: null } }),
-  firewall: () => ({ ...NO_FIREWALL, active: UNKNOWN_DIGESTS, staged: UNKNOWN_DIGESTS }),
+  firewall: () => ({
+    ...NO_FIREWALL,
+    active: UNREADABLE_RULESET_DIGESTS,
+    staged: UNREADABLE_RULESET_DIGESTS,
+  }),
   etcd: ({ victim }) => ({
     id: '99',
     member: 'voter',
@@ -74,9 +81,9 @@ export const FORGED_FACTS: {
   vip: () => ({ text: '{}', holds: true, lacks: 'a lie' }),
 }
 
-type Forgery = (coordinator: TestCoordinator, rogue: RoguePair) => Promise<void>
+type Forgery = (coordinator: TestCoordinator, rogue: RogueHostAndVictim) => Promise<void>
 
-const sessionOf = ({ hub }: TestCoordinator, { host }: RoguePair) => {
+const sessionOf = ({ hub }: TestCoordinator, { host }: RogueHostAndVictim) => {
   const session = hub.session(host.id)
   if (session === undefined) throw new Error(`${host.name} is not connected`)
   return session
@@ -87,7 +94,7 @@ const arrival = { id: 'lie', waitedMs: 0 }
 /** Reports the given false facts among true ones, and includes a cluster status as a server would. */
 export const reportForgedFacts = async (
   coordinator: TestCoordinator,
-  rogue: RoguePair,
+  rogue: RogueHostAndVictim,
   facts: Partial<ReportedFacts>,
 ): Promise<void> => {
   const truthful = factsMessageOf(rogue.host)
@@ -141,9 +148,7 @@ const answerForOthers: Forgery = async (coordinator, rogue) => {
   }
 }
 
-/**
- * A forged version of each message that a host can send. The type makes it a compile error to leave one out.
- */
+/** A forged version of each message that a host can send. The type makes it a compile error to leave one out. */
 export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   heartbeat: async (coordinator, rogue) =>
     coordinator.handlers.heartbeat(

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createTestHost } from '../wire/identity.ts'
-import type { ScriptedSite } from './drive.ts'
+import type { ScriptedFleet } from './drive.ts'
 import { makeScriptedHost, type ScriptedHost } from './scripted-host.ts'
 
 type Saved = Pick<ScriptedHost, 'id' | 'name' | 'ip' | 'labels' | 'facts' | 'ledger'> & {
@@ -10,14 +10,14 @@ type Saved = Pick<ScriptedHost, 'id' | 'name' | 'ip' | 'labels' | 'facts' | 'led
 }
 type SavedSite = {
   readonly hosts: readonly Saved[]
-  readonly nodes: ScriptedSite['nodes']
+  readonly nodes: ScriptedFleet['nodes']
   readonly starts: number
 }
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 /** Saves the scripted hosts to a file, so their state survives when the test process is killed. */
-export const saveSite = (file: string, site: ScriptedSite, starts: number): void => {
+export const saveScriptedHosts = (file: string, site: ScriptedFleet, starts: number): void => {
   const hosts = site.hosts.map(({ id, name, ip, labels, facts, ledger, keys, outbox }) => ({
     id,
     name,
@@ -34,7 +34,9 @@ export const saveSite = (file: string, site: ScriptedSite, starts: number): void
 }
 
 /** Loads the saved hosts and increments `starts`. Creates two new hosts if there is no file. */
-export const loadSite = (file: string): { readonly site: ScriptedSite; readonly starts: number } => {
+export const loadScriptedHosts = (
+  file: string,
+): { readonly site: ScriptedFleet; readonly starts: number } => {
   if (!existsSync(file)) {
     const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })
     const worker = makeScriptedHost({ name: 'node-2', ip: '10.0.0.12', labels: { role: 'worker' } })

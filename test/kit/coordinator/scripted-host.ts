@@ -17,10 +17,10 @@ import {
 import type { HelloFacts } from '@drover/protocol/wire'
 import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
 import type { MessageArrival } from '../../../packages/coordinator/src/hub/index.ts'
-import { DEFAULT_MEASUREMENTS } from '../builders/host.ts'
-import { greetingOf } from '../wire/greeting.ts'
+import { DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
+import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import { createTestHost, type TestHost } from '../wire/identity.ts'
-import { answerProbes } from './answer-probes.ts'
+import { answerPortProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
 import { executeScriptedOrder } from './scripted-orders.ts'
@@ -110,7 +110,7 @@ export const enrolWithToken = async (
   tokenId: string,
 ): Promise<void> => {
   const decision = await coordinator.decide.enrol({
-    ...greetingOf(host.keys, { from: host.ip, wallTime: coordinator.clock.now() }),
+    ...buildAuthenticatedHello(host.keys, { from: host.ip, wallTime: coordinator.clock.now() }),
     tokenId,
   })
   if (!decision.ok) throw new Error(`not let in: ${decision.code}`)
@@ -133,7 +133,7 @@ export const connectHost = async (
     { ageMs: { hardware: 0, network: 0, state: 0 }, sections: scriptedInventoryOf(host) },
     arrival('i'),
   )
-  await flushOutbox(coordinator, host)
+  await sendPendingStepResults(coordinator, host)
   await reportFacts(coordinator, host, nodes)
 }
 
@@ -155,9 +155,9 @@ export const processOrders = async (
 ): Promise<void> => {
   if (coordinator.hub.session(host.id) === undefined) return
   executeNewOrders(coordinator, host, nodes)
-  await flushOutbox(coordinator, host)
+  await sendPendingStepResults(coordinator, host)
   await reportFacts(coordinator, host, nodes)
-  await answerProbes(coordinator, host)
+  await answerPortProbes(coordinator, host)
 }
 
 /** Executes the steps newly sent to the host, and queues their results in its outbox. */
@@ -168,11 +168,11 @@ export const executeNewOrders = (
 ): void => {
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
-  for (const order of newOrders(coordinator, host)) executeScriptedOrder(host, order, nodes)
+  for (const order of unstartedOrdersOf(coordinator, host)) executeScriptedOrder(host, order, nodes)
 }
 
 /** Returns the step orders that were sent to the host and that it hasn't started yet. */
-export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Order[] => {
+export const unstartedOrdersOf = (coordinator: TestCoordinator, host: ScriptedHost): Order[] => {
   const messages = (coordinator.hub.sent.get(host.id) ?? []).filter((message) => message.t === 'order')
   const orders = messages.map(
     (message) =>
@@ -186,7 +186,10 @@ export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Ord
 }
 
 /** Reports all pending step results and, like a real Drover agent, forgets each once it is accepted. */
-export const flushOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
+export const sendPendingStepResults = async (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   for (const [id, report] of host.outbox) {
@@ -205,12 +208,12 @@ export const reportFacts = async (
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   if (host.facts.k3s?.role === 'server')
-    await coordinator.handlers.nodes(session, nodesMessageOf(nodes), arrival('n'))
+    await coordinator.handlers.nodes(session, buildNodeListMessage(nodes), arrival('n'))
   await coordinator.handlers.facts(session, factsMessageOf(host), arrival('f'))
 }
 
 /** Builds the message in which a server reports its cluster's Nodes. */
-export const nodesMessageOf = (nodes: ScriptedNodes): ToCoordinatorBody<'nodes'> => ({
+export const buildNodeListMessage = (nodes: ScriptedNodes): ToCoordinatorBody<'nodes'> => ({
   reading: 1,
   part: 0,
   parts: 1,
@@ -218,7 +221,7 @@ export const nodesMessageOf = (nodes: ScriptedNodes): ToCoordinatorBody<'nodes'>
 })
 
 /** The content of every snapshot of a scripted host. */
-export const SNAPSHOT_BYTES: Uint8Array = Buffer.alloc(4096, 'a')
+export const FAKE_SNAPSHOT_CONTENT: Uint8Array = Buffer.alloc(4096, 'a')
 
 /**
  * Builds the report of a complete snapshot. Its object count is 10 plus its index, so later snapshots have
@@ -239,8 +242,8 @@ const snapshotOf = (
   incarnation: options.incarnation,
   datastore: options.datastore,
   at: options.at,
-  bytes: SNAPSHOT_BYTES.length,
-  sha256: createHash('sha256').update(SNAPSHOT_BYTES).digest('hex'),
+  bytes: FAKE_SNAPSHOT_CONTENT.length,
+  sha256: createHash('sha256').update(FAKE_SNAPSHOT_CONTENT).digest('hex'),
   grade: 'consistent',
   objects: 10 + options.at,
   version: 'v1.36.2+k3s1',
@@ -318,8 +321,12 @@ export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'vo
         arch: 'amd64',
         hostname: host.name,
       },
-      cpu: { brand: 'Test', cores: DEFAULT_MEASUREMENTS.cpus, physicalCores: DEFAULT_MEASUREMENTS.cpus },
-      memoryMb: DEFAULT_MEASUREMENTS.memoryMb,
+      cpu: {
+        brand: 'Test',
+        cores: DEFAULT_HOST_MEASUREMENTS.cpus,
+        physicalCores: DEFAULT_HOST_MEASUREMENTS.cpus,
+      },
+      memoryMb: DEFAULT_HOST_MEASUREMENTS.memoryMb,
       disks: [],
     },
     network: {
@@ -347,12 +354,12 @@ export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'vo
       modules: {},
       usedPorts: [],
       foreignK3s: [],
-      kernel: { ...DEFAULT_MEASUREMENTS.kernel },
+      kernel: { ...DEFAULT_HOST_MEASUREMENTS.kernel },
       data: {
         path: '/var/lib/rancher',
         filesystem: 'ext4',
-        freeMb: DEFAULT_MEASUREMENTS.diskFreeMb,
-        fsyncP99Us: DEFAULT_MEASUREMENTS.fsyncP99Us,
+        freeMb: DEFAULT_HOST_MEASUREMENTS.diskFreeMb,
+        fsyncP99Us: DEFAULT_HOST_MEASUREMENTS.fsyncP99Us,
       },
       ...(host.volumes === undefined
         ? {}

@@ -1,13 +1,13 @@
 import {
   type Action,
-  capabilityOf,
+  readCapabilityLevel,
   isStepKind,
   type Order,
   type OrderReport,
   type View,
 } from '@drover/protocol'
-import { effectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
-import { effectOnMember, isJoiningStart } from '../planner-harness/effects.ts'
+import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
+import { effectOnTargetHost, startsJoiningServer } from '../planner-harness/effects.ts'
 import type { ScriptedHost, ScriptedNodes } from './scripted-host.ts'
 
 /** Returns the name of the Node that a step acts on, or an empty string. */
@@ -22,7 +22,7 @@ const viewOf = (host: ScriptedHost): View =>
         online: { value: true, seenAt: 0 },
         labels: {},
         arch: 'amd64',
-        capability: capabilityOf(host.keys.facts),
+        capability: readCapabilityLevel(host.keys.facts),
         cluster: null,
         own: host.facts,
         seenAt: 0,
@@ -51,8 +51,8 @@ const updateOwnNode = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): 
  */
 const applyOrder = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
   const action = { kind: order.kind, host: host.id, params: order.params } as Action
-  const joins = isJoiningStart(action) && host.facts.etcd === 'none'
-  const { hosts } = effectOf(viewOf(host), action)
+  const joins = startsJoiningServer(action) && host.facts.etcd === 'none'
+  const { hosts } = predictedEffectOf(viewOf(host), action)
   host.facts = { ...host.facts, ...hosts?.[host.id], ...(joins ? { etcd: 'learner' } : {}) }
   updateTargetNode(action, nodeNameOf(order), nodes)
   updateOwnNode(host, order, nodes)
@@ -61,7 +61,7 @@ const applyOrder = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): voi
 const updateTargetNode = (action: Action, name: string, nodes: ScriptedNodes): void => {
   const target = nodes[name]
   if (target === undefined) return
-  const { etcd, node, given } = effectOnMember(action)
+  const { etcd, node, given } = effectOnTargetHost(action)
   if (etcd === 'voter') target.votes = true
   if (given !== undefined) target.given = [...given]
   if (node === 'absent') Reflect.deleteProperty(nodes, name)

@@ -1,5 +1,5 @@
-import type { NodeState } from '@drover/protocol/wire'
-import { generateSealPair } from '@drover/protocol/node'
+import type { HostAdmissionState } from '@drover/protocol/wire'
+import { generateEncryptionKeyPair } from '@drover/protocol/node'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { DEFAULT_HELLO_FACTS } from '../wire/identity.ts'
 
@@ -13,7 +13,7 @@ export type StubHub = Hub & {
   readonly closed: Map<string, number[]>
   readonly connect: (
     nodeId: string,
-    more?: { readonly state?: NodeState; readonly bootId?: string; readonly maxEpochSeen?: number },
+    more?: { readonly state?: HostAdmissionState; readonly bootId?: string; readonly maxEpochSeen?: number },
   ) => HubSession
   readonly disconnect: (nodeId: string) => HubSession | null
 }
@@ -42,7 +42,7 @@ export const createStubHub = (now: () => number): StubHub => {
         nodeId,
         state,
         address: '127.0.0.1',
-        sealPub: generateSealPair().publicKey,
+        sealPub: generateEncryptionKeyPair().publicKey,
         hello: {
           ...DEFAULT_HELLO_FACTS,
           bootId,

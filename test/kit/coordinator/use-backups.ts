@@ -3,11 +3,11 @@ import type { Overview, ClusterOverview, Order, Message, Snapshot } from '@drove
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { deriveBackupKey } from '../../../packages/coordinator/src/backups/backup-keys.ts'
 import { finalizeBackupUpload } from '../../../packages/coordinator/src/backups/finalize-upload.ts'
-import { createEntryReader } from '../../../packages/coordinator/src/overview/read-entries.ts'
+import { createOverviewEntryReader } from '../../../packages/coordinator/src/overview/read-entries.ts'
 import { callApi, type TestResponse } from './call-api.ts'
-import { sealBackup } from './backup-order.ts'
-import { tickSite } from './drive.ts'
-import { type ScriptedHost, SNAPSHOT_BYTES } from './scripted-host.ts'
+import { encryptBackupFile } from './backup-order.ts'
+import { advanceOneSecond } from './drive.ts'
+import { type ScriptedHost, FAKE_SNAPSHOT_CONTENT } from './scripted-host.ts'
 import type { SiteFixture } from './use-site.ts'
 
 /** Test helpers that create dated snapshots on scripted servers and upload them as backups. */
@@ -39,16 +39,16 @@ export const useBackups = (fixture: SiteFixture): BackupFixture => {
     if (order.kind !== 'snapshot.copy' || host.script(order) !== null) return
     const { context } = fixture.coordinator
     const { snapshot } = order.params as { snapshot: Snapshot }
-    const sealed = sealBackup(
+    const sealed = encryptBackupFile(
       createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
-      SNAPSHOT_BYTES,
+      FAKE_SNAPSHOT_CONTENT,
     )
     await context.backups.append(snapshot, 0, Readable.from([sealed]))
     await finalizeBackupUpload(context, snapshot, host.id)
   }
   const overview = async (): Promise<Overview> => {
     const { context } = fixture.coordinator
-    const { clusters, hosts } = await createEntryReader(context)()
+    const { clusters, hosts } = await createOverviewEntryReader(context)()
     const { startedAt, version } = context
     return { seq: 0, at: context.now(), startedAt, version, clusters: [...clusters], hosts: [...hosts] }
   }
@@ -72,7 +72,7 @@ export const useBackups = (fixture: SiteFixture): BackupFixture => {
     advanceSeconds: async (seconds) => {
       for (let second = 0; second < seconds; second += 1) {
         const before = fixture.site.hosts.map(({ ledger }) => ledger.length)
-        await tickSite(fixture.coordinator, fixture.site)
+        await advanceOneSecond(fixture.coordinator, fixture.site)
         for (const [index, host] of fixture.site.hosts.entries())
           for (const order of host.ledger.slice(before[index])) await upload(host, order)
       }

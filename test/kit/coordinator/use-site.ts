@@ -1,12 +1,18 @@
 import { afterEach, beforeEach, expect } from 'vitest'
 import { callApi, type TestResponse } from './call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
-import { driveUntil, enrolSite, runStateOf, type ScriptedSite, SMALL_SPEC } from './drive.ts'
+import {
+  advanceSecondsUntil,
+  enrolServerAndWorker,
+  runStateOf,
+  type ScriptedFleet,
+  SMALL_SPEC,
+} from './drive.ts'
 
 /** A test coordinator with scripted hosts, and shortcuts for common operator actions. */
 export type SiteFixture = {
   coordinator: TestCoordinator
-  site: ScriptedSite
+  site: ScriptedFleet
   admin: string
   readonly forecast: (spec?: string, cluster?: string) => Promise<TestResponse>
   readonly approve: (plan: TestResponse) => Promise<TestResponse>
@@ -23,7 +29,7 @@ export type SiteFixture = {
  * `enrol` adds the hosts.
  */
 export const useSite = (
-  enrol: (coordinator: TestCoordinator) => Promise<ScriptedSite> = enrolSite,
+  enrol: (coordinator: TestCoordinator) => Promise<ScriptedFleet> = enrolServerAndWorker,
 ): SiteFixture => {
   const fixture = {
     forecast: (spec = SMALL_SPEC, cluster = 'home') =>
@@ -42,7 +48,7 @@ export const useSite = (
       return String(run.json['id'])
     },
     until: (state) =>
-      driveUntil(fixture.coordinator, fixture.site, {
+      advanceSecondsUntil(fixture.coordinator, fixture.site, {
         until: () => runStateOf(fixture.coordinator) === state,
       }),
     ledger: () =>

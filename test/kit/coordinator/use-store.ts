@@ -5,7 +5,7 @@ import { afterEach, beforeEach } from 'vitest'
 import { type OpenedDatabase, openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 
 /** A fresh database in its own directory. `reopen` simulates a coordinator restart. */
-export type StoreFixture = {
+export type TestDatabaseFixture = {
   folder: string
   file: string
   opened: OpenedDatabase
@@ -13,13 +13,13 @@ export type StoreFixture = {
 }
 
 /** Opens a database before each test of the calling file and removes it afterwards. */
-export const useStore = (): StoreFixture => {
+export const useTestDatabase = (): TestDatabaseFixture => {
   const fixture = {
     reopen: async () => {
       await fixture.opened.close()
       fixture.opened = await openSqlite(fixture.file, { now: 2 })
     },
-  } as StoreFixture
+  } as TestDatabaseFixture
   beforeEach(async () => {
     fixture.folder = mkdtempSync(join(tmpdir(), 'drover-store-'))
     fixture.file = join(fixture.folder, 'drover.db')

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   memberChangeResponse,
   type GatewayResponse,
-  type GatewayState,
+  type GatewayMemberState,
   handleGatewayRequest,
   healthResponse,
 } from './gateway.ts'
@@ -17,7 +17,7 @@ const first: EtcdMember = {
   learner: false,
 }
 const second: EtcdMember = { id: '2', name: '', ip: '192.168.20.22', learner: true }
-const STATE: GatewayState = {
+const STATE: GatewayMemberState = {
   id: first.id,
   members: [first, second],
   leader: first.id,
@@ -25,7 +25,7 @@ const STATE: GatewayState = {
 }
 
 /** Uses the agent's real etcd client, which checks that the client and the model are compatible. */
-const clientFor = (member: GatewayState) =>
+const clientFor = (member: GatewayMemberState) =>
   createEtcdReader(async ({ url, body = '' }: LoopbackRequest): Promise<GatewayResponse> => {
     const { protocol, pathname } = new URL(url)
     return protocol === 'http:'
@@ -51,7 +51,7 @@ describe('simulated etcd gateway', () => {
   })
 
   it('the etcd model limits the reads that learners, leaderless members and removed members answer', async () => {
-    const readAll = async (member: GatewayState): Promise<readonly unknown[]> => {
+    const readAll = async (member: GatewayMemberState): Promise<readonly unknown[]> => {
       const etcd = clientFor(member)
       return [
         (await etcd.status())?.leader ?? null,

@@ -6,7 +6,7 @@ import { type EtcdRefusal, ETCD_REFUSALS } from './refusals.ts'
 export type GatewayResponse = { readonly status: number; readonly body: string } | null
 
 /** The state of the etcd member that handles a request. */
-export type GatewayState = {
+export type GatewayMemberState = {
   /** The member's own ID. */
   readonly id: string
   readonly members: readonly EtcdMember[]
@@ -36,7 +36,7 @@ const toGatewayMember = ({ id, name, ip, learner }: EtcdMember): object => ({
 export const memberChangeResponse = (outcome: EtcdRefusal | readonly EtcdMember[]): GatewayResponse =>
   'message' in outcome ? refused(outcome) : ok({ members: outcome.map(toGatewayMember) })
 
-const statusResponse = ({ leader, keys }: GatewayState, { id, learner }: EtcdMember): GatewayResponse =>
+const statusResponse = ({ leader, keys }: GatewayMemberState, { id, learner }: EtcdMember): GatewayResponse =>
   ok({
     header: { member_id: id, revision: String(keys.length) },
     raftIndex: '7',
@@ -46,7 +46,7 @@ const statusResponse = ({ leader, keys }: GatewayState, { id, learner }: EtcdMem
 
 /** Without a leader, a member only serves serializable reads. */
 const rangeResponse = (
-  { leader, keys }: GatewayState,
+  { leader, keys }: GatewayMemberState,
   range: RangeRequest,
   learner: boolean,
 ): GatewayResponse => {
@@ -59,7 +59,11 @@ const rangeResponse = (
  * Simulates a member's gRPC gateway on port 2382. A learner refuses most requests, and a removed member
  * doesn't respond.
  */
-export const handleGatewayRequest = (member: GatewayState, path: string, body: string): GatewayResponse => {
+export const handleGatewayRequest = (
+  member: GatewayMemberState,
+  path: string,
+  body: string,
+): GatewayResponse => {
   const own = member.members.find(({ id }) => id === member.id)
   if (own === undefined) return null
   if (path === '/v3/maintenance/status') return statusResponse(member, own)

@@ -3,11 +3,11 @@ import {
   checkAddLearner,
   checkPromoteLearner,
   checkRemoveMember,
-  type LeaderViewMember,
+  type MemberSeenByLeader,
 } from './membership-changes.ts'
 import { ETCD_REFUSALS } from './refusals.ts'
 
-const voter = (id: string, more: Partial<LeaderViewMember> = {}): LeaderViewMember => ({
+const voter = (id: string, more: Partial<MemberSeenByLeader> = {}): MemberSeenByLeader => ({
   id,
   name: `n${id}-00000000`,
   learner: false,
@@ -15,7 +15,7 @@ const voter = (id: string, more: Partial<LeaderViewMember> = {}): LeaderViewMemb
   connectedMs: Infinity,
   ...more,
 })
-const learner = (id: string, more: Partial<LeaderViewMember> = {}): LeaderViewMember =>
+const learner = (id: string, more: Partial<MemberSeenByLeader> = {}): MemberSeenByLeader =>
   voter(id, { learner: true, ...more })
 const DISCONNECTED = { connectedMs: null }
 const JUST_RECONNECTED = { connectedMs: 4_999 }

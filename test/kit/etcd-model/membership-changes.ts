@@ -2,7 +2,7 @@ import { type EtcdMember, quorumOf, votersOf } from './member.ts'
 import { type EtcdRefusal, ETCD_REFUSALS } from './refusals.ts'
 
 /** A member as the etcd leader sees it when it evaluates a membership change. */
-export type LeaderViewMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
+export type MemberSeenByLeader = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
   /** True if a learner has caught up with the leader. */
   readonly synced: boolean
   /**
@@ -15,19 +15,22 @@ export type LeaderViewMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
 /** A member counts as healthy once it has been connected for this long. */
 const HEALTHY_AFTER_MS = 5_000
 
-const isHealthy = ({ connectedMs }: LeaderViewMember): boolean =>
+const isHealthy = ({ connectedMs }: MemberSeenByLeader): boolean =>
   connectedMs !== null && connectedMs >= HEALTHY_AFTER_MS
 
-const isStarted = ({ name }: LeaderViewMember): boolean => name !== ''
+const isStarted = ({ name }: MemberSeenByLeader): boolean => name !== ''
 
 /** Returns why etcd would refuse a new learner (an unhealthy voter or an existing learner), or null. */
-export const checkAddLearner = (members: readonly LeaderViewMember[]): EtcdRefusal | null => {
+export const checkAddLearner = (members: readonly MemberSeenByLeader[]): EtcdRefusal | null => {
   if (!votersOf(members).every(isHealthy)) return ETCD_REFUSALS.unhealthy
   return members.some(({ learner }) => learner) ? ETCD_REFUSALS.tooManyLearners : null
 }
 
 /** Returns why etcd would refuse to promote a member, or null. */
-export const checkPromoteLearner = (members: readonly LeaderViewMember[], id: string): EtcdRefusal | null => {
+export const checkPromoteLearner = (
+  members: readonly MemberSeenByLeader[],
+  id: string,
+): EtcdRefusal | null => {
   const member = members.find((one) => one.id === id)
   if (member === undefined) return ETCD_REFUSALS.noMember
   if (!member.learner) return ETCD_REFUSALS.isVoter
@@ -42,7 +45,7 @@ export const checkPromoteLearner = (members: readonly LeaderViewMember[], id: st
  * Returns why etcd would refuse to remove a member, or null. Removing a disconnected member skips the health
  * check, because it doesn't contribute to quorum.
  */
-export const checkRemoveMember = (members: readonly LeaderViewMember[], id: string): EtcdRefusal | null => {
+export const checkRemoveMember = (members: readonly MemberSeenByLeader[], id: string): EtcdRefusal | null => {
   const member = members.find((one) => one.id === id)
   if (member === undefined) return ETCD_REFUSALS.noMember
   if (member.learner) return null

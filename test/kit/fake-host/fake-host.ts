@@ -236,7 +236,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
 }
 
 /** Makes k3s log this line and fail to start from now on. Pass null to let it start again. */
-export const setStartFault = (root: string, line: string | null): void =>
+export const setK3sStartFailure = (root: string, line: string | null): void =>
   updateHostState(root, (state) => {
     state.startFault = line
   })
@@ -261,7 +261,7 @@ export const flushNftRuleset = (root: string): void =>
   })
 
 /** Returns the ordered record of what the simulated k3s has done on the host. */
-export const k3sLedgerOf = (root: string): readonly string[] => readHostState(root).ledger
+export const readK3sEventLog = (root: string): readonly string[] => readHostState(root).ledger
 
 /** Simulates a power cut and reboot. Enabled units start again, with new invocation IDs. */
 export const powerCycle = (root: string): void => {
@@ -285,5 +285,5 @@ export const powerCycle = (root: string): void => {
 }
 
 /** Returns file content that the fake host treats as a k3s binary of this version. */
-export const fakeBinary = (version: string): Uint8Array =>
+export const fakeK3sBinary = (version: string): Uint8Array =>
   new TextEncoder().encode(`k3s ${version}\n${K3S_LAYOUT.binary}\n`)

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import type { HostProcess } from '@drover/agent'
 import type { Json } from '@drover/protocol'
-import { createUnit, type ModelUnit } from '../host-model/systemd.ts'
+import { createUnit, type FakeSystemdUnit } from '../host-model/systemd.ts'
 import type { SimEtcd } from './sim-etcd.ts'
-import type { SimTable } from './sim-nft.ts'
+import type { SimNftTable } from './sim-nft.ts'
 
 /** `exited` is true once the command of a oneshot unit has exited successfully. */
-export type SimUnit = ModelUnit & { exited?: boolean }
+export type SimUnit = FakeSystemdUnit & { exited?: boolean }
 
 /**
  * All state of a fake host other than its files. It is stored next to the host's directory, so it survives a
@@ -29,7 +29,7 @@ export type FakeHostState = {
   startFault: string | null
   /** While set, `k3s server --cluster-reset` fails with this error. */
   resetFault: string | null
-  nft: SimTable | null
+  nft: SimNftTable | null
   /** The chains of other software, as `nft -j list chains` returns them. */
   foreignChains: Json[]
   /** The output of `ss`, keyed by its first argument. */

@@ -5,11 +5,11 @@ import type { LoopbackResponse, LoopbackRequest, EtcdSnapshotRequest } from '@dr
 import {
   checkPromoteLearner,
   checkRemoveMember,
-  type LeaderViewMember,
+  type MemberSeenByLeader,
 } from '../etcd-model/membership-changes.ts'
 import {
   memberChangeResponse,
-  type GatewayState,
+  type GatewayMemberState,
   handleGatewayRequest,
   healthResponse,
 } from '../etcd-model/gateway.ts'
@@ -95,7 +95,7 @@ export const handleSimEtcdRequest = (root: string, request: LoopbackRequest): Lo
 }
 
 /** An unhealthy member still knows its leader, but its linearizable reads time out. */
-const gatewayStateOf = ({ id, members, keys, healthy }: SimEtcd, path: string): GatewayState => ({
+const gatewayStateOf = ({ id, members, keys, healthy }: SimEtcd, path: string): GatewayMemberState => ({
   id,
   members,
   keys,
@@ -113,7 +113,7 @@ export const saveSimEtcdSnapshot = (root: string, { to, onBytes }: EtcdSnapshotR
   return copy.length
 }
 
-const leaderViewOf = ({ members, coming }: SimEtcd): readonly LeaderViewMember[] =>
+const leaderViewOf = ({ members, coming }: SimEtcd): readonly MemberSeenByLeader[] =>
   members.map((member) => ({
     ...member,
     synced: coming?.id !== member.id || coming.refusals <= 0,
@@ -123,7 +123,7 @@ const leaderViewOf = ({ members, coming }: SimEtcd): readonly LeaderViewMember[]
 /** A membership change and its precondition check. */
 type Change = {
   readonly kind: 'promote' | 'remove'
-  readonly check: (members: readonly LeaderViewMember[], id: string) => EtcdRefusal | null
+  readonly check: (members: readonly MemberSeenByLeader[], id: string) => EtcdRefusal | null
   readonly make: (etcd: SimEtcd) => void
 }
 

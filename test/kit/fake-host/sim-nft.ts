@@ -3,7 +3,7 @@ import type { Json } from '@drover/protocol'
 import type { FakeHostState } from './host-state.ts'
 
 /** Drover's nftables table in the simulated kernel. No other table is simulated. */
-export type SimTable = {
+export type SimNftTable = {
   chains: Record<string, Json>
   sets: Record<string, { readonly set: Json; elem: Json[] }>
   rules: { readonly chain: string; readonly expr: Json }[]
@@ -16,10 +16,10 @@ const fail = (why: string): never => {
   throw new Error(why)
 }
 const required = <T>(value: T | undefined): T => value ?? fail('No such file or directory')
-const isUsed = (table: SimTable, text: string): boolean =>
+const isUsed = (table: SimNftTable, text: string): boolean =>
   table.rules.some(({ expr }) => JSON.stringify(expr).includes(text))
 
-const addRule = (table: SimTable, rule: Named): void => {
+const addRule = (table: SimNftTable, rule: Named): void => {
   const { chain = '', expr = [] } = rule
   const text = JSON.stringify(expr)
   required(table.chains[chain])
@@ -28,20 +28,20 @@ const addRule = (table: SimTable, rule: Named): void => {
   table.rules.push({ chain, expr })
 }
 
-const addElements = (table: SimTable, { name, elem = [] }: Named): void => {
+const addElements = (table: SimNftTable, { name, elem = [] }: Named): void => {
   const target = required(table.sets[name])
   const known = new Set(target.elem.map((one) => JSON.stringify(one)))
   target.elem = [...target.elem, ...elem.filter((one) => !known.has(JSON.stringify(one)))]
 }
 
-const addTo = (table: SimTable, { chain, set, element, rule }: Objects): void => {
+const addTo = (table: SimNftTable, { chain, set, element, rule }: Objects): void => {
   if (chain !== undefined) table.chains[chain.name] ??= chain as Json
   if (set !== undefined) table.sets[set.name] ??= { set: set as Json, elem: [] }
   if (element !== undefined) addElements(table, element)
   if (rule !== undefined) addRule(table, rule)
 }
 
-const flushOf = (table: SimTable, { chain, set }: Objects): void => {
+const flushOf = (table: SimNftTable, { chain, set }: Objects): void => {
   if (chain !== undefined) {
     required(table.chains[chain.name])
     table.rules = table.rules.filter((rule) => rule.chain !== chain.name)
@@ -49,7 +49,7 @@ const flushOf = (table: SimTable, { chain, set }: Objects): void => {
   if (set !== undefined) required(table.sets[set.name]).elem = []
 }
 
-const deleteFrom = (table: SimTable, { chain, set, element }: Objects): void => {
+const deleteFrom = (table: SimNftTable, { chain, set, element }: Objects): void => {
   if (chain !== undefined) {
     required(table.chains[chain.name])
     if (isUsed(table, `"target":"${chain.name}"`) || table.rules.some((rule) => rule.chain === chain.name))
@@ -73,16 +73,16 @@ const deleteFrom = (table: SimTable, { chain, set, element }: Objects): void => 
 type Command = { readonly add?: Objects; readonly flush?: Objects; readonly delete?: Objects }
 
 const changeTable = (
-  table: SimTable,
+  table: SimNftTable,
   { add = {}, flush = {}, delete: deletions = {} }: Command,
-): SimTable => {
+): SimNftTable => {
   addTo(table, add)
   flushOf(table, flush)
   deleteFrom(table, deletions)
   return table
 }
 
-const step = (table: SimTable | null, command: Command): SimTable | null => {
+const step = (table: SimNftTable | null, command: Command): SimNftTable | null => {
   if (command.add?.table !== undefined) return table ?? { chains: {}, sets: {}, rules: [] }
   if (table === null) return fail('No such file or directory')
   return command.delete?.table === undefined ? changeTable(table, command) : null
@@ -96,7 +96,7 @@ export const loadSimNft = (root: string, state: FakeHostState, path: string): st
   if (!existsSync(`${root}${path}`)) return `Error: Could not open file "${path}"`
   const { nftables } = JSON.parse(readFileSync(`${root}${path}`, 'utf8')) as { nftables: Command[] }
   try {
-    state.nft = nftables.reduce<SimTable | null>(step, structuredClone(state.nft))
+    state.nft = nftables.reduce<SimNftTable | null>(step, structuredClone(state.nft))
     return ''
   } catch (error) {
     return `Error: Could not process rule: ${(error as Error).message}`

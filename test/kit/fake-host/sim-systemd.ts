@@ -5,7 +5,7 @@ import { isK3sUnit, K3S_UNITS, k3sLogLine } from '../host-model/k3s.ts'
 import {
   applyUnitVerb,
   noRestartDropInPath,
-  showModelUnit,
+  systemctlShow,
   unitFilePath,
   UNKNOWN_UNIT_STATE,
 } from '../host-model/systemd.ts'
@@ -61,7 +61,7 @@ export const pollSimUnit = (root: string, name: string): UnitState =>
     if (name.endsWith('.timer')) return timerState(name in state.timers)
     if (isClusterResetUnit(name)) return pollClusterResetUnit(root, state, name)
     const unit = ensureSimUnit(state, name)
-    const unitState = showModelUnit(unit, fileOf(root, name), subStateOf(unit))
+    const unitState = systemctlShow(unit, fileOf(root, name), subStateOf(unit))
     advanceUnit(root, state, name)
     return unitState
   })

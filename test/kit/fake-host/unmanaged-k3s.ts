@@ -48,7 +48,7 @@ export const makeK3sUnmanaged = (root: string): void => {
 }
 
 /** Writes the files that Drover 0.1.0 produced when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
-export const writeDamagedSettings = (root: string): void => {
+export const writeCorruptAdoptedConfig = (root: string): void => {
   mkdirSync(`${root}${K3S_LAYOUT.beforeDrover}`, { recursive: true })
   writeFileSync(`${root}${K3S_LAYOUT.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
   writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })

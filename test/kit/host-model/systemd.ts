@@ -2,7 +2,7 @@ import type { UnitState, UnitVerb } from '@drover/agent'
 import { DroverError } from '@drover/protocol'
 
 /** A unit in the modelled systemd. `read` is the content of its unit file when systemd last loaded it. */
-export type ModelUnit = {
+export type FakeSystemdUnit = {
   read: string | null
   active: 'inactive' | 'activating' | 'active' | 'failed'
   enabled: boolean
@@ -26,7 +26,7 @@ export const UNKNOWN_UNIT_STATE: UnitState = {
 export const POWERED_OFF_UNIT = { read: null, active: 'inactive', invocation: '', restarts: 0 } as const
 
 /** Creates a unit that has never been started. */
-export const createUnit = (): ModelUnit => ({ ...POWERED_OFF_UNIT, enabled: false, log: [] })
+export const createUnit = (): FakeSystemdUnit => ({ ...POWERED_OFF_UNIT, enabled: false, log: [] })
 
 export const unitFilePath = (name: string): string => `/etc/systemd/system/${name}.service`
 
@@ -34,10 +34,11 @@ export const unitFilePath = (name: string): string => `/etc/systemd/system/${nam
 export const noRestartDropInPath = (name: string): string =>
   `/run/systemd/system/${name}.service.d/90-drover-once.conf`
 
-export const isUnitOff = ({ active }: ModelUnit): boolean => active === 'inactive' || active === 'failed'
+export const isUnitOff = ({ active }: FakeSystemdUnit): boolean =>
+  active === 'inactive' || active === 'failed'
 
 /** Models `systemctl show`, which loads the unit file if systemd hasn't yet. `file` is its current content. */
-export const showModelUnit = (unit: ModelUnit, file: string | null, sub: string): UnitState => {
+export const systemctlShow = (unit: FakeSystemdUnit, file: string | null, sub: string): UnitState => {
   unit.read ??= file
   const { read, active, enabled, restarts, invocation } = unit
   return {
@@ -52,14 +53,14 @@ export const showModelUnit = (unit: ModelUnit, file: string | null, sub: string)
 }
 
 /** A unit's file, and how to start and stop its process. `stop` is also called if the unit is off. */
-export type UnitService = {
+export type UnitFileAndProcess = {
   readonly file: string | null
   readonly start: () => void
   readonly stop: () => void
 }
 
 /** Models a systemctl verb. Only `reset-failed` works on a unit without a unit file. */
-export const applyUnitVerb = (unit: ModelUnit, verb: UnitVerb, service: UnitService): void => {
+export const applyUnitVerb = (unit: FakeSystemdUnit, verb: UnitVerb, service: UnitFileAndProcess): void => {
   unit.read ??= service.file
   if (verb === 'reset-failed') return
   if (unit.read === null)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import * as z from 'zod'
-import { buildK3sStandIn } from './build.ts'
+import { buildFakeK3s } from './build.ts'
 
 const version = 'v1.36.2+k3s1'
 
@@ -31,18 +31,18 @@ describe('k3s stand-in binary', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'k3s-double-'))
     file = join(folder, 'k3s')
-    await buildK3sStandIn(file, { version, node: process.execPath })
+    await buildFakeK3s(file, { version, node: process.execPath })
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   it('the fake k3s binary is executable and builds reproducibly', async () => {
     expect(statSync(file).mode & 0o777).toBe(0o755)
-    const again = await buildK3sStandIn(join(folder, 'again'), { version, node: process.execPath })
+    const again = await buildFakeK3s(join(folder, 'again'), { version, node: process.execPath })
     expect(again).toEqual({
       path: join(folder, 'again'),
-      sha256: (await buildK3sStandIn(file, { version, node: process.execPath })).sha256,
+      sha256: (await buildFakeK3s(file, { version, node: process.execPath })).sha256,
     })
-    expect((await buildK3sStandIn(join(folder, 'other'), { version: 'v1.36.3+k3s1' })).sha256).not.toBe(
+    expect((await buildFakeK3s(join(folder, 'other'), { version: 'v1.36.3+k3s1' })).sha256).not.toBe(
       again.sha256,
     )
   })

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
 /** The k3s version that the fake k3s reports, and the Node.js binary that runs it. */
-export type StandInBuildOptions = {
+export type FakeK3sBuildOptions = {
   /** A k3s release such as `v1.36.2+k3s1`. */
   readonly version: string
   /** The absolute path of Node.js 24 on the host, for the shebang line. */
@@ -15,9 +15,9 @@ export type StandInBuildOptions = {
 export const LAB_NODE_BINARY = '/usr/lib/drover-lab/node'
 
 /** Bundles the fake k3s into one executable. The build is reproducible. */
-export async function buildK3sStandIn(
+export async function buildFakeK3s(
   outFile: string,
-  options: StandInBuildOptions,
+  options: FakeK3sBuildOptions,
 ): Promise<{ path: string; sha256: string }> {
   const here = fileURLToPath(new URL('.', import.meta.url))
   const result = await build({

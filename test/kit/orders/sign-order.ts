@@ -1,14 +1,14 @@
 import {
   type HostId,
   type Order,
-  sealContextOf,
+  orderSecretSealContext,
   STEPS,
   type StepKind,
   type TypedOrder,
 } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import {
-  generateSealPair,
+  generateEncryptionKeyPair,
   generateSigningPair,
   jsonBytes,
   type RawKeyPair,
@@ -36,7 +36,7 @@ export const newOrderKeys = (): OrderKeys => {
   const coordinator = signingKeyFromSeed(generateSigningPair().secret)
   const verify = toVerifyKey(coordinator.publicKey)
   if (verify === null) throw new Error('a fresh key is a good key')
-  return { coordinator, verify, seal: generateSealPair() }
+  return { coordinator, verify, seal: generateEncryptionKeyPair() }
 }
 
 /** Encrypts a step order's secrets for the host and signs the order, as the coordinator does. */
@@ -51,7 +51,7 @@ export const sealAndSign = async (
   const sealed: Record<string, string> = {}
   for (const name of definition?.secrets(order.params) ?? []) {
     sealed[name] = toBase64Url(
-      await sealSecret(utf8(secrets[name] ?? ''), sealContextOf(order, name), keys.seal.publicKey),
+      await sealSecret(utf8(secrets[name] ?? ''), orderSecretSealContext(order, name), keys.seal.publicKey),
     )
   }
   return signOrder(jsonBytes({ ...order, sealed }), keys.coordinator)

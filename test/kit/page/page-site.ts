@@ -8,7 +8,13 @@ import { writePageFiles } from '../../../scripts/package/page-files.ts'
 import { callApi, type TestResponse } from '../coordinator/call-api.ts'
 import { createTestClock } from '../coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
-import { connectSite, driveUntil, runStateOf, type ScriptedSite, SMALL_SPEC } from '../coordinator/drive.ts'
+import {
+  connectAllHosts,
+  advanceSecondsUntil,
+  runStateOf,
+  type ScriptedFleet,
+  SMALL_SPEC,
+} from '../coordinator/drive.ts'
 import {
   disconnectHost,
   enrolWithToken,
@@ -22,7 +28,7 @@ import { createSignInLink } from '../coordinator/sign-in.ts'
 import { waitForText } from './browser.ts'
 
 /** The spec of `home` with these servers, and node-4 and node-5 as agents. */
-export const pageSiteSpec = (...servers: readonly string[]): string =>
+export const webPageClusterSpec = (...servers: readonly string[]): string =>
   SMALL_SPEC.replace('{ select: { role: server } }', `{ names: [${servers.join(', ')}] }`)
     .replace('{ select: { role: worker } }', '{ names: [node-4, node-5] }')
     .replace(
@@ -31,7 +37,7 @@ export const pageSiteSpec = (...servers: readonly string[]): string =>
     )
 
 /** A local coordinator that serves the web page, with scripted hosts and a manually advanced clock. */
-export class PageSite {
+export class WebPageFixture {
   readonly hosts: ScriptedHost[] = []
   readonly nodes: ScriptedNodes = {}
   /** The errors that pages have thrown or logged. */
@@ -48,10 +54,10 @@ export class PageSite {
   }
 
   /** Starts a coordinator with no hosts and an admin named anna. */
-  static async open(now?: number): Promise<PageSite> {
+  static async open(now?: number): Promise<WebPageFixture> {
     const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
     await writePageFiles(assetsFolder)
-    const site = new PageSite(
+    const site = new WebPageFixture(
       await startTestCoordinator({ assetsFolder, clock: createTestClock(now) }),
       assetsFolder,
     )
@@ -65,17 +71,15 @@ export class PageSite {
     this.#port = (this.coordinator.app.server.address() as AddressInfo).port
   }
 
-  /**
-   * Returns a snapshot's metadata as it was first reported, so its timestamp stays the same in later reports.
-   */
+  /** Returns a snapshot's metadata as it was first reported, so its timestamp stays the same in later reports. */
   #stamp(snapshot: SnapshotFact): SnapshotFact {
     const first = this.#snapshots.get(snapshot.name) ?? { ...snapshot, at: this.coordinator.clock.now() }
     this.#snapshots.set(snapshot.name, first)
     return first
   }
 
-  get #site(): ScriptedSite {
-    return { hosts: this.hosts as unknown as ScriptedSite['hosts'], nodes: this.nodes }
+  get #site(): ScriptedFleet {
+    return { hosts: this.hosts as unknown as ScriptedFleet['hosts'], nodes: this.nodes }
   }
 
   get url(): string {
@@ -119,7 +123,7 @@ export class PageSite {
 
   /** Advances time until the plan execution (run) of cluster `home` is in this state. */
   until(state = 'done'): Promise<void> {
-    return driveUntil(this.coordinator, this.#site, {
+    return advanceSecondsUntil(this.coordinator, this.#site, {
       until: () => runStateOf(this.coordinator) === state,
       maxSeconds: 200,
     })
@@ -146,7 +150,7 @@ export class PageSite {
   async start(): Promise<void> {
     const { root, clock } = this.coordinator
     this.coordinator = await startTestCoordinator({ root, clock, assetsFolder: this.#assets })
-    await connectSite(this.coordinator, this.#site)
+    await connectAllHosts(this.coordinator, this.#site)
     await this.#listen()
   }
 

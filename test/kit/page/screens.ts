@@ -1,14 +1,14 @@
 import { ROUTES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { tabToAndPress, waitForText } from './browser.ts'
-import { type PageSite, pageSiteSpec } from './page-site.ts'
+import { type WebPageFixture, webPageClusterSpec } from './page-site.ts'
 
 /**
  * Visits each screen of the web page while taking a cluster through its lifecycle, and calls `onScreen` once
  * each has rendered.
  */
 export const visitScreens = async (
-  site: PageSite,
+  site: WebPageFixture,
   page: Page,
   onScreen: (name: string) => Promise<void>,
 ): Promise<void> => {
@@ -28,9 +28,9 @@ export const visitScreens = async (
   await visit('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)
   await site.enrol(6)
   await visit('new', '/new', /Adopt/)
-  await (await site.plan(pageSiteSpec('node-1'))).approve()
+  await (await site.plan(webPageClusterSpec('node-1'))).approve()
   await site.until()
-  const grown = await site.plan(pageSiteSpec('node-1', 'node-2', 'node-3'))
+  const grown = await site.plan(webPageClusterSpec('node-1', 'node-2', 'node-3'))
   await visit('plan', grown.path, /Approve \d+ steps/)
   await grown.approve()
   for (let round = 0; round < 11; round += 1) await site.advanceSeconds(14 + (round % 3) * 5)

@@ -1,7 +1,7 @@
 import { executeDueOrders } from './execute-orders.ts'
 import { startCatchUpRun } from './catch-up.ts'
-import { closeObservedOrders, reportHostFacts } from './observe.ts'
-import { runRound } from './round.ts'
+import { dropConfirmedOrders, reportHostFacts } from './observe.ts'
+import { reconcileHarnessCluster } from './round.ts'
 import { assignVirtualIp } from './assign-vip.ts'
 import type { PlannerHarness } from './harness.ts'
 
@@ -17,9 +17,9 @@ export const advanceHarness = (harness: PlannerHarness, ms: number, runFullTime 
     executeDueOrders(harness)
     assignVirtualIp(harness)
     reportHostFacts(harness)
-    closeObservedOrders(harness)
+    dropConfirmedOrders(harness)
     const busy = [...harness.clusters.values()]
-      .map((cluster) => runRound(harness, cluster) || startCatchUpRun(harness, cluster))
+      .map((cluster) => reconcileHarnessCluster(harness, cluster) || startCatchUpRun(harness, cluster))
       .some(Boolean)
     if ((!busy && !runFullTime) || harness.now >= end) return
     harness.now += TICK_MS

@@ -4,7 +4,7 @@ import type { Action, HostFacts } from '@drover/protocol'
  * True if the step starts a server that joins an existing etcd cluster. Unless the server is a member
  * already, it becomes a learner.
  */
-export const isJoiningStart = (action: Action): boolean =>
+export const startsJoiningServer = (action: Action): boolean =>
   action.kind === 'k3s.start' &&
   action.params.role === 'server' &&
   !action.params.initialises &&
@@ -14,7 +14,7 @@ export const isJoiningStart = (action: Action): boolean =>
  * Returns how a step changes the state of the host whose Node or etcd member it targets. That usually isn't
  * the host that runs the step.
  */
-export const effectOnMember = (action: Action): Partial<HostFacts> => {
+export const effectOnTargetHost = (action: Action): Partial<HostFacts> => {
   if (action.kind === 'node.drain') return { node: 'cordoned', drained: action.params.returns === true }
   if (action.kind === 'node.uncordon') return { node: 'ready', drained: false }
   if (action.kind === 'node.label') return { given: action.params.given }

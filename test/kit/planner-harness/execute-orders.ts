@@ -1,6 +1,6 @@
 import { type ErrorCode, createMessage, type StepKind, type View } from '@drover/protocol'
 import { needsApproval } from '../../../packages/coordinator/src/core/planner/requests.ts'
-import { effectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
+import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
 import {
   addJoiningLearners,
   canOrderFinish,
@@ -47,7 +47,7 @@ const succeed = (
 ): void => {
   const { order, host } = of
   const view: View = clusterViewOf(harness, cluster)
-  const patch = effectOf(view, order)
+  const patch = predictedEffectOf(view, order)
   host.facts = { ...host.facts, ...patch.hosts?.[host.id] }
   applyMemberChange(harness, order)
   dropMembersOnRestore(harness, order, host)

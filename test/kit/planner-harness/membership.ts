@@ -1,11 +1,11 @@
-import type { ActionOf, HostId } from '@drover/protocol'
+import type { ActionOfKind, HostId } from '@drover/protocol'
 import {
   checkAddLearner,
   checkPromoteLearner,
   checkRemoveMember,
-  type LeaderViewMember,
+  type MemberSeenByLeader,
 } from '../etcd-model/membership-changes.ts'
-import { effectOnMember, isJoiningStart } from './effects.ts'
+import { effectOnTargetHost, startsJoiningServer } from './effects.ts'
 import {
   type PlannerHarness,
   logEvent,
@@ -18,15 +18,17 @@ export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost |
   [...harness.hosts.values()].find((host) => host.id === id)
 
 /** Returns the step if it starts a server that joins etcd for the first time, and null otherwise. */
-const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOf<'k3s.start'> | null =>
-  order.kind === 'k3s.start' && isJoiningStart(order) && host.facts.k3s?.wasActive !== true ? order : null
+const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOfKind<'k3s.start'> | null =>
+  order.kind === 'k3s.start' && startsJoiningServer(order) && host.facts.k3s?.wasActive !== true
+    ? order
+    : null
 
 /** Returns the host whose etcd member or Node a step targets. The step itself runs on another host. */
 const memberOf = (harness: PlannerHarness, { params }: HarnessOrder): HarnessHost | undefined =>
   'member' in params ? findHostById(harness, params.member) : undefined
 
 /** Lists a cluster's etcd members as the leader sees them. Offline hosts count as disconnected. */
-const leaderViewOf = (harness: PlannerHarness, cluster: string | null): readonly LeaderViewMember[] =>
+const leaderViewOf = (harness: PlannerHarness, cluster: string | null): readonly MemberSeenByLeader[] =>
   [...harness.hosts.values()]
     .filter((host) => host.cluster === cluster && host.facts.listed !== 'none')
     .map(({ id, name, online, facts }) => ({
@@ -72,7 +74,7 @@ export const canOrderFinish = (harness: PlannerHarness, order: HarnessOrder, hos
 
 export const applyMemberChange = (harness: PlannerHarness, order: HarnessOrder): void => {
   const member = memberOf(harness, order)
-  if (member !== undefined) member.facts = { ...member.facts, ...effectOnMember(order) }
+  if (member !== undefined) member.facts = { ...member.facts, ...effectOnTargetHost(order) }
 }
 
 /** A restored cluster starts with a single member, so all other members are dropped from the list. */

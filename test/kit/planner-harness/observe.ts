@@ -5,7 +5,7 @@ import {
   NO_FIREWALL,
   type PlannerInput,
   type ResolvedConfig,
-  splitFacts,
+  splitFactsBySource,
   type View,
 } from '@drover/protocol'
 import { approvedRequests } from '../../../packages/coordinator/src/core/planner/requests.ts'
@@ -28,9 +28,9 @@ const viewOf = (host: HarnessHost, reported: HostView['heard']): HostView => ({
   cluster: host.cluster,
   ...(host.state === undefined ? {} : { state: host.state }),
   measured: { value: host.measured, seenAt: host.seenAt },
-  own: splitFacts(host.seen).own as HostView['own'],
+  own: splitFactsBySource(host.seen).own as HostView['own'],
   seenAt: host.seenAt,
-  heard: peerReportsOf({ ...splitFacts(host.seen).heard, ...reported }),
+  heard: peerReportsOf({ ...splitFactsBySource(host.seen).heard, ...reported }),
 })
 
 const reported = ({ facts, unread }: HarnessHost): HostFacts => {
@@ -65,7 +65,7 @@ export const reportHostFacts = (harness: PlannerHarness): void => {
  * Removes a finished step from the in-flight list once its host has reported its state at or after the step's
  * end.
  */
-export const closeObservedOrders = (harness: PlannerHarness): void => {
+export const dropConfirmedOrders = (harness: PlannerHarness): void => {
   for (const cluster of harness.clusters.values()) {
     cluster.open = cluster.open.filter(({ host: id, endedAt }) => {
       const host = [...harness.hosts.values()].find((one) => one.id === id)

@@ -48,7 +48,7 @@ const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: R
 }
 
 /** Runs the real reconciler once for a cluster. Returns true while work remains. */
-export const runRound = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
+export const reconcileHarnessCluster = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
   if (cluster.settled === null) return false
   const before = cluster.run
   const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}

@@ -7,14 +7,14 @@ import type { FleetState } from '../../../packages/coordinator/src/state/fleet-s
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 
 /**
  * Releases the cluster, which leaves its k3s running without Drover. If it is already released, adopts it
  * again.
  */
 export const releaseAndAdopt = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {

@@ -9,7 +9,7 @@ import type { SimMachine, Simulation } from './simulation.ts'
  * An injected crash that kills the process or cuts the power after `left` more crash points. There is one
  * before and one after each journal append.
  */
-export type CrashTrap = { left: number; readonly what: 'process' | 'power' }
+export type InjectedCrash = { left: number; readonly what: 'process' | 'power' }
 
 /**
  * A simulated Drover agent that runs the real executor and step runner on real journal files. Its in-memory
@@ -30,15 +30,15 @@ export type SimAgent = {
   readonly onOrder: (text: string) => void
   /** A function to kill the child process of each running attempt. */
   readonly children: Map<string, () => void>
-  resident: SimResident | null
-  trap: CrashTrap | null
+  resident: SimAgentProcess | null
+  trap: InjectedCrash | null
 }
 
 /**
  * The in-memory state of a Drover agent's main process. `lastReport` has the host state that was last sent
  * and the timer for the next poll.
  */
-export type SimResident = {
+export type SimAgentProcess = {
   readonly work: SimTask
   readonly executor: Executor
   readonly outbox: ReportOutbox
@@ -58,7 +58,7 @@ export type SimResident = {
  */
 export const sendToCoordinator = (
   agent: SimAgent,
-  resident: SimResident,
+  resident: SimAgentProcess,
   { frame, ack }: { readonly frame: SimFrame; readonly ack: boolean },
 ): Promise<void> => {
   const { link } = resident

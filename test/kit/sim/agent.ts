@@ -1,20 +1,20 @@
 import { appendFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import {
-  type AppendHook,
+  type JournalAppendHook,
   type AttemptId,
   createExecutor,
   createReportOutbox,
   encodeRecord,
   type Executor,
   type JournalRecord,
-  journalName,
+  journalFileName,
   isFinalReport,
   runJournaledOrder,
 } from '@drover/agent'
 import type { ToAgentBody, OrderReport } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import { scriptedInventoryOf } from '../coordinator/scripted-host.ts'
-import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
+import { type SimAgentProcess, type SimAgent, sendToCoordinator } from './agent-state.ts'
 import { detectExistingK3s } from './detect-existing-k3s.ts'
 import { createSimHost } from './host.ts'
 import { startHeartbeat, type SimFrame, hangUp, type SimLink, createLinkEndpoint } from './link.ts'
@@ -26,10 +26,10 @@ import { randomBetween, COORDINATOR_NAME, canSend } from './simulation.ts'
 class Killed extends Error {}
 
 const RESTART_DELAY_MS = { min: 500, max: 3_000 } as const
-const keyOf = ({ order, attempt }: AttemptId): string => journalName({ order, attempt })
+const keyOf = ({ order, attempt }: AttemptId): string => journalFileName({ order, attempt })
 
 /** Kills the Drover agent's main process but not its step processes. systemd restarts it. */
-export const killResident = (agent: SimAgent): void => {
+export const killAgentMainProcess = (agent: SimAgent): void => {
   endResident(agent, true)
   startSoon(agent)
 }
@@ -47,12 +47,12 @@ const startSoon = (agent: SimAgent): void => {
   const { state: sim, machine } = agent
   const { boots } = machine
   sim.timeline.after(randomBetween(sim, RESTART_DELAY_MS.min, RESTART_DELAY_MS.max), () => {
-    if (machine.isOn && machine.boots === boots && agent.resident === null) startSimResident(agent)
+    if (machine.isOn && machine.boots === boots && agent.resident === null) startSimAgentProcess(agent)
   })
 }
 
 /** Kills all step processes. The Drover agent's main process restarts them. */
-export const killChildren = (agent: SimAgent): void => {
+export const killStepProcesses = (agent: SimAgent): void => {
   for (const end of agent.children.values()) end()
 }
 
@@ -67,7 +67,7 @@ export const powerOffHost = (
     `${machine.name}: ${isOrderly ? 'reboots' : 'loses its power'} for ${String(Math.round(forMs / 1000))} s`,
   )
   endResident(agent, isOrderly)
-  killChildren(agent)
+  killStepProcesses(agent)
   cutPower(sim, machine)
   for (const name of readdirSync(agent.dir)) if (name.includes('.said')) rmSync(`${agent.dir}/${name}`)
   sim.timeline.after(forMs, () => {
@@ -88,7 +88,7 @@ export const loseHostPermanently = (agent: SimAgent): void => {
 const writeTornRecord = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
   const bytes = encodeRecord(record)
   appendFileSync(
-    `${agent.dir}/${journalName(id)}`,
+    `${agent.dir}/${journalFileName(id)}`,
     bytes.subarray(0, Math.floor(agent.state.random() * bytes.length)),
   )
 }
@@ -101,7 +101,7 @@ const hookOf =
   (
     agent: SimAgent,
     of: { readonly work: SimTask; readonly die: () => void; readonly id?: AttemptId },
-  ): AppendHook =>
+  ): JournalAppendHook =>
   (when, record) => {
     if (of.work.dead) throw new Killed('killed')
     const { trap, state: sim, machine } = agent
@@ -165,7 +165,7 @@ const executorOf = (agent: SimAgent, work: SimTask): Executor => {
     onWarning: (text) => work.dead || sim.note(`${machine.name}: ${text}`),
     pollIntervalMs: 1_000,
     pause: (ms) => sim.timeline.pause(work, ms),
-    hook: hookOf(agent, { work, die: () => killResident(agent) }),
+    hook: hookOf(agent, { work, die: () => killAgentMainProcess(agent) }),
   })
 }
 
@@ -180,7 +180,7 @@ const onOrderReport = (agent: SimAgent, work: SimTask, report: OrderReport): voi
  * Starts the Drover agent's main process, which resumes the steps in its journal and connects to the
  * coordinator.
  */
-export const startSimResident = (agent: SimAgent): void => {
+export const startSimAgentProcess = (agent: SimAgent): void => {
   const { state: sim } = agent
   mkdirSync(agent.dir, { recursive: true })
   const work = sim.timeline.begin(false)
@@ -195,7 +195,7 @@ export const startSimResident = (agent: SimAgent): void => {
         ? Promise.reject(new Error('not connected'))
         : sendToCoordinator(agent, agent.resident, { frame: { t: 'report', body }, ack }),
   })
-  const resident: SimResident = {
+  const resident: SimAgentProcess = {
     work,
     executor,
     outbox,
@@ -214,7 +214,7 @@ export const startSimResident = (agent: SimAgent): void => {
   dialSoon(agent, resident, 100)
 }
 
-const dialSoon = (agent: SimAgent, resident: SimResident, ms: number): void => {
+const dialSoon = (agent: SimAgent, resident: SimAgentProcess, ms: number): void => {
   agent.state.timeline.after(ms, async () => {
     if (resident.work.dead || resident.link !== null) return
     const { state: sim, machine } = agent
@@ -228,7 +228,7 @@ const dialSoon = (agent: SimAgent, resident: SimResident, ms: number): void => {
   })
 }
 
-const open = async (agent: SimAgent, resident: SimResident): Promise<boolean> => {
+const open = async (agent: SimAgent, resident: SimAgentProcess): Promise<boolean> => {
   const { state: sim, machine } = agent
   const failAll = (): void => {
     for (const { reject } of resident.acks.values()) reject(new Error('the session ended'))
@@ -266,7 +266,7 @@ const open = async (agent: SimAgent, resident: SimResident): Promise<boolean> =>
 /** The inventory is resent while the session lasts, because the planner doesn't use stale inventories. */
 const INVENTORY_INTERVAL_MS = 600_000
 
-const sendInventory = async (agent: SimAgent, resident: SimResident): Promise<void> => {
+const sendInventory = async (agent: SimAgent, resident: SimAgentProcess): Promise<void> => {
   const sections = scriptedInventoryOf(agent.machine)
   const state = { ...sections.state, ...detectExistingK3s(agent.state, agent.machine) }
   await sendToCoordinator(agent, resident, {
@@ -280,7 +280,7 @@ const sendInventory = async (agent: SimAgent, resident: SimResident): Promise<vo
 
 const sendInventoryPeriodically = async (
   agent: SimAgent,
-  resident: SimResident,
+  resident: SimAgentProcess,
   link: SimLink,
 ): Promise<void> => {
   if (resident.work.dead || resident.link !== link) return
@@ -288,7 +288,11 @@ const sendInventoryPeriodically = async (
   agent.state.timeline.after(INVENTORY_INTERVAL_MS, () => sendInventoryPeriodically(agent, resident, link))
 }
 
-const handleFrame = async (agent: SimAgent, resident: SimResident, { t, body }: SimFrame): Promise<void> => {
+const handleFrame = async (
+  agent: SimAgent,
+  resident: SimAgentProcess,
+  { t, body }: SimFrame,
+): Promise<void> => {
   if (resident.work.dead) return
   if (t === 'order') {
     const signed = body as SignedOrderText

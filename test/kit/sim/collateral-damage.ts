@@ -3,14 +3,14 @@ import { quorumOf, votersOf } from '../etcd-model/member.ts'
 import { etcdLeaderOf } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
 import { isNodeReady } from './outcome.ts'
-import type { SimSite } from './site.ts'
-import type { SimMachine, SimStore, Simulation } from './simulation.ts'
+import type { SimEnvironment } from './site.ts'
+import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
 
 /**
  * Lists what is broken in a cluster after a host is lost, such as a missing etcd leader, a leftover learner
  * or a Node that isn't Ready. Reports nothing if the remaining voters have no quorum.
  */
-const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
+const damageIn = (sim: Simulation, store: SimDatastore): readonly string[] => {
   const remaining = sim.machines.filter(({ isGone }) => !isGone)
   const voters = votersOf(store.members)
   const votes = remaining.filter(({ name }) => voters.some(({ machine }) => machine === name))
@@ -32,7 +32,7 @@ const damageIn = (sim: Simulation, store: SimStore): readonly string[] => {
  * Checks that an unfinished plan execution (run) tells the operator which permanently lost host it is waiting
  * for.
  */
-const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimSite): readonly string[] => {
+const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimEnvironment): readonly string[] => {
   const fleet = coordinator()?.context.state
   const run = fleet?.runs.get('home')
   if (fleet === undefined || run === undefined) return ['there is no run']
@@ -49,7 +49,7 @@ const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimSite): r
 }
 
 /** Lists the problems on the rest of the cluster after a host is permanently lost. */
-export const findCollateralDamage = (site: SimSite): readonly string[] => [
+export const findCollateralDamage = (site: SimEnvironment): readonly string[] => [
   ...site.state.stores
     .filter((store) =>
       site.state.machines.some(({ k3s }) => k3s?.store === store || k3s?.etcd?.store === store),

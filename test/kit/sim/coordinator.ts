@@ -14,7 +14,7 @@ import { insertJoinToken } from '../../../packages/coordinator/src/store/join-to
 import { AUTO_APPROVING_TASKS } from '../../../packages/coordinator/src/tasks/policies.ts'
 import { runTask } from '../../../packages/coordinator/src/tasks/runner.ts'
 import { createMemoryLog } from '../coordinator/memory-log.ts'
-import { greetingOf } from '../wire/greeting.ts'
+import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import type { SimAgent } from './agent-state.ts'
 import { type SimFrame, hangUp, type SimLink, createLinkEndpoint, sendFrame } from './link.ts'
 import { helloFactsOf } from './report-facts.ts'
@@ -209,7 +209,7 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
   const { state: sim, sessions } = inner
   const context = contextOf(inner)
   const { keys, machine } = agent
-  const greeting = greetingOf(keys, {
+  const greeting = buildAuthenticatedHello(keys, {
     from: machine.ip,
     wallTime: sim.timeline.now(),
     facts: await helloFactsOf(agent),
@@ -309,7 +309,7 @@ const enrol = async (
     expiresAt: now + 60_000,
     revokedAt: null,
   })
-  const greeting = greetingOf(keys, { from: machine.ip, wallTime: now })
+  const greeting = buildAuthenticatedHello(keys, { from: machine.ip, wallTime: now })
   const decision = await createHostAdmission(context).enrol({ ...greeting, tokenId: token.id })
   if (!decision.ok) throw new Error(`not let in: ${decision.code}`)
 }

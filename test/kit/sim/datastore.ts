@@ -3,7 +3,7 @@ import { K3S_LAYOUT } from '@drover/protocol'
 import { toShortToken } from '../../../packages/agent/src/core/k3s/install/token.ts'
 import { fakeBinaryVersion, readK3sSetting } from '../host-model/k3s.ts'
 import { readDiskText } from './disk.ts'
-import type { SimMachine, SimStore, Simulation } from './simulation.ts'
+import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
 
 export const SERVER_DIR = `${K3S_LAYOUT.data}/server`
 /** The file that records a server's etcd membership. It exists once etcd has been initialized. */
@@ -27,7 +27,7 @@ export type SimK3sConfig = {
  * Returns the text of a host's k3s config, from Drover's drop-in or from the file that Drover left when it
  * stopped managing that k3s.
  */
-export const readSettingsText = ({ disk }: SimMachine): string =>
+export const readK3sConfigText = ({ disk }: SimMachine): string =>
   readDiskText(disk, K3S_LAYOUT.dropIn) ?? readDiskText(disk, K3S_LAYOUT.released) ?? ''
 
 /**
@@ -47,7 +47,7 @@ export const caHashOfServer = (server: SimMachine): string =>
 
 export const readSimK3sConfig = (machine: SimMachine): SimK3sConfig => {
   const { disk } = machine
-  const text = readSettingsText(machine)
+  const text = readK3sConfigText(machine)
   return {
     join: readK3sSetting(text, 'server'),
     node: readK3sSetting(text, 'node-name'),
@@ -56,9 +56,9 @@ export const readSimK3sConfig = (machine: SimMachine): SimK3sConfig => {
 }
 
 /** Creates an empty datastore and adds it to the simulation. */
-export const createSimStore = (sim: Simulation, kind: SimStore['kind']): SimStore => {
+export const createSimStore = (sim: Simulation, kind: SimDatastore['kind']): SimDatastore => {
   const now = sim.timeline.now()
-  const store: SimStore = {
+  const store: SimDatastore = {
     id: `store-${String(sim.stores.length + 1)}`,
     kind,
     nodes: new Map(),
@@ -75,16 +75,16 @@ export const createSimStore = (sim: Simulation, kind: SimStore['kind']): SimStor
 }
 
 /** An etcd member and the datastore that it belongs to. */
-export type LocalMembership = { readonly store: SimStore; readonly member: string }
+export type LocalEtcdMembership = { readonly store: SimDatastore; readonly member: string }
 
-export const storeById = ({ stores }: Simulation, id: string): SimStore => {
+export const storeById = ({ stores }: Simulation, id: string): SimDatastore => {
   const found = stores.find((store) => store.id === id)
   if (found === undefined) throw new SimK3sFatal(`no datastore ${id}`)
   return found
 }
 
 /** Reads a host's etcd membership from its disk. Returns null if its etcd isn't initialized. */
-export const readLocalMembership = (sim: Simulation, { disk }: SimMachine): LocalMembership | null => {
+export const readLocalMembership = (sim: Simulation, { disk }: SimMachine): LocalEtcdMembership | null => {
   const text = readDiskText(disk, MEMBER_FILE)
   if (text === null) return null
   const { store, member } = JSON.parse(text) as { readonly store: string; readonly member: string }

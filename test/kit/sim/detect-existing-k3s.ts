@@ -1,14 +1,14 @@
 import { DROVER_LAYOUT, type ExistingK3s, type HostStateSection, K3S_LAYOUT } from '@drover/protocol'
 import { createHash } from 'node:crypto'
 import { parse } from 'yaml'
-import { caHashOfServer, readSimK3sConfig, MEMBER_FILE, readSettingsText } from './datastore.ts'
+import { caHashOfServer, readSimK3sConfig, MEMBER_FILE, readK3sConfigText } from './datastore.ts'
 import { readDiskText } from './disk.ts'
 import type { SimMachine, Simulation } from './simulation.ts'
 
 /** Returns the startup flags that k3s records on its Node. */
 const flagsOf = (machine: SimMachine): ExistingK3s['flags'] =>
   Object.fromEntries(
-    Object.entries((parse(readSettingsText(machine)) ?? {}) as Record<string, unknown>).map(
+    Object.entries((parse(readK3sConfigText(machine)) ?? {}) as Record<string, unknown>).map(
       ([flag, value]) => [flag, [value].flat().map(String)],
     ),
   )

@@ -2,7 +2,7 @@ import {
   checkAddLearner,
   checkPromoteLearner,
   checkRemoveMember,
-  type LeaderViewMember,
+  type MemberSeenByLeader,
 } from '../etcd-model/membership-changes.ts'
 import { decideLearnerAction, LEARNER_CHECK_INTERVAL_MS } from '../etcd-model/learners.ts'
 import { peerUrl, quorumOf, votersOf } from '../etcd-model/member.ts'
@@ -12,8 +12,8 @@ import {
   areConnected,
   type SimMachine,
   machineByName,
-  type SimMember,
-  type SimStore,
+  type SimEtcdMember,
+  type SimDatastore,
   type Simulation,
 } from './simulation.ts'
 
@@ -22,27 +22,31 @@ const ELECTION_MS = 1_500
 const SYNC_MS = 600
 
 /** True while a member's etcd process is running. */
-export const isMemberRunning = (sim: Simulation, store: SimStore, { id, machine }: SimMember): boolean => {
+export const isMemberRunning = (
+  sim: Simulation,
+  store: SimDatastore,
+  { id, machine }: SimEtcdMember,
+): boolean => {
   const etcd = machineByName(sim, machine).k3s?.etcd ?? null
   return etcd?.store === store && etcd.member === id
 }
 
-const membersConnected = (sim: Simulation, a: SimMember, b: SimMember): boolean =>
+const membersConnected = (sim: Simulation, a: SimEtcdMember, b: SimEtcdMember): boolean =>
   areConnected(sim, machineByName(sim, a.machine), machineByName(sim, b.machine))
 
 /** Counts the running voters that a member can reach, including itself. */
-const votesFor = (sim: Simulation, store: SimStore, member: SimMember): number =>
+const votesFor = (sim: Simulation, store: SimDatastore, member: SimEtcdMember): number =>
   votersOf(store.members).filter(
     (other) => isMemberRunning(sim, store, other) && membersConnected(sim, member, other),
   ).length
 
-const canLead = (sim: Simulation, store: SimStore, member: SimMember): boolean =>
+const canLead = (sim: Simulation, store: SimDatastore, member: SimEtcdMember): boolean =>
   !member.learner &&
   isMemberRunning(sim, store, member) &&
   votesFor(sim, store, member) >= quorumOf(votersOf(store.members).length)
 
 /** Returns the current leader if it still reaches a quorum, and null otherwise. */
-export const etcdLeaderOf = (sim: Simulation, store: SimStore): SimMember | null => {
+export const etcdLeaderOf = (sim: Simulation, store: SimDatastore): SimEtcdMember | null => {
   const leader = store.members.find(({ id }) => id === store.leader)
   return leader !== undefined && canLead(sim, store, leader) ? leader : null
 }
@@ -62,7 +66,7 @@ export const reachesLeader = (sim: Simulation, { k3s }: SimMachine): boolean => 
   return member !== undefined && leader !== null && membersConnected(sim, member, leader)
 }
 
-const elect = (sim: Simulation, store: SimStore): void => {
+const elect = (sim: Simulation, store: SimDatastore): void => {
   const now = sim.timeline.now()
   if (etcdLeaderOf(sim, store) !== null) {
     store.lostAt = now
@@ -72,7 +76,7 @@ const elect = (sim: Simulation, store: SimStore): void => {
   store.leader = votersOf(store.members).find((member) => canLead(sim, store, member))?.id ?? null
 }
 
-const updateLeaderLink = (sim: Simulation, store: SimStore, member: SimMember): void => {
+const updateLeaderLink = (sim: Simulation, store: SimDatastore, member: SimEtcdMember): void => {
   const leader = etcdLeaderOf(sim, store)
   const now = sim.timeline.now()
   const isLinked =
@@ -91,7 +95,7 @@ const updateLeaderLink = (sim: Simulation, store: SimStore, member: SimMember): 
  * Simulates the periodic check by k3s on the leader, which promotes learners that have caught up and removes
  * stalled ones.
  */
-const checkLearners = (sim: Simulation, store: SimStore): void => {
+const checkLearners = (sim: Simulation, store: SimDatastore): void => {
   const leader = etcdLeaderOf(sim, store)
   const now = sim.timeline.now()
   if (
@@ -110,8 +114,8 @@ const checkLearners = (sim: Simulation, store: SimStore): void => {
 
 const makeVoter = (
   sim: Simulation,
-  store: SimStore,
-  { member, by }: { readonly member: SimMember; readonly by: string | null },
+  store: SimDatastore,
+  { member, by }: { readonly member: SimEtcdMember; readonly by: string | null },
 ): void => {
   member.learner = false
   sim.note(`etcd: ${member.machine} votes${by === null ? ' by the clock of k3s' : ''}`)
@@ -129,7 +133,7 @@ export const tickEtcd = (sim: Simulation): void => {
 }
 
 /** Lists the members as the leader currently sees them. */
-const leaderViewOf = (sim: Simulation, { members, leader }: SimStore): readonly LeaderViewMember[] => {
+const leaderViewOf = (sim: Simulation, { members, leader }: SimDatastore): readonly MemberSeenByLeader[] => {
   const now = sim.timeline.now()
   return members.map(({ id, name, learner, synced, linkedAt }) => ({
     id,
@@ -143,9 +147,9 @@ const leaderViewOf = (sim: Simulation, { members, leader }: SimStore): readonly 
 /** Adds a learner, which has no name until it starts. Returns the member or etcd's refusal. */
 export const addLearner = (
   sim: Simulation,
-  store: SimStore,
+  store: SimDatastore,
   { machine, by }: { readonly machine: SimMachine; readonly by: string | null },
-): SimMember | EtcdRefusal => {
+): SimEtcdMember | EtcdRefusal => {
   const refusal = checkAddLearner(leaderViewOf(sim, store))
   if (refusal !== null) return refusal
   const member = createSimMember(sim, { machine, name: '', learner: true })
@@ -163,7 +167,7 @@ export const createSimMember = (
     name,
     learner,
   }: { readonly machine: SimMachine; readonly name: string; readonly learner: boolean },
-): SimMember => {
+): SimEtcdMember => {
   const id = `1${String(randomBetween(sim, 10 ** 8, 10 ** 9 - 1))}${String(randomBetween(sim, 10 ** 8, 10 ** 9 - 1))}`
   return {
     id,
@@ -186,7 +190,7 @@ type Change = { readonly id: string; readonly by: string | null }
 /** Promotes a learner. Returns etcd's refusal, or null on success. */
 export const tryPromoteLearner = (
   sim: Simulation,
-  store: SimStore,
+  store: SimDatastore,
   { id, by }: Change,
 ): EtcdRefusal | null => {
   const refusal = checkPromoteLearner(leaderViewOf(sim, store), id)
@@ -196,7 +200,7 @@ export const tryPromoteLearner = (
 }
 
 /** Removes a member unconditionally. The member finds out when it next reaches another one. */
-export const removeMember = (sim: Simulation, store: SimStore, { id, by }: Change): void => {
+export const removeMember = (sim: Simulation, store: SimDatastore, { id, by }: Change): void => {
   const member = store.members.find((one) => one.id === id)
   if (member === undefined) return
   store.members = store.members.filter((one) => one !== member)

@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { crashAtAppend, crashAtCommit, type Disturbance } from './run-story.ts'
-import { createSimTemplate } from './site.ts'
-import { runNamedStory } from './run-shard.ts'
+import { crashAtJournalAppend, crashAtCommit, type FaultInjection } from './run-story.ts'
+import { createSimDataDirTemplate } from './site.ts'
+import { runSimScenarioByName } from './run-shard.ts'
 
 const fixture = { template: '' }
 beforeAll(async () => {
-  fixture.template = await createSimTemplate()
+  fixture.template = await createSimDataDirTemplate()
 })
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
@@ -16,12 +16,12 @@ afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
  */
 const crashAtEachPoint = async (
   name: string,
-  disturb: (left: number) => Disturbance,
+  disturb: (left: number) => FaultInjection,
 ): Promise<{ readonly places: number; readonly wrong: readonly string[] }> => {
   const failures: string[] = []
   for (let left = 1; ; left += 1) {
     const options = { template: fixture.template, name, disturb: disturb(left) }
-    const { faults, hasCrashed } = await runNamedStory(options, 0)
+    const { faults, hasCrashed } = await runSimScenarioByName(options, 0)
     if (faults.length > 0) failures.push(`place ${String(left)}: ${faults.join('; ')}`)
     if (!hasCrashed) return { places: left - 1, wrong: failures }
   }
@@ -48,7 +48,7 @@ describe.each([
     'the cluster reaches its spec when host %s loses its %s before or after any journal write',
     async (name, what) => {
       const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, (left) =>
-        crashAtAppend(name, { left, what }),
+        crashAtJournalAppend(name, { left, what }),
       )
       expect(failures).toEqual([])
       expect(crashPoints).toBeGreaterThan(records)

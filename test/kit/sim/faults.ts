@@ -1,4 +1,4 @@
-import { killChildren, killResident, powerOffHost } from './agent.ts'
+import { killStepProcesses, killAgentMainProcess, powerOffHost } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { killK3s } from './systemd.ts'
@@ -83,8 +83,8 @@ const FAULTS: readonly Fault[] = [
   cutFromAll,
   trap,
   trap,
-  logged('the agent is killed', (_victims, agent) => killResident(agent)),
-  logged('its step is killed', (_victims, agent) => killChildren(agent)),
+  logged('the agent is killed', (_victims, agent) => killAgentMainProcess(agent)),
+  logged('its step is killed', (_victims, agent) => killStepProcesses(agent)),
   logged('k3s is killed', ({ state: sim }, { machine }) => killK3s(sim, machine)),
   ({ state: sim }, agent) =>
     powerOffHost(agent, { forMs: randomBetween(sim, 8_000, 60_000), isOrderly: false }),

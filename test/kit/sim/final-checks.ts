@@ -1,7 +1,7 @@
 import { snapshotNameForRequest } from '@drover/protocol'
 import { requestSnapshot } from '../../../packages/coordinator/src/operations/snapshots/snapshot-requests.ts'
 import { isApiReady } from './k3s.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 
 /** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
 const PERIOD_MS = 60_000
@@ -13,7 +13,7 @@ const PERIOD_MS = 60_000
 export const checkBackupsArrive = async ({
   state: sim,
   coordinator,
-}: SimSite): Promise<readonly string[]> => {
+}: SimEnvironment): Promise<readonly string[]> => {
   if (!sim.machines.some((machine) => isApiReady(sim, machine))) return []
   const backups = () =>
     [...(coordinator()?.context.state.backups.values() ?? [])].map(({ snapshot }) => snapshot.name)
@@ -31,7 +31,10 @@ export const checkBackupsArrive = async ({
 }
 
 /** Checks that every step sent to a host eventually ends. Returns a violation for each that stays open. */
-export const checkOrdersEnd = async ({ state: sim, coordinator }: SimSite): Promise<readonly string[]> => {
+export const checkAllOrdersFinish = async ({
+  state: sim,
+  coordinator,
+}: SimEnvironment): Promise<readonly string[]> => {
   const open = () =>
     [...(coordinator()?.context.state.orders.values() ?? [])].filter(({ endedAt }) => endedAt === null)
   await sim.timeline.runUntil(() => coordinator() !== null && open().length === 0, 2 * PERIOD_MS)

@@ -5,7 +5,7 @@ import { cancelRun } from '../../../packages/coordinator/src/operations/control-
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import { OPERATOR_POLL_MS, type SimOperator, latestRunState } from './operator.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 
 const TIMEOUT_MS = 1_800_000
 
@@ -13,7 +13,10 @@ const TIMEOUT_MS = 1_800_000
  * Cancels any unfinished plan, and approves deleting the cluster without its permanently lost hosts. Returns
  * false if that is refused.
  */
-const approveDeletion = async ({ state: sim }: SimSite, coordinator: SimCoordinator): Promise<boolean> => {
+const approveDeletion = async (
+  { state: sim }: SimEnvironment,
+  coordinator: SimCoordinator,
+): Promise<boolean> => {
   const { context } = coordinator
   const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
   if (cluster === undefined) return true
@@ -29,7 +32,7 @@ const approveDeletion = async ({ state: sim }: SimSite, coordinator: SimCoordina
  * True if the host runs a k3s that Drover never adopted or has released. Deleting the cluster must leave that
  * k3s running.
  */
-const runsUnmanagedK3s = ({ k3s, disk }: SimSite['state']['machines'][number]): boolean =>
+const runsUnmanagedK3s = ({ k3s, disk }: SimEnvironment['state']['machines'][number]): boolean =>
   k3s !== null && !disk.has(DROVER_LAYOUT.claim)
 
 /**
@@ -37,7 +40,7 @@ const runsUnmanagedK3s = ({ k3s, disk }: SimSite['state']['machines'][number]): 
  * other hosts. Returns the violations.
  */
 export const checkForcedDeletion = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
 ): Promise<readonly string[]> => {
   const { timeline, machines, note } = site.state

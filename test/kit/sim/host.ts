@@ -14,7 +14,7 @@ import {
 } from '@drover/agent'
 import {
   memberChangeResponse,
-  type GatewayState,
+  type GatewayMemberState,
   handleGatewayRequest,
   healthResponse,
 } from '../etcd-model/gateway.ts'
@@ -34,7 +34,11 @@ import { randomBetween, type SimMachine, type Simulation } from './simulation.ts
  * The process that accesses a simulated host. Its calls only complete while `work` is alive, and `by` is the
  * ID of the step order that it executes.
  */
-export type Caller = { readonly work: SimTask; readonly by: string | null; readonly signal?: AbortSignal }
+export type HostCallerProcess = {
+  readonly work: SimTask
+  readonly by: string | null
+  readonly signal?: AbortSignal
+}
 
 const OK = { code: 0, stdout: '', stderr: '', timedOut: false } as const
 type DatabaseCopy = Parameters<HostWriter['sqlite']['copy']>[0]
@@ -66,7 +70,7 @@ const copyEtcd = async (
 }
 
 /** Returns the state of a host's etcd member, or null if none is running. */
-const gatewayStateOf = (sim: Simulation, machine: SimMachine): GatewayState | null => {
+const gatewayStateOf = (sim: Simulation, machine: SimMachine): GatewayMemberState | null => {
   const etcd = machine.k3s?.etcd ?? null
   if (etcd === null) return null
   const leader = reachesLeader(sim, machine) ? etcdLeaderOf(sim, etcd.store) : null
@@ -104,7 +108,11 @@ const change = (
   return memberChangeResponse(of.how(sim, store, of) ?? store.members)
 }
 
-export type SimHost = { readonly state: Simulation; readonly machine: SimMachine; readonly caller: Caller }
+export type SimHost = {
+  readonly state: Simulation
+  readonly machine: SimMachine
+  readonly caller: HostCallerProcess
+}
 
 const isDead = ({ dead }: SimTask): boolean => dead
 
@@ -113,7 +121,7 @@ const never = <T>(): Promise<T> => new Promise(() => undefined)
 type Call = (...args: readonly unknown[]) => Promise<unknown>
 
 /** Wraps the host so that calls from a killed process never resolve and change nothing. */
-const whileAlive = (parts: BaseHostWriter, { work }: Caller): BaseHostWriter => {
+const whileAlive = (parts: BaseHostWriter, { work }: HostCallerProcess): BaseHostWriter => {
   const through =
     (call: Call): Call =>
     async (...args) => {
@@ -196,7 +204,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
  * Serializes everything that can be read through `createSimHost`. It serves as a cache key: while it stays
  * the same, so does the state that the host reports.
  */
-export const readableStateOf = (sim: Simulation, machine: SimMachine): string => {
+export const serializeObservableState = (sim: Simulation, machine: SimMachine): string => {
   const etcd = gatewayStateOf(sim, machine)
   return JSON.stringify([
     machine.disk.revision,

@@ -1,5 +1,5 @@
 import {
-  type ClaimSchema,
+  type ClusterClaimSchema,
   DROVER_LAYOUT,
   type HostId,
   formatMessage,
@@ -12,7 +12,13 @@ import { quorumOf, votersOf } from '../etcd-model/member.ts'
 import { readDiskText } from './disk.ts'
 import { isMemberRunning, etcdLeaderOf, reachesLeader } from './etcd.ts'
 import { isLossSnapshotMissing, missingSnapshotsBeforeRestart } from './snapshot-invariants.ts'
-import { type SimEvent, machineByName, type SimMember, type SimStore, type Simulation } from './simulation.ts'
+import {
+  type SimEvent,
+  machineByName,
+  type SimEtcdMember,
+  type SimDatastore,
+  type Simulation,
+} from './simulation.ts'
 
 /** The fields that the invariant checker reads from a step order delivered to a host. */
 export type ObservedOrder = {
@@ -67,10 +73,10 @@ const incarnationOf = (sim: Simulation, machine: string): number =>
   (
     JSON.parse(
       readDiskText(machineByName(sim, machine).disk, DROVER_LAYOUT.claim) ?? '{"incarnation":0}',
-    ) as z.infer<typeof ClaimSchema>
+    ) as z.infer<typeof ClusterClaimSchema>
   ).incarnation
 
-const isSaved = ({ events }: Inner, store: SimStore): boolean =>
+const isSaved = ({ events }: Inner, store: SimDatastore): boolean =>
   events.some((event) => event.what === 'save' && event.store === store)
 
 /**
@@ -118,11 +124,11 @@ const wasRecentlyUp = ({ state: sim, seenAt }: Inner, id: string): boolean =>
   sim().timeline.now() - (seenAt.get(id) ?? -STALENESS_MS - 1) <= STALENESS_MS
 
 /** True for a member that came up since the checker's last tick and already responds. */
-const isUpNow = (inner: Inner, { machine }: SimMember): boolean =>
+const isUpNow = (inner: Inner, { machine }: SimEtcdMember): boolean =>
   reachesLeader(inner.state(), machineByName(inner.state(), machine))
 
 /** Counts the other voters that are up, as far as the planner could know. */
-const countOtherVoters = (inner: Inner, store: SimStore, machine: string): number =>
+const countOtherVoters = (inner: Inner, store: SimDatastore, machine: string): number =>
   votersOf(store.members).filter(
     (member) => member.machine !== machine && (wasRecentlyUp(inner, member.id) || isUpNow(inner, member)),
   ).length

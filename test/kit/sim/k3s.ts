@@ -18,7 +18,7 @@ import { type K3sUnit, serverStartModeOf } from '../host-model/k3s.ts'
 import { unitFilePath } from '../host-model/systemd.ts'
 import {
   caHashOfServer,
-  readSettingsText,
+  readK3sConfigText,
   type SimK3sConfig,
   readSimK3sConfig,
   SimK3sFatal,
@@ -26,7 +26,7 @@ import {
   MEMBER_NAME_FILE,
   createSimStore,
   BASE_OBJECT_KEYS,
-  type LocalMembership,
+  type LocalEtcdMembership,
   readLocalMembership,
   SERVER_DIR,
   SQLITE_FILE,
@@ -42,7 +42,7 @@ import {
   areConnected,
   type SimMachine,
   type SimK3s,
-  type SimStore,
+  type SimDatastore,
   type Simulation,
 } from './simulation.ts'
 
@@ -89,7 +89,7 @@ const writeActiveMarker = ({ machine: { disk }, unit }: SimK3sProcess): void => 
 /** Writes an etcd member's certificates and membership file to disk. */
 export const writeMemberFiles = (
   { machine: { disk } }: Pick<SimK3sProcess, 'machine'>,
-  { store, member }: LocalMembership,
+  { store, member }: LocalEtcdMembership,
 ): void => {
   for (const path of TLS_FILES) writeDiskText(disk, path, 'pem')
   writeDiskText(disk, MEMBER_FILE, JSON.stringify({ store: store.id, member }))
@@ -201,7 +201,7 @@ const isVoting = ({ state: sim, machine, k3s: { etcd } }: SimK3sProcess): boolea
   reachesLeader(sim, machine)
 
 /** Waits until the local member is a voter and can reach the leader. */
-const awaitVote = async (run: SimK3sProcess, own: LocalMembership): Promise<void> => {
+const awaitVote = async (run: SimK3sProcess, own: LocalEtcdMembership): Promise<void> => {
   run.k3s.etcd = own
   for (let polls = 0; !isVoting(run); polls += 1) {
     if (hasLearnedOfRemoval(run)) await haltAsRemoved(run)
@@ -211,7 +211,7 @@ const awaitVote = async (run: SimK3sProcess, own: LocalMembership): Promise<void
   }
 }
 
-const restart = async (run: SimK3sProcess, own: LocalMembership, config: SimK3sConfig): Promise<void> => {
+const restart = async (run: SimK3sProcess, own: LocalEtcdMembership, config: SimK3sConfig): Promise<void> => {
   const { store } = own
   if (!store.saved && !run.machine.disk.has(SQLITE_FILE))
     throw new SimK3sFatal(bootstrapFailedMessage(K3S_ETCD_LOG.cut))
@@ -241,7 +241,7 @@ const requireServer = async (run: SimK3sProcess, join: string): Promise<SimMachi
 }
 
 /** Makes one attempt to join etcd. Returns the membership, or the log message for a temporary refusal. */
-const tryJoin = (run: SimK3sProcess, target: SimMachine, node: string): LocalMembership | string => {
+const tryJoin = (run: SimK3sProcess, target: SimMachine, node: string): LocalEtcdMembership | string => {
   const { state: sim, machine } = run
   const store = target.k3s?.etcd?.store
   if (store === undefined || !areConnected(sim, machine, target) || !reachesLeader(sim, target))
@@ -257,7 +257,7 @@ const tryJoin = (run: SimK3sProcess, target: SimMachine, node: string): LocalMem
 }
 
 /** A member gets its name when it first starts. */
-const startMember = (run: SimK3sProcess, own: LocalMembership, node: string): void => {
+const startMember = (run: SimK3sProcess, own: LocalEtcdMembership, node: string): void => {
   const member = own.store.members.find(({ id }) => id === own.member)
   if (member !== undefined) member.name = ensureSimMemberName(run, node)
   writeMemberFiles(run, own)
@@ -279,7 +279,7 @@ const join = async (run: SimK3sProcess, config: SimK3sConfig): Promise<void> => 
 }
 
 /** Starts the API and the kubelet, and marks the unit as active. */
-const serve = async (run: SimK3sProcess, store: SimStore, config: SimK3sConfig): Promise<void> => {
+const serve = async (run: SimK3sProcess, store: SimDatastore, config: SimK3sConfig): Promise<void> => {
   const { state: sim, machine, k3s } = run
   k3s.store = store
   sim.recordEvent({ what: 'serve', machine: machine.name, store, by: run.by })
@@ -306,7 +306,7 @@ const serve = async (run: SimK3sProcess, store: SimStore, config: SimK3sConfig):
 const runKubelet = async (
   run: SimK3sProcess,
   { node, version }: SimK3sConfig,
-  find: () => SimStore | null,
+  find: () => SimDatastore | null,
 ): Promise<void> => {
   const { state: sim, machine } = run
   let isReady = false
@@ -355,7 +355,7 @@ const runServer = async (run: SimK3sProcess): Promise<void> => {
   const { disk } = run.machine
   const config = readSimK3sConfig(run.machine)
   await busyFor(run, 600, 1_500)
-  const mode = serverStartModeOf(readSettingsText(run.machine), {
+  const mode = serverStartModeOf(readK3sConfigText(run.machine), {
     begun: disk.has(MEMBER_FILE),
     tombstone: disk.has(TOMBSTONE_FILE),
   })
@@ -370,7 +370,7 @@ const runAgent = async (run: SimK3sProcess): Promise<void> => {
     config.join,
     ...(JSON.parse(readDiskText(machine.disk, BALANCER) ?? '[]') as string[]),
   ]
-  const find = (): SimStore | null => {
+  const find = (): SimDatastore | null => {
     const servers = known().flatMap((url) => targetOf(run, url) ?? [])
     return (
       servers.find((server) => areConnected(sim, machine, server) && isApiReady(sim, server))?.k3s?.store ??

@@ -2,14 +2,14 @@ import type { LoopbackResponse, RunResult } from '@drover/agent'
 import { CONNECTION_REFUSED, handleApiRead, type NodeEditor, runNodeCommand } from '../host-model/kube-api.ts'
 import { removeMember } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
-import type { SimMachine, SimStore, Simulation } from './simulation.ts'
+import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
 
 /** The machine that runs kubectl, and the ID of the step order that calls it. */
 export type KubectlCaller = { readonly machine: SimMachine; readonly by: string | null }
 
 const editorOf = (
   sim: Simulation,
-  store: SimStore,
+  store: SimDatastore,
   { name, by }: { readonly name: string; readonly by: string | null },
 ): NodeEditor | undefined => {
   const node = store.nodes.get(name)
@@ -35,7 +35,7 @@ const editorOf = (
   }
 }
 
-const servedStoreOf = (sim: Simulation, machine: SimMachine): SimStore | null =>
+const servedStoreOf = (sim: Simulation, machine: SimMachine): SimDatastore | null =>
   isApiReady(sim, machine) ? (machine.k3s?.store ?? null) : null
 
 export const runSimulatedKubectl = (

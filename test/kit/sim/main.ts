@@ -3,22 +3,27 @@
 // none.
 import { rmSync } from 'node:fs'
 import process from 'node:process'
-import { RANDOM_FAULTS, type Disturbance, RANDOM_FAULTS_WITH_LOST_HOST, runStory } from './run-story.ts'
-import { createSimTemplate } from './site.ts'
-import { SIM_STORIES } from './stories.ts'
+import {
+  RANDOM_FAULTS,
+  type FaultInjection,
+  RANDOM_FAULTS_WITH_LOST_HOST,
+  runSimScenario,
+} from './run-story.ts'
+import { createSimDataDirTemplate } from './site.ts'
+import { SIM_SCENARIOS } from './stories.ts'
 
-const DISTURBANCES: Readonly<Record<string, Disturbance | undefined>> = {
+const DISTURBANCES: Readonly<Record<string, FaultInjection | undefined>> = {
   dice: RANDOM_FAULTS,
   gone: RANDOM_FAULTS_WITH_LOST_HOST,
 }
 
 const [name = 'three', seed = '0', mode = 'dice'] = process.argv.slice(2)
-const story = SIM_STORIES[name]
-if (story === undefined) throw new Error(`stories: ${Object.keys(SIM_STORIES).join(', ')}`)
-const template = await createSimTemplate()
+const story = SIM_SCENARIOS[name]
+if (story === undefined) throw new Error(`stories: ${Object.keys(SIM_SCENARIOS).join(', ')}`)
+const template = await createSimDataDirTemplate()
 const began = performance.now()
 const disturb = DISTURBANCES[mode]
-const result = await runStory({
+const result = await runSimScenario({
   template,
   story,
   seed: Number(seed),

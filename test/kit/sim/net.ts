@@ -10,7 +10,7 @@ import {
   verifyTransferTicket,
   type TransferTicket,
 } from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
-import { sealBackup } from '../coordinator/backup-order.ts'
+import { encryptBackupFile } from '../coordinator/backup-order.ts'
 import { readDiskText } from './disk.ts'
 import type { SimHost } from './host.ts'
 import { COORDINATOR_NAME, canSend } from './simulation.ts'
@@ -52,7 +52,10 @@ export const createSimUploads = (host: SimHost): Pick<NetWriter, 'uploaded' | 'u
   uploaded: (target) => request(host, target, (context, { snapshot }) => uploadProgressOf(context, snapshot)),
   upload: async (upload) => {
     const { state: sim, machine, caller } = host
-    const sealed = sealBackup(upload.sealer, Buffer.from(readDiskText(machine.disk, upload.from) ?? ''))
+    const sealed = encryptBackupFile(
+      upload.sealer,
+      Buffer.from(readDiskText(machine.disk, upload.from) ?? ''),
+    )
     sim.recordEvent({ what: 'upload', machine: machine.name, store: null, by: caller.by })
     await sim.timeline.pause(caller.work, UPLOAD_MS, caller.signal)
     const total = String(sealed.length)

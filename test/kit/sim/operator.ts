@@ -5,9 +5,14 @@ import { retryRun } from '../../../packages/coordinator/src/operations/control-r
 import type { SimCoordinator } from './coordinator.ts'
 import { snapshotAndRestore, isRestoreStored } from './restore.ts'
 import { tryApprove } from './try-approve.ts'
-import { isReplaced, replaceDeadServer } from './replace-host.ts'
-import { isRotated, isUpgraded, rotateAll, upgradeAll } from './rolling-changes.ts'
-import type { SimSite } from './site.ts'
+import { isReplacementStored, replaceDeadServer } from './replace-host.ts'
+import {
+  isRotationStored,
+  isUpgradeStored,
+  approveCertRotation,
+  approveK3sUpgrade,
+} from './rolling-changes.ts'
+import type { SimEnvironment } from './site.ts'
 import type { FinalOperation } from './stories.ts'
 import { isAdoptionStored, releaseAndAdopt } from './adoption.ts'
 
@@ -35,14 +40,12 @@ const REACTION_MS = 30_000
 export const latestRunState = (coordinator: SimCoordinator | null): RunState | null =>
   coordinator?.context.state.runs.get('home')?.state ?? null
 
-/**
- * For each operation that can end a scenario: how to start it, and how to check that its approval was stored.
- */
+/** For each operation that can end a scenario: how to start it, and how to check that its approval was stored. */
 const FINAL_OPERATIONS = {
   restore: { start: snapshotAndRestore, isDecided: isRestoreStored },
-  replace: { start: replaceDeadServer, isDecided: isReplaced },
-  upgrade: { start: upgradeAll, isDecided: isUpgraded },
-  rotate: { start: rotateAll, isDecided: isRotated },
+  replace: { start: replaceDeadServer, isDecided: isReplacementStored },
+  upgrade: { start: approveK3sUpgrade, isDecided: isUpgradeStored },
+  rotate: { start: approveCertRotation, isDecided: isRotationStored },
   adopt: { start: releaseAndAdopt, isDecided: isAdoptionStored },
 } as const satisfies Record<FinalOperation, object>
 
@@ -50,7 +53,7 @@ const FINAL_OPERATIONS = {
  * False if the plan skips a live host that hasn't reported its inventory yet. The operator waits for that
  * host.
  */
-const includesAllHosts = ({ state: { machines } }: SimSite, { findings }: Plan): boolean =>
+const includesAllHosts = ({ state: { machines } }: SimEnvironment, { findings }: Plan): boolean =>
   !findings.some(
     ({ said: message, on }) =>
       message.code === 'finding.no-inventory' &&
@@ -58,7 +61,7 @@ const includesAllHosts = ({ state: { machines } }: SimSite, { findings }: Plan):
   )
 
 const approveNext = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {
@@ -72,11 +75,11 @@ const approveNext = async (
 }
 
 /** True once the operator has approved all of the scenario's specs and its final operation. */
-export const hasApprovedAll = ({ story }: Pick<SimSite, 'story'>, operator: SimOperator): boolean =>
+export const hasApprovedAll = ({ story }: Pick<SimEnvironment, 'story'>, operator: SimOperator): boolean =>
   operator.approved === story.specs.length && (story.last === undefined || operator.last === 'approved')
 
 const retryIfStopped = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {
@@ -97,7 +100,11 @@ const retryIfStopped = async (
 }
 
 /** Rewinds the operator's progress if an approval was lost in a coordinator crash. */
-const forgetLostApprovals = (site: SimSite, operator: SimOperator, coordinator: SimCoordinator): void => {
+const forgetLostApprovals = (
+  site: SimEnvironment,
+  operator: SimOperator,
+  coordinator: SimCoordinator,
+): void => {
   const cluster = coordinator.context.state.clusters.get('home')
   const { state: fleet } = coordinator.context
   const isLost =
@@ -106,7 +113,7 @@ const forgetLostApprovals = (site: SimSite, operator: SimOperator, coordinator: 
   else if (operator.last === 'approved' && isLost) operator.last = 'begun'
 }
 
-const poll = async (site: SimSite, operator: SimOperator): Promise<void> => {
+const poll = async (site: SimEnvironment, operator: SimOperator): Promise<void> => {
   const coordinator = site.coordinator()
   if (coordinator === null || coordinator.isDead()) return
   forgetLostApprovals(site, operator, coordinator)
@@ -122,7 +129,7 @@ const poll = async (site: SimSite, operator: SimOperator): Promise<void> => {
 }
 
 /** Starts a simulated operator who checks the cluster periodically from now on. */
-export const startSimOperator = (site: SimSite): SimOperator => {
+export const startSimOperator = (site: SimEnvironment): SimOperator => {
   const operator: SimOperator = { asked: [], approved: 0, askedAt: null, last: 'not yet', isStopped: false }
   const again = async (): Promise<void> => {
     if (operator.isStopped) return

@@ -4,19 +4,19 @@ import { readDiskText } from './disk.ts'
 import { etcdLeaderOf } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
 import { POST_SNAPSHOT_OBJECT } from './restore.ts'
-import type { SimSite } from './site.ts'
-import { UPGRADED_K3S_VERSION, type SimStory, INITIAL_K3S_VERSION } from './stories.ts'
-import type { SimMachine, SimStore, Simulation } from './simulation.ts'
+import type { SimEnvironment } from './site.ts'
+import { UPGRADED_K3S_VERSION, type SimScenario, INITIAL_K3S_VERSION } from './stories.ts'
+import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
 
 const isServer = ({ name }: SimMachine): boolean => name.startsWith('s')
 
 /** Returns the machines that the scenario's last spec includes. */
-const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimStory): readonly SimMachine[] =>
+const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimScenario): readonly SimMachine[] =>
   machines.filter(({ name }) => !leave.includes(name))
 
 const etcdDifferences = (
   sim: Simulation,
-  store: SimStore,
+  store: SimDatastore,
   remaining: readonly SimMachine[],
 ): readonly string[] => {
   if (store.kind === 'sqlite') return []
@@ -39,13 +39,13 @@ const etcdDifferences = (
 }
 
 /** True if a Node is Ready and its kubelet sent a heartbeat recently. */
-export const isNodeReady = ({ timeline }: Simulation, store: SimStore, { name }: SimMachine): boolean => {
+export const isNodeReady = ({ timeline }: Simulation, store: SimDatastore, { name }: SimMachine): boolean => {
   const node = store.nodes.get(name)
   return node?.ready === true && timeline.now() - node.seenAt <= 40_000
 }
 
 /** True if the host's k3s has the version and certificates expected at the end of the scenario. */
-const isCurrent = (store: SimStore, { last }: SimStory, { name, disk }: SimMachine): boolean => {
+const isCurrent = (store: SimDatastore, { last }: SimScenario, { name, disk }: SimMachine): boolean => {
   const version = last === 'upgrade' ? UPGRADED_K3S_VERSION : INITIAL_K3S_VERSION
   const started = JSON.parse(readDiskText(disk, DROVER_LAYOUT.started) ?? '{}') as {
     readonly certificates?: number
@@ -54,7 +54,10 @@ const isCurrent = (store: SimStore, { last }: SimStory, { name, disk }: SimMachi
 }
 
 /** Lists how the actual cluster differs from the scenario's last spec. */
-export const differencesFromSpec = ({ state: sim }: SimSite, story: SimStory): readonly string[] => {
+export const differencesFromSpec = (
+  { state: sim }: SimEnvironment,
+  story: SimScenario,
+): readonly string[] => {
   const machines = remainingMachines(sim, story)
   const store = machines.find(isServer)?.k3s?.store ?? null
   if (store === null) return ['the first server does not run']

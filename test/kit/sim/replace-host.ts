@@ -9,7 +9,7 @@ import { powerOffHost } from './agent.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 import { randomBetween } from './simulation.ts'
 
 /** The server that dies in this scenario, and its replacement. */
@@ -19,7 +19,7 @@ const hostIn = ({ hosts }: FleetState, named: string): HostRow | undefined =>
   [...hosts.values()].find(({ name }) => name === named)
 
 /** True if the dead server's replacement is stored in the cluster's config. */
-export const isReplaced = (fleet: FleetState, { settled: resolved }: ClusterRow): boolean => {
+export const isReplacementStored = (fleet: FleetState, { settled: resolved }: ClusterRow): boolean => {
   const other = hostIn(fleet, REPLACEMENT)
   return other !== undefined && resolved.roles[other.id] !== undefined
 }
@@ -29,7 +29,7 @@ export const isReplaced = (fleet: FleetState, { settled: resolved }: ClusterRow)
  * server still comes back later.
  */
 export const replaceDeadServer = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {

@@ -1,7 +1,7 @@
 import { type HostReading, readFacts, readFences, readJournalHead } from '@drover/agent'
 import type { HelloFacts } from '@drover/protocol/wire'
-import { type SimResident, type SimAgent, sendToCoordinator } from './agent-state.ts'
-import { createSimHost, readableStateOf, readSimClusterApi } from './host.ts'
+import { type SimAgentProcess, type SimAgent, sendToCoordinator } from './agent-state.ts'
+import { createSimHost, serializeObservableState, readSimClusterApi } from './host.ts'
 
 /**
  * The minimum intervals between a host's state reports, in ms. Reading the state costs real CPU time, so the
@@ -12,7 +12,7 @@ const REPORT_INTERVAL_MS = { observed: 1_500, rest: 15_000, silent: 30_000 } as 
 /** Schedules the host's next state report, replacing the pending one. */
 export const scheduleFactsReport = (
   agent: SimAgent,
-  resident: SimResident,
+  resident: SimAgentProcess,
   { ms, isOwed }: { readonly ms: number; readonly isOwed: boolean },
 ): void => {
   const { state: sim } = agent
@@ -34,9 +34,9 @@ export const scheduleFactsReport = (
  */
 const readFactsIfChanged = async (
   { state: sim, machine }: SimAgent,
-  resident: SimResident,
+  resident: SimAgentProcess,
 ): Promise<HostReading> => {
-  const hostState = readableStateOf(sim, machine)
+  const hostState = serializeObservableState(sim, machine)
   if (resident.lastRead?.hostState === hostState) return resident.lastRead.reading
   const reading = await readFacts({
     host: createSimHost({ state: sim, machine, caller: { work: resident.work, by: null } }),
@@ -46,7 +46,7 @@ const readFactsIfChanged = async (
   return reading
 }
 
-const reportFacts = async (agent: SimAgent, resident: SimResident, isOwed: boolean): Promise<void> => {
+const reportFacts = async (agent: SimAgent, resident: SimAgentProcess, isOwed: boolean): Promise<void> => {
   const { state: sim } = agent
   if (resident.link === null) return
   const reading = await readFactsIfChanged(agent, resident)
@@ -71,7 +71,7 @@ const reportFacts = async (agent: SimAgent, resident: SimResident, isOwed: boole
 /** Sends a server's Node list. It must go before the state report that refers to it. */
 const reportNodes = async (
   agent: SimAgent,
-  resident: SimResident,
+  resident: SimAgentProcess,
   cluster: HostReading['cluster'],
 ): Promise<{ ready: boolean; nodes: number | null } | null> => {
   if (cluster === null) return null

@@ -16,7 +16,7 @@ import {
   randomBetween,
   type SimMachine,
   type SimNode,
-  type SimStore,
+  type SimDatastore,
   type SimUnit,
   type Simulation,
 } from './simulation.ts'
@@ -34,7 +34,7 @@ type Reset = {
 type Saved = { readonly objects: readonly string[]; readonly nodes: readonly SimNode[] }
 
 /** Serializes a datastore as the content of a simulated etcd snapshot. */
-export const serializeSnapshot = ({ objects, nodes }: SimStore): string =>
+export const serializeSnapshot = ({ objects, nodes }: SimDatastore): string =>
   JSON.stringify({ objects, nodes: [...nodes.values()] } satisfies Saved)
 
 const busyFor = ({ state: sim, work }: Reset, min: number, max: number): Promise<void> =>

@@ -7,7 +7,7 @@ import { openRequests, type FleetState } from '../../../packages/coordinator/src
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 import type { Simulation } from './simulation.ts'
 
 /** The key of an object that is created after the snapshot, so a restore must remove it. */
@@ -21,7 +21,7 @@ const addPostSnapshotObject = ({ stores }: Simulation): void => {
 
 /** Takes a snapshot on the first call, and approves restoring the cluster from it on a later call. */
 export const snapshotAndRestore = async (
-  site: SimSite,
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {

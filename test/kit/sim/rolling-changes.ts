@@ -6,7 +6,7 @@ import type { FleetState } from '../../../packages/coordinator/src/state/fleet-s
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
-import type { SimSite } from './site.ts'
+import type { SimEnvironment } from './site.ts'
 import { UPGRADED_K3S_VERSION, upgradedSpec } from './stories.ts'
 
 const MINUTE_MS = 60_000
@@ -21,8 +21,8 @@ const windowFrom = (now: number): string => {
 }
 
 /** Plans and approves an upgrade of all hosts to a later k3s. */
-export const upgradeAll = async (
-  site: SimSite,
+export const approveK3sUpgrade = async (
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {
@@ -35,12 +35,12 @@ export const upgradeAll = async (
 }
 
 /** True if the stored spec has the later k3s version. */
-export const isUpgraded = (_world: FleetState, { spec }: ClusterRow): boolean =>
+export const isUpgradeStored = (_world: FleetState, { spec }: ClusterRow): boolean =>
   spec.k3s.version === UPGRADED_K3S_VERSION
 
 /** Plans and approves a rotation of the k3s certificates on all hosts. */
-export const rotateAll = async (
-  site: SimSite,
+export const approveCertRotation = async (
+  site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {
@@ -54,5 +54,5 @@ export const rotateAll = async (
 }
 
 /** True if the certificate rotation is stored in the cluster's config. */
-export const isRotated = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
+export const isRotationStored = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
   resolved.rotated?.certificates !== undefined

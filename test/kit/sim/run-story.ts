@@ -1,20 +1,20 @@
 import { loseHostPermanently, powerOffHost } from './agent.ts'
-import { checkBackupsArrive, checkOrdersEnd } from './final-checks.ts'
-import type { CrashTrap } from './agent-state.ts'
+import { checkBackupsArrive, checkAllOrdersFinish } from './final-checks.ts'
+import type { InjectedCrash } from './agent-state.ts'
 import { scheduleFaults, scheduleClockJumps, FAULT_WINDOW_MS } from './faults.ts'
 import { checkForcedDeletion } from './force-delete.ts'
 import { findCollateralDamage } from './collateral-damage.ts'
 import { differencesFromSpec } from './outcome.ts'
 import { type SimOperator, latestRunState, startSimOperator, hasApprovedAll } from './operator.ts'
-import { createSimSite, type SimSite } from './site.ts'
-import type { SimStory } from './stories.ts'
+import { createSimEnvironment, type SimEnvironment } from './site.ts'
+import type { SimScenario } from './stories.ts'
 import { randomBetween, COORDINATOR_NAME, type SimEvent } from './simulation.ts'
 
 /**
  * The result of a simulated scenario: invariant violations, the messages shown when the operator's attention
  * was needed, the trace, the simulated duration in seconds, and whether every injected crash fired.
  */
-export type StoryResult = {
+export type SimScenarioResult = {
   readonly faults: readonly string[]
   readonly asked: readonly string[]
   readonly trace: readonly string[]
@@ -23,14 +23,14 @@ export type StoryResult = {
 }
 
 /** A set of faults to inject into a simulation, and their maximum duration in simulated ms. */
-export type Disturbance = { readonly ms: number; readonly begin: (site: SimSite) => void }
+export type FaultInjection = { readonly ms: number; readonly begin: (site: SimEnvironment) => void }
 
 /** The scenario and random seed to run. No faults are injected if `disturb` is omitted. */
-export type StoryOptions = {
+export type SimScenarioOptions = {
   readonly template: string
-  readonly story: SimStory
+  readonly story: SimScenario
   readonly seed: number
-  readonly disturb?: Disturbance
+  readonly disturb?: FaultInjection
 }
 
 const TIMEOUT_MS = 3 * 3_600_000
@@ -39,10 +39,10 @@ const QUIET_MS = 45_000
 const IDLE_MS = 240_000
 /** Every host has reported its inventory by this time. */
 const WARM_UP_MS = 4_000
-const NO_FAULTS: Disturbance = { ms: 0, begin: () => undefined }
+const NO_FAULTS: FaultInjection = { ms: 0, begin: () => undefined }
 
 /** Injects random faults that are derived from the seed. */
-export const RANDOM_FAULTS: Disturbance = {
+export const RANDOM_FAULTS: FaultInjection = {
   ms: FAULT_WINDOW_MS,
   begin: ({ state: sim, agents, coordinator, trapCommit, story: { jumps } }) => {
     const targets = { state: sim, agents, coordinator, trapCommit }
@@ -52,7 +52,7 @@ export const RANDOM_FAULTS: Disturbance = {
 }
 
 /** Injects random faults, and also loses one host permanently. */
-export const RANDOM_FAULTS_WITH_LOST_HOST: Disturbance = {
+export const RANDOM_FAULTS_WITH_LOST_HOST: FaultInjection = {
   ms: FAULT_WINDOW_MS,
   begin: (site) => {
     const { agents, state: sim } = site
@@ -63,10 +63,8 @@ export const RANDOM_FAULTS_WITH_LOST_HOST: Disturbance = {
   },
 }
 
-/**
- * Kills a host's Drover agent, or cuts its power, at a given crash point before or after a journal append.
- */
-export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
+/** Kills a host's Drover agent, or cuts its power, at a given crash point before or after a journal append. */
+export const crashAtJournalAppend = (name: string, trap: InjectedCrash): FaultInjection => ({
   ms: 0,
   begin: ({ agents }) => {
     for (const agent of agents) if (agent.machine.name === name) agent.trap = { ...trap }
@@ -74,13 +72,13 @@ export const crashAtAppend = (name: string, trap: CrashTrap): Disturbance => ({
 })
 
 /** Kills the coordinator at a given crash point before or after a database commit. */
-export const crashAtCommit = (left: number): Disturbance => ({
+export const crashAtCommit = (left: number): FaultInjection => ({
   ms: 0,
   begin: (site) => site.trapCommit(left),
 })
 
 /** Cuts a host's power `ms` after an event on it, for 20 s or permanently. */
-export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = false): Disturbance => ({
+export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = false): FaultInjection => ({
   ms: 0,
   begin: (site) => {
     const { timeline } = site.state
@@ -98,7 +96,7 @@ export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = 
 })
 
 /** Partitions hosts from the coordinator for `ms`. They can still reach each other. */
-export const partitionFromCoordinator = (names: readonly string[], ms: number): Disturbance => ({
+export const partitionFromCoordinator = (names: readonly string[], ms: number): FaultInjection => ({
   ms,
   begin: ({ state: { cuts, timeline } }) => {
     const directions = names.flatMap((name) => [`${name}>${COORDINATOR_NAME}`, `${COORDINATOR_NAME}>${name}`])
@@ -113,7 +111,7 @@ export const partitionFromCoordinator = (names: readonly string[], ms: number): 
  * Keeps simulating after the plan has finished, to check that nothing else happens. A host that loses power
  * during background work, such as a backup upload, gets time to come back.
  */
-const waitForQuiet = async (hasViolation: () => boolean, site: SimSite): Promise<void> => {
+const waitForQuiet = async (hasViolation: () => boolean, site: SimEnvironment): Promise<void> => {
   const { timeline, machines } = site.state
   const coordinator = site.coordinator()
   const before = machines.map(({ boots }) => boots)
@@ -132,7 +130,7 @@ const createStuckDetector = ({
   state: { timeline, machines, cuts },
   checker,
   coordinator,
-}: SimSite): (() => boolean) => {
+}: SimEnvironment): (() => boolean) => {
   let lastDisruptedAt = timeline.now()
   return () => {
     if (cuts.size > 0 || machines.some(({ isOn, isGone }) => !isOn && !isGone))
@@ -150,14 +148,14 @@ const createStuckDetector = ({
  * True if the plan has finished on every host that isn't permanently lost, including hosts that were skipped
  * while offline.
  */
-const isRunComplete = ({ coordinator, state: { machines } }: SimSite): boolean => {
+const isRunComplete = ({ coordinator, state: { machines } }: SimEnvironment): boolean => {
   const state = latestRunState(coordinator())
   const left = state?.kind === 'done' ? (state.left ?? []) : []
   return state?.kind === 'done' && left.every((id) => machines.some((one) => one.id === id && one.isGone))
 }
 
 /** Checks the cluster's final state. A cluster with a permanently lost host is then deleted. */
-const faultsAtEnd = async (site: SimSite, operator: SimOperator): Promise<readonly string[]> => {
+const faultsAtEnd = async (site: SimEnvironment, operator: SimOperator): Promise<readonly string[]> => {
   const isComplete = site.state.machines.every(({ isGone }) => !isGone)
   const faults = isComplete ? differencesFromSpec(site, site.story) : findCollateralDamage(site)
   site.disarm()
@@ -165,18 +163,18 @@ const faultsAtEnd = async (site: SimSite, operator: SimOperator): Promise<readon
     ...faults,
     ...(await checkBackupsArrive(site)),
     ...(isComplete ? [] : await checkForcedDeletion(site, operator)),
-    ...(await checkOrdersEnd(site)),
+    ...(await checkAllOrdersFinish(site)),
   ]
 }
 
 /** Runs a scenario in the simulator and checks its invariants. */
-export const runStory = async ({
+export const runSimScenario = async ({
   template,
   story,
   seed,
   disturb = NO_FAULTS,
-}: StoryOptions): Promise<StoryResult> => {
-  const site = await createSimSite({ template, story, seed })
+}: SimScenarioOptions): Promise<SimScenarioResult> => {
+  const site = await createSimEnvironment({ template, story, seed })
   const {
     state: { timeline, machines, cuts },
     checker,

@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { RANDOM_FAULTS } from './run-story.ts'
-import { createSimTemplate } from './site.ts'
-import { SEEDS_PER_SHARD, runShard } from './run-shard.ts'
+import { createSimDataDirTemplate } from './site.ts'
+import { SEEDS_PER_BATCH, runSeedBatch } from './run-shard.ts'
 
 const fixture = { template: '' }
 beforeAll(async () => {
-  fixture.template = await createSimTemplate()
+  fixture.template = await createSimDataDirTemplate()
 })
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
@@ -28,16 +28,16 @@ const SEEDS_PER_STORY = [
 
 describe('random faults', () => {
   const shards = SEEDS_PER_STORY.flatMap(([name, count]) =>
-    Array.from({ length: count / SEEDS_PER_SHARD }, (_, part): [string, number] => [
+    Array.from({ length: count / SEEDS_PER_BATCH }, (_, part): [string, number] => [
       name,
-      part * SEEDS_PER_SHARD,
+      part * SEEDS_PER_BATCH,
     ]),
   )
   it.each(shards)(
     'simulated scenario %s violates no invariant under random faults, for the seeds from %i',
     async (name, first) => {
       const options = { template: fixture.template, name, disturb: RANDOM_FAULTS }
-      expect(await runShard(options, first, 'dice')).toEqual([])
+      expect(await runSeedBatch(options, first, 'dice')).toEqual([])
     },
   )
 })

@@ -2,30 +2,35 @@ import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import {
   powerCutAfter,
-  crashAtAppend,
+  crashAtJournalAppend,
   crashAtCommit,
   RANDOM_FAULTS,
   partitionFromCoordinator,
   RANDOM_FAULTS_WITH_LOST_HOST,
-  type Disturbance,
-  type StoryResult,
-  runStory,
+  type FaultInjection,
+  type SimScenarioResult,
+  runSimScenario,
 } from './run-story.ts'
-import { createSimTemplate } from './site.ts'
-import { SIM_STORIES } from './stories.ts'
+import { createSimDataDirTemplate } from './site.ts'
+import { SIM_SCENARIOS } from './stories.ts'
 
 vi.setConfig({ testTimeout: 300_000 }) // The timeout above is generous: a scenario takes about a second, but much longer on a busy machine.
 
 const fixture = { template: '' }
 beforeAll(async () => {
-  fixture.template = await createSimTemplate()
+  fixture.template = await createSimDataDirTemplate()
 })
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
-const runNamed = async (name: string, seed: number, disturb?: Disturbance): Promise<StoryResult> => {
-  const story = SIM_STORIES[name]
+const runNamed = async (name: string, seed: number, disturb?: FaultInjection): Promise<SimScenarioResult> => {
+  const story = SIM_SCENARIOS[name]
   if (story === undefined) throw new Error(`no story ${name}`)
-  return runStory({ template: fixture.template, story, seed, ...(disturb === undefined ? {} : { disturb }) })
+  return runSimScenario({
+    template: fixture.template,
+    story,
+    seed,
+    ...(disturb === undefined ? {} : { disturb }),
+  })
 }
 
 /** Returns the command that replays a scenario, which is shown when a test fails. */
@@ -58,13 +63,16 @@ describe('random faults', () => {
     // With this seed, the worker is partitioned before it has reported its inventory.
     ['one', 20] as [string, number],
   ]
-  it.each(seeds)('in simulated scenario %s, the cluster reaches its spec despite random faults (seed %i)', async (name, seed) => {
-    const { faults } = await runNamed(name, seed, RANDOM_FAULTS)
-    expect({ faults, again: replayCommand(name, seed) }).toEqual({
-      faults: [],
-      again: replayCommand(name, seed),
-    })
-  })
+  it.each(seeds)(
+    'in simulated scenario %s, the cluster reaches its spec despite random faults (seed %i)',
+    async (name, seed) => {
+      const { faults } = await runNamed(name, seed, RANDOM_FAULTS)
+      expect({ faults, again: replayCommand(name, seed) }).toEqual({
+        faults: [],
+        again: replayCommand(name, seed),
+      })
+    },
+  )
 })
 
 describe('crashes during a run', () => {
@@ -74,10 +82,17 @@ describe('crashes during a run', () => {
     ['s1', 'power', 30],
     ['s2', 'power', 24],
     ['w1', 'power', 26],
-  ] as const)('the cluster reaches its spec when host %s loses its %s at journal crash point %i', async (name, what, left) => {
-    const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtAppend(name, { left, what }))
-    expect([faults, hasCrashed]).toEqual([[], true])
-  })
+  ] as const)(
+    'the cluster reaches its spec when host %s loses its %s at journal crash point %i',
+    async (name, what, left) => {
+      const { faults, hasCrashed } = await runNamed(
+        'three-and-one',
+        0,
+        crashAtJournalAppend(name, { left, what }),
+      )
+      expect([faults, hasCrashed]).toEqual([[], true])
+    },
+  )
 
   it.each(['initialise', 'move', 'add', 'promote'] as const)(
     'the cluster reaches its spec when a server loses power just after the etcd "%s" event',
@@ -91,10 +106,13 @@ describe('crashes during a run', () => {
     },
   )
 
-  it.each([30, 80])('the cluster reaches its spec when the coordinator is killed at commit crash point %i', async (left) => {
-    const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtCommit(left))
-    expect([faults, hasCrashed]).toEqual([[], true])
-  })
+  it.each([30, 80])(
+    'the cluster reaches its spec when the coordinator is killed at commit crash point %i',
+    async (left) => {
+      const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtCommit(left))
+      expect([faults, hasCrashed]).toEqual([[], true])
+    },
+  )
 })
 
 describe('a permanently lost host', () => {

@@ -2,7 +2,7 @@ import type { HostId } from '@drover/protocol'
 import type { Context } from '../../../packages/coordinator/src/context/context.ts'
 import type { EtcdMember } from '../etcd-model/member.ts'
 import type { K3sUnit } from '../host-model/k3s.ts'
-import type { ModelUnit } from '../host-model/systemd.ts'
+import type { FakeSystemdUnit } from '../host-model/systemd.ts'
 import type { SimDisk } from './disk.ts'
 import type { Timeline, SimTask } from './timeline.ts'
 
@@ -10,7 +10,7 @@ import type { Timeline, SimTask } from './timeline.ts'
  * A member of a simulated etcd. `linkedAt` is when it last connected to the leader, or null while it is
  * disconnected.
  */
-export type SimMember = Omit<EtcdMember, 'name' | 'learner'> & {
+export type SimEtcdMember = Omit<EtcdMember, 'name' | 'learner'> & {
   readonly machine: string
   name: string
   learner: boolean
@@ -35,14 +35,14 @@ export type SimNode = {
  * A simulated datastore: one server's SQLite, or an etcd cluster. `saved` is true once k3s has stored its
  * certificates in it.
  */
-export type SimStore = {
+export type SimDatastore = {
   readonly id: string
   readonly kind: 'sqlite' | 'etcd'
   readonly nodes: Map<string, SimNode>
   readonly gone: Set<string>
   /** The keys of the stored objects. A migration from SQLite copies them before `saved` is set. */
   objects: readonly string[]
-  members: SimMember[]
+  members: SimEtcdMember[]
   saved: boolean
   leader: string | null
   lostAt: number
@@ -55,13 +55,13 @@ export type SimStore = {
  */
 export type SimK3s = {
   readonly work: SimTask
-  etcd: { readonly store: SimStore; readonly member: string } | null
-  store: SimStore | null
+  etcd: { readonly store: SimDatastore; readonly member: string } | null
+  store: SimDatastore | null
   api: boolean
 }
 
 /** `sub` is systemd's SubState, such as `auto-restart`. */
-export type SimUnit = ModelUnit & { sub: string }
+export type SimUnit = FakeSystemdUnit & { sub: string }
 
 /** One simulated host. A power cut loses `k3s`, the unit states, the transient units and the files in /run. */
 export type SimMachine = {
@@ -96,7 +96,7 @@ export type SimEvent = {
     | 'upload'
     | 'reset'
   readonly machine: string
-  readonly store: SimStore | null
+  readonly store: SimDatastore | null
   readonly by: string | null
 }
 
@@ -120,7 +120,7 @@ export type Simulation = {
   readonly timeline: Timeline
   readonly random: () => number
   readonly machines: readonly SimMachine[]
-  readonly stores: SimStore[]
+  readonly stores: SimDatastore[]
   readonly cuts: Set<string>
   readonly conditions: SimConditions
   readonly clock: SimClock

@@ -7,23 +7,21 @@ import { fromBase64Url, fromUtf8, hostIdOf, signingKeyFromSeed, toVerifyKey } fr
 import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { seededRandom } from '../builders/random.ts'
 import { createTestHost } from '../wire/identity.ts'
-import { startSimResident } from './agent.ts'
+import { startSimAgentProcess } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
 import { type SimCoordinator, startSimCoordinator } from './coordinator.ts'
 import { SimDisk, writeDiskText } from './disk.ts'
 import { tickEtcd } from './etcd.ts'
 import { createInvariantChecker, type InvariantChecker } from './invariant-checker.ts'
-import { FAKE_BINARIES, type SimStory } from './stories.ts'
+import { FAKE_BINARIES, type SimScenario } from './stories.ts'
 import { daemonReload } from './systemd.ts'
 import { createTimeline } from './timeline.ts'
 import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
-/**
- * A simulated installation: hosts with their Drover agents, and a coordinator that restarts whenever it dies.
- */
-export type SimSite = {
+/** A simulated installation: hosts with their Drover agents, and a coordinator that restarts whenever it dies. */
+export type SimEnvironment = {
   readonly state: Simulation
-  readonly story: SimStory
+  readonly story: SimScenario
   readonly checker: InvariantChecker
   readonly agents: readonly SimAgent[]
   /** The event log, with the seconds since the start on each line. */
@@ -45,7 +43,7 @@ const TICK_MS = 500
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
 /** Creates a coordinator data directory with keys, to be copied for each simulation. */
-export const createSimTemplate = async (): Promise<string> => {
+export const createSimDataDirTemplate = async (): Promise<string> => {
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
   await initDataDir(dataDirAt(root), {
     version: 1,
@@ -81,14 +79,14 @@ const machineFrom = (name: string, lastOctet: number, publicKey: Uint8Array): Si
   }
 }
 
-type SimSiteOptions = { readonly template: string; readonly story: SimStory; readonly seed: number }
+type SimSiteOptions = { readonly template: string; readonly story: SimScenario; readonly seed: number }
 
 const secretOf = ({ seed, story }: SimSiteOptions, name: string): Uint8Array =>
   createHash('sha256')
     .update(`${story.name} ${String(seed)} ${name}`)
     .digest()
 
-const namesOf = ({ servers, agents }: SimStory): readonly (readonly [name: string, place: number])[] => [
+const namesOf = ({ servers, agents }: SimScenario): readonly (readonly [name: string, place: number])[] => [
   ...Array.from({ length: servers }, (_, index): [string, number] => [`s${String(index + 1)}`, 11 + index]),
   ...Array.from({ length: agents }, (_, index): [string, number] => [`w${String(index + 1)}`, 101 + index]),
 ]
@@ -101,7 +99,7 @@ type SiteState = {
 }
 
 /** Creates a simulated installation whose hosts are all enrolled and connected, with no k3s installed. */
-export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> => {
+export const createSimEnvironment = async (options: SimSiteOptions): Promise<SimEnvironment> => {
   const { template, story, seed } = options
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
   cpSync(template, `${root}/home`, { recursive: true, preserveTimestamps: true })
@@ -153,7 +151,7 @@ export const createSimSite = async (options: SimSiteOptions): Promise<SimSite> =
     await siteState.coordinator?.enrol(agent, {
       role: agent.machine.name.startsWith('w') ? 'worker' : 'server',
     })
-    startSimResident(agent)
+    startSimAgentProcess(agent)
   }
   tick(sim, checker)
   return {

@@ -18,7 +18,7 @@ export type FinalOperation = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'ado
  * the servers that the last spec drops. `last` is the final operation, and no faults are injected until it is
  * approved. `jumps` enables jumps of the coordinator's clock.
  */
-export type SimStory = {
+export type SimScenario = {
   readonly name: string
   readonly servers: number
   readonly agents: number
@@ -46,7 +46,7 @@ export const upgradedSpec = (spec: string, window: string): string =>
   `${spec.replaceAll(INITIAL_K3S_VERSION, UPGRADED_K3S_VERSION).replaceAll(hashOf(INITIAL_K3S_VERSION), hashOf(UPGRADED_K3S_VERSION))}upgrade: { batch: 1, window: '${window}' }
 `
 
-export const SIM_STORIES: Readonly<Record<string, SimStory>> = Object.fromEntries(
+export const SIM_SCENARIOS: Readonly<Record<string, SimScenario>> = Object.fromEntries(
   (
     [
       { name: 'one', servers: 1, agents: 1, specs: [specOf(1, 'sqlite')] },
@@ -88,6 +88,6 @@ export const SIM_STORIES: Readonly<Record<string, SimStory>> = Object.fromEntrie
       { name: 'rotate', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'rotate', jumps: true },
       { name: 'adopt', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'adopt', jumps: true },
       { name: 'one-to-three', servers: 3, agents: 1, specs: [specOf(1, 'etcd'), specOf(3, 'etcd')] },
-    ] satisfies readonly SimStory[]
+    ] satisfies readonly SimScenario[]
   ).map((story) => [story.name, story]),
 )

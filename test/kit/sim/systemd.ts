@@ -6,7 +6,7 @@ import {
   isUnitOff,
   noRestartDropInPath,
   POWERED_OFF_UNIT,
-  showModelUnit,
+  systemctlShow,
   unitFilePath,
   UNKNOWN_UNIT_STATE,
 } from '../host-model/systemd.ts'
@@ -42,7 +42,7 @@ const showTransient = ({ transient }: SimMachine, name: string): UnitState => {
 export const showUnit = (machine: SimMachine, name: string): UnitState => {
   if (!isK3sUnit(name)) return showTransient(machine, name)
   const unit = unitIn(machine, name)
-  return showModelUnit(unit, fileOf(machine, name), unit.sub)
+  return systemctlShow(unit, fileOf(machine, name), unit.sub)
 }
 
 /** Simulates `systemctl daemon-reload`. */

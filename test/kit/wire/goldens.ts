@@ -25,7 +25,7 @@ import { DEFAULT_HELLO_FACTS } from './identity.ts'
 const fill = (byte: number): Uint8Array => new Uint8Array(32).fill(byte)
 
 /** The fixed keys, nonces and times that the golden files are generated from. */
-export const GOLDEN = {
+export const GOLDEN_FILE_INPUTS = {
   coordinator: signingKeyFromSeed(fill(0x11)),
   node: signingKeyFromSeed(fill(0x22)),
   token: { kind: 'join', id: 'abcdefgh23', secret: fill(0x33) } as TokenParts,
@@ -39,12 +39,12 @@ export const GOLDEN = {
 }
 
 /** Generates the golden messages of protocol version 1, keyed by name. Binary messages are in hex. */
-export const makeGoldens = (): Record<string, Record<string, string>> => {
-  const { coordinator, node, token, at } = GOLDEN
+export const generateGoldenMessages = (): Record<string, Record<string, string>> => {
+  const { coordinator, node, token, at } = GOLDEN_FILE_INPUTS
   const nodePub = toBase64Url(node.publicKey)
   const enrolment = signEnrolment({ nodeId: 'h-aaaaaaaaaaaaaaaa', nodePub, serial: 1, at }, coordinator)
   const challenge = encodeChallenge({
-    nonceC: toBase64Url(GOLDEN.nonceC),
+    nonceC: toBase64Url(GOLDEN_FILE_INPUTS.nonceC),
     versions: [1],
     coordinatorPub: toBase64Url(coordinator.publicKey),
     bootId: '00000000-0000-4000-8000-00000000c00d',
@@ -112,7 +112,7 @@ const unsignedHello = (
   tokenId: string | null,
   enrolment: ReturnType<typeof signEnrolment> | null,
 ): Uint8Array => {
-  const { node, sealPub, nonceC, nonceA, coordinator, pin, at } = GOLDEN
+  const { node, sealPub, nonceC, nonceA, coordinator, pin, at } = GOLDEN_FILE_INPUTS
   const body = jsonBytes({
     ...DEFAULT_HELLO_FACTS,
     versions: [1],
@@ -127,7 +127,7 @@ const unsignedHello = (
 }
 
 const frames = (sessionId: Uint8Array): Record<string, string> => {
-  const { coordinator, node } = GOLDEN
+  const { coordinator, node } = GOLDEN_FILE_INPUTS
   const agent = createFrameChannel({ sends: 'a2c', sessionId, key: node, peer: coordinator })
   const hub = createFrameChannel({ sends: 'c2a', sessionId, key: coordinator, peer: node })
   const id = '11111111-1111-4111-8111-111111111111'
@@ -137,7 +137,7 @@ const frames = (sessionId: Uint8Array): Record<string, string> => {
       agent.seal({
         kind: 'data',
         header: { t: 'heartbeat', id },
-        body: jsonBytes({ uptimeS: 1, wallTime: GOLDEN.at, openOrders: 0 }),
+        body: jsonBytes({ uptimeS: 1, wallTime: GOLDEN_FILE_INPUTS.at, openOrders: 0 }),
       }),
     ),
     agentAck: hex(

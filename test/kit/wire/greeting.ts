@@ -12,7 +12,7 @@ type GreetingOptions = { readonly from?: string; readonly wallTime?: number; rea
  * Builds the handshake HELLO of a connecting host, as the coordinator sees it before deciding whether to
  * admit the host.
  */
-export const greetingOf = (
+export const buildAuthenticatedHello = (
   { node, sealPub, facts: own }: TestHost,
   { from = '10.0.0.11', wallTime = 0, facts = own }: GreetingOptions = {},
 ): AuthenticatedHello => ({

@@ -1,6 +1,6 @@
-import { AGENT_CAPABILITY, capabilityEntry } from '@drover/protocol'
+import { AGENT_CAPABILITY, encodeCapabilityLevel } from '@drover/protocol'
 import {
-  generateSealPair,
+  generateEncryptionKeyPair,
   generateSigningPair,
   hostIdOf,
   signingKeyFromSeed,
@@ -22,13 +22,13 @@ export type TestHost = {
 /** Creates a test host with new keys. */
 export const createTestHost = (facts: Partial<HelloFacts> = {}): TestHost => {
   const node = signingKeyFromSeed(generateSigningPair().secret)
-  const seal = generateSealPair()
+  const seal = generateEncryptionKeyPair()
   return {
     node,
     sealPub: seal.publicKey,
     sealSecret: seal.secret,
     nodeId: hostIdOf(node.publicKey),
-    facts: { ...DEFAULT_HELLO_FACTS, takes: [capabilityEntry(AGENT_CAPABILITY)], ...facts },
+    facts: { ...DEFAULT_HELLO_FACTS, takes: [encodeCapabilityLevel(AGENT_CAPABILITY)], ...facts },
   }
 }
 

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { HandshakeCredentials, TokenParts, VerifyKey } from '@drover/protocol/node'
 import {
-  connect,
+  connectToCoordinator,
   type AcceptedEnrolment,
   type Link,
   type LinkState,
@@ -11,7 +11,7 @@ import type { CoordinatorIdentityStore } from '../../../packages/agent/src/resid
 import { createTestHost, type TestHost } from './identity.ts'
 
 /** The in-memory replacement for a real host's enrolment files. */
-export type TestStore = {
+export type InMemoryEnrolmentStore = {
   token: TokenParts | null
   accepted: AcceptedEnrolment | null
   writes: number
@@ -22,10 +22,10 @@ export type TestStore = {
 export const HOST_MESSAGES = { ping: z.strictObject({ n: z.int() }) } as const
 
 /** A test host that is connected through the real agent link, with the states and messages that it recorded. */
-export type LinkedHost = {
+export type ConnectedTestHost = {
   host: TestHost
   link: Link
-  store: TestStore
+  store: InMemoryEnrolmentStore
   states: LinkState[]
   messages: { t: string; body: unknown; id: string }[]
   /** The host awaits this before it acknowledges a message. */
@@ -33,26 +33,26 @@ export type LinkedHost = {
 }
 
 /** Where and how a test host connects. Reuse `store` to simulate a host that reconnects. */
-export type LinkedHostOptions = {
+export type TestHostConnectOptions = {
   urls: readonly string[]
   pin: string
   coordinatorKey: VerifyKey
   token?: TokenParts
   host?: TestHost
-  store?: TestStore
+  store?: InMemoryEnrolmentStore
   times?: Partial<LinkTimeouts>
   /** Lets the host follow the coordinator's key rotations. */
   followed?: CoordinatorIdentityStore
 }
 
-export const connectTestHost = (options: LinkedHostOptions): LinkedHost => {
+export const connectTestHost = (options: TestHostConnectOptions): ConnectedTestHost => {
   const host = options.host ?? createTestHost()
   const store = options.store ?? { token: options.token ?? null, accepted: null, writes: 0 }
   const states: LinkState[] = []
-  const messages: LinkedHost['messages'] = []
+  const messages: ConnectedTestHost['messages'] = []
   const gate = { wait: async (): Promise<void> => Promise.resolve() }
   let beats = 0
-  const link = connect({
+  const link = connectToCoordinator({
     coordinator: {
       urls: options.urls,
       get pin() {
@@ -89,7 +89,7 @@ export const connectTestHost = (options: LinkedHostOptions): LinkedHost => {
   return { host, link, store, states, messages, gate }
 }
 
-const entryOf = (store: TestStore): HandshakeCredentials | null => {
+const entryOf = (store: InMemoryEnrolmentStore): HandshakeCredentials | null => {
   if (store.accepted !== null) return { mode: 'resume', enrolment: store.accepted.enrolment }
   return store.token === null ? null : { mode: 'enrol', token: store.token }
 }

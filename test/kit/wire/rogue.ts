@@ -11,7 +11,7 @@ export type RogueServer = { url: string; stop: () => Promise<void> }
 export const startRecordingTlsServer = async (
   certificate: Certificate,
   maxVersion: SecureVersion = 'TLSv1.3',
-): Promise<RogueServer & { applySuccession: Buffer[] }> => {
+): Promise<RogueServer & { received: Buffer[] }> => {
   const heard: Buffer[] = []
   const server = createTlsServer(
     { key: certificate.keyPem, cert: certificate.certificatePem, maxVersion },
@@ -21,7 +21,7 @@ export const startRecordingTlsServer = async (
     },
   )
   server.on('tlsClientError', () => undefined)
-  return { ...(await listening(server)), applySuccession: heard }
+  return { ...(await listening(server)), received: heard }
 }
 
 /** Starts a WebSocket server that passes each connection to `onConnection`. */

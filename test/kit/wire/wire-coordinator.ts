@@ -9,7 +9,7 @@ import {
   type Certificate,
   type DuplicateSession,
   type Hub,
-  type HubPolicy,
+  type HubLimits,
   type HubSession,
   type RejectedConnection,
 } from '../../../packages/coordinator/src/hub/index.ts'
@@ -50,7 +50,7 @@ export type WireCoordinatorOptions = {
   key?: SigningKey
   certificate?: Certificate
   registry?: TestRegistry
-  policy?: Partial<HubPolicy>
+  policy?: Partial<HubLimits>
   port?: number
   headersTimeout?: number
   maxHeadersCount?: number

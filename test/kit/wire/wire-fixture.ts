@@ -5,7 +5,7 @@ import {
 } from './wire-coordinator.ts'
 import { eventually } from './eventually.ts'
 import { verifyKeyOf } from './identity.ts'
-import { connectTestHost, type LinkedHost, type LinkedHostOptions } from './linked-host.ts'
+import { connectTestHost, type ConnectedTestHost, type TestHostConnectOptions } from './linked-host.ts'
 
 /**
  * Starts the coordinators and hosts of a test file. Call `stopAll` after each test to stop them, newest
@@ -14,9 +14,12 @@ import { connectTestHost, type LinkedHost, type LinkedHostOptions } from './link
 export type WireFixture = {
   coordinator: (options?: WireCoordinatorOptions) => Promise<WireCoordinator>
   /** Connects a host to a coordinator, by default with a new join token. */
-  host: (coordinator: WireCoordinator, options?: Partial<LinkedHostOptions>) => LinkedHost
+  host: (coordinator: WireCoordinator, options?: Partial<TestHostConnectOptions>) => ConnectedTestHost
   /** Connects a host and waits until its session is open on both sides. */
-  openHost: (coordinator: WireCoordinator, options?: Partial<LinkedHostOptions>) => Promise<LinkedHost>
+  openHost: (
+    coordinator: WireCoordinator,
+    options?: Partial<TestHostConnectOptions>,
+  ) => Promise<ConnectedTestHost>
   stopAll: () => Promise<void>
 }
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import type { Lab } from '../lab.ts'
 
 /** One JSON line printed by the test coordinator's process. */
-export type CoordinatorLine = {
+export type CoordinatorOutputLine = {
   readonly t: string
   readonly body: Readonly<Record<string, unknown>>
   readonly nodeId?: string
@@ -11,13 +11,13 @@ export type CoordinatorLine = {
 
 /** A test coordinator on the lab's admin machine, with every message it has received. */
 export type WatchedCoordinator = {
-  readonly received: CoordinatorLine[]
+  readonly received: CoordinatorOutputLine[]
   readonly send: (t: string, body: unknown) => void
   /** Resolves with the first matching message at or after index `from`. Rejects after a minute. */
   readonly waitForMessage: (
-    matches: (message: CoordinatorLine) => boolean,
+    matches: (message: CoordinatorOutputLine) => boolean,
     from?: number,
-  ) => Promise<CoordinatorLine>
+  ) => Promise<CoordinatorOutputLine>
   /** Kills the coordinator's process. */
   readonly stop: () => void
 }
@@ -34,17 +34,17 @@ export const startWatchedCoordinator = async (
   const child = lab.spawnAdmin([process.execPath, program, lab.admin.address, file], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
-  const received: CoordinatorLine[] = []
+  const received: CoordinatorOutputLine[] = []
   const waiting = new Set<() => void>()
   if (child.stdout === null) throw new Error('the coordinator has no output')
   createInterface({ input: child.stdout }).on('line', (line) => {
-    received.push(JSON.parse(line) as CoordinatorLine)
+    received.push(JSON.parse(line) as CoordinatorOutputLine)
     for (const check of waiting) check()
   })
   const waitForMessage = (
-    matches: (message: CoordinatorLine) => boolean,
+    matches: (message: CoordinatorOutputLine) => boolean,
     from = 0,
-  ): Promise<CoordinatorLine> =>
+  ): Promise<CoordinatorOutputLine> =>
     new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         waiting.delete(check)

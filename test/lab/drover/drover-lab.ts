@@ -8,7 +8,7 @@ import { openLab, type Lab, type LabSpec } from '../lab.ts'
 import type { Host } from '../host.ts'
 import { toUrlHost } from '../network.ts'
 import { dialTcpOnce } from './port-probes.ts'
-import { sharedRelease } from './release.ts'
+import { ensureSharedReleaseBuild } from './release.ts'
 
 /** A lab with a coordinator and the CLI on its admin machine. */
 export type DroverLab = {
@@ -80,7 +80,10 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
 export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => {
   const adminDir = mkdtempSync(join(tmpdir(), 'drover-admin-'))
   const opening = openLab(labOf(spec))
-  const [opened, built] = await Promise.allSettled([opening, sharedRelease(join(adminDir, 'out'), spec.say)])
+  const [opened, built] = await Promise.allSettled([
+    opening,
+    ensureSharedReleaseBuild(join(adminDir, 'out'), spec.say),
+  ])
   if (opened.status === 'rejected') throw opened.reason
   if (built.status === 'rejected')
     return opened.value.close().then(() => Promise.reject(built.reason as Error))

@@ -6,7 +6,7 @@ import { stdoutOrThrow } from '../command.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 import { type InjectedFault, injectFault } from './inject-fault.ts'
-import { ledgerOf } from './ledger.ts'
+import { readFakeK3sEvents } from './ledger.ts'
 import { listResources, type Site } from './site.ts'
 
 /** The names of the three servers in the fault injection tests. The worker in those tests is named `four`. */
@@ -91,7 +91,7 @@ export type ClusterEndState = {
  * Returns the cluster's end state once every member is healthy and the spec has nothing left to apply. It has
  * to wait because a host may have only just rebooted.
  */
-export const waitForEndState = async (
+export const waitForClusterEndState = async (
   site: Site,
   cluster: string,
   spec: string,
@@ -112,7 +112,9 @@ export const waitForEndState = async (
     async () => ((await plan()).includes('Nothing to do') ? true : null),
     { everyMs: 1000, saw: plan },
   )
-  const events = HA_SERVERS.flatMap((name) => ledgerOf(site.lab.host(name))).map(({ event }) => event)
+  const events = HA_SERVERS.flatMap((name) => readFakeK3sEvents(site.lab.host(name))).map(
+    ({ event }) => event,
+  )
   const count = (wanted: string): number => events.filter((event) => event === wanted).length
   return {
     voters: etcd.voters,
@@ -127,7 +129,7 @@ export const waitForEndState = async (
  * The expected end state: three healthy etcd voters, etcd initialised `initialised` times, and two members
  * added. The last two counts are 0 with real k3s, because only the fake k3s records them.
  */
-export const expectedEndState = ({ k3s }: Site, initialised: number): ClusterEndState => ({
+export const expectedClusterEndState = ({ k3s }: Site, initialised: number): ClusterEndState => ({
   voters: 3,
   healthy: 3,
   hosts: [...HA_SERVERS].toSorted(),
@@ -136,6 +138,6 @@ export const expectedEndState = ({ k3s }: Site, initialised: number): ClusterEnd
 })
 
 /** Deletes the fake k3s's event log on every host. */
-export const clearLedgers = async ({ lab }: Site): Promise<void> => {
+export const clearFakeK3sEventLogs = async ({ lab }: Site): Promise<void> => {
   for (const host of lab.hosts()) await host.must(`rm -f ${LEDGER_FILE}`)
 }

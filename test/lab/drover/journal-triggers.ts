@@ -7,7 +7,7 @@ import { cgroupPids } from '../cgroups.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 
-export type OrderJournal = {
+export type StepJournal = {
   readonly kind: string
   readonly attempt: number
   readonly at: number
@@ -16,7 +16,7 @@ export type OrderJournal = {
 
 const OrderSchema = z.object({ kind: z.string(), attempt: z.number() })
 
-const readJournal = (path: string): OrderJournal[] => {
+const readJournal = (path: string): StepJournal[] => {
   const { records } = decodeRecords(readFileSync(path))
   const [received] = records
   if (received?.type === 'FIRED')
@@ -32,7 +32,7 @@ const readJournal = (path: string): OrderJournal[] => {
  * Reads the journals of the steps that a host has received since a Unix time in ms, oldest first. Also works
  * while the host is off.
  */
-export const journalsOf = (host: Host, since: number): OrderJournal[] => {
+export const readStepJournals = (host: Host, since: number): StepJournal[] => {
   const folder = join(host.root, 'var/lib/drover/journal')
   const paths = readdirSync(folder)
     .filter((name) => name.endsWith('.jnl'))
@@ -69,11 +69,11 @@ export const waitForJournalRecord = ({
   since,
   limitMs = 120_000,
   everyMs = 3,
-}: JournalTrigger): Promise<OrderJournal> =>
+}: JournalTrigger): Promise<StepJournal> =>
   until(
     `${type} of ${kind} on ${host.name}`,
     () =>
-      journalsOf(host, since).find(
+      readStepJournals(host, since).find(
         (one) => one.kind === kind && one.records.some((record) => record.type === type),
       ) ?? null,
     { everyMs, limitMs },

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
+import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 
 /**
  * The k3s binary that a demo or test runs, either real or fake. `description` is text that tells the user
@@ -21,7 +21,7 @@ const CHECKSUM_TIMEOUT_MS = 5_000
 const DOWNLOAD_TIMEOUT_MS = 600_000
 
 /** Returns the k3s binary named by K3S_BIN, or builds the fake k3s into `folder`. */
-export const k3sBinary = async (folder: string): Promise<K3sBinary> => {
+export const prepareK3sBinary = async (folder: string): Promise<K3sBinary> => {
   const named = process.env['K3S_BIN'] ?? ''
   return named === '' ? buildStandIn(folder, VERSION) : real(named)
 }
@@ -40,7 +40,7 @@ export const nextK3sBinary = async (folder: string, now: K3sBinary): Promise<K3s
 
 const buildStandIn = async (folder: string, version: string): Promise<K3sBinary> => {
   mkdirSync(folder, { recursive: true })
-  const { path } = await buildK3sStandIn(join(folder, 'k3s'), { version })
+  const { path } = await buildFakeK3s(join(folder, 'k3s'), { version })
   return {
     path,
     isReal: false,
@@ -53,9 +53,9 @@ const buildStandIn = async (folder: string, version: string): Promise<K3sBinary>
  * Like `prepareK3sBinary`, but tries to download the upstream release if K3S_BIN is unset.
  * DROVER_K3S=stand-in skips the download.
  */
-export const k3sBinaryOrRelease = async (folder: string): Promise<K3sBinary> => {
+export const downloadOrPrepareK3sBinary = async (folder: string): Promise<K3sBinary> => {
   const shouldDownload = (process.env['K3S_BIN'] ?? '') === '' && process.env['DROVER_K3S'] !== 'stand-in'
-  return (shouldDownload ? await downloadRelease(folder) : null) ?? k3sBinary(folder)
+  return (shouldDownload ? await downloadRelease(folder) : null) ?? prepareK3sBinary(folder)
 }
 
 const real = (path: string): K3sBinary => {

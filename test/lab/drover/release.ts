@@ -12,7 +12,10 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * Returns the release directory, which is built from source once for all labs of a test run (see
  * `run-folder.ts`). Outside a test run, it is built into `out`.
  */
-export const sharedRelease = async (out: string, log?: (line: string) => void): Promise<string> => {
+export const ensureSharedReleaseBuild = async (
+  out: string,
+  log?: (line: string) => void,
+): Promise<string> => {
   const run = process.env['DROVER_LAB_RUN']
   if (run === undefined) return buildRelease(out, log)
   const folder = join(run, 'release')

@@ -1,6 +1,6 @@
 import type { JournalRecord } from '@drover/agent'
 import type { Host } from '../host.ts'
-import { type OrderJournal, journalsOf } from './journal-triggers.ts'
+import { type StepJournal, readStepJournals } from './journal-triggers.ts'
 
 /** A single-server spec that takes a snapshot every minute and retains two. */
 export const SNAPSHOT_EVERY_MINUTE_SPEC = `cluster: home
@@ -14,22 +14,22 @@ snapshots: { schedule: "* * * * *", keep: 2 }
 export const SCHEDULE_POLL_OPTIONS = { limitMs: 280_000, everyMs: 50 }
 
 /** Returns the journals of the snapshots that a host has taken since a Unix time in ms. */
-export const snapshotJournalsOf = (host: Host, since: number): readonly OrderJournal[] =>
-  journalsOf(host, since).filter(({ kind }) => kind === 'snapshot.take')
+export const snapshotJournalsOf = (host: Host, since: number): readonly StepJournal[] =>
+  readStepJournals(host, since).filter(({ kind }) => kind === 'snapshot.take')
 
 /** Returns the DONE or FAILED record from a step's journal, or undefined while the step is running. */
-export const finalRecordOf = ({ records }: Pick<OrderJournal, 'records'>): JournalRecord | undefined =>
+export const finalJournalRecordOf = ({ records }: Pick<StepJournal, 'records'>): JournalRecord | undefined =>
   records.find(({ type }) => type === 'DONE' || type === 'FAILED')
 
 /** Returns `DONE` or `FAILED` for each step that has finished. */
-export const finalRecordTypesOf = (journals: readonly OrderJournal[]): readonly string[] =>
-  journals.flatMap((one) => finalRecordOf(one)?.type ?? [])
+export const finishedStepOutcomes = (journals: readonly StepJournal[]): readonly string[] =>
+  journals.flatMap((one) => finalJournalRecordOf(one)?.type ?? [])
 
 /** Returns the results of the snapshot steps that succeeded. */
 export const snapshotResultsOf = (
-  journals: readonly OrderJournal[],
+  journals: readonly StepJournal[],
 ): readonly { readonly name: string; readonly grade: string }[] =>
   journals.flatMap((one) => {
-    const end = finalRecordOf(one)
+    const end = finalJournalRecordOf(one)
     return end?.type === 'DONE' ? [end.result as { name: string; grade: string }] : []
   })

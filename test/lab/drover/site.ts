@@ -8,7 +8,7 @@ import type { Host } from '../host.ts'
 import type { HostKindName } from '../host-kinds.ts'
 import { until } from '../until.ts'
 import { openDroverLab, type DroverLab } from './drover-lab.ts'
-import { k3sBinary, type K3sBinary } from './k3s-binary.ts'
+import { prepareK3sBinary, type K3sBinary } from './k3s-binary.ts'
 
 /**
  * A ready-to-use test environment: lab hosts that are enrolled with a `role` label, and a coordinator that
@@ -35,7 +35,7 @@ export type Site = DroverLab & {
  * Options for `openSite`. `hosts` maps each host name to its `role` label, or to null for a host that isn't
  * enrolled.
  */
-export type SiteSpec = {
+export type LabSiteOptions = {
   readonly name: string
   readonly hosts: Readonly<Record<string, string | null>>
   readonly defaultRoute?: false
@@ -47,9 +47,9 @@ export type SiteSpec = {
 }
 
 /** Creates a lab, imports k3s into the coordinator's cache and enrols the hosts with join commands. */
-export const openSite = async ({ name, hosts, ...options }: SiteSpec): Promise<Site> => {
+export const openSite = async ({ name, hosts, ...options }: LabSiteOptions): Promise<Site> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-site-'))
-  const k3s = await k3sBinary(work)
+  const k3s = await prepareK3sBinary(work)
   process.stdout.write(`${name}: on ${k3s.description}\n`)
   const drover = await openDroverLab({
     name: `${name}-${String(process.pid)}`,

@@ -21,7 +21,7 @@ export interface AgentRelease {
 }
 
 /** A server that provides install.sh and agent archives the way a coordinator does. */
-export interface DownloadSite {
+export interface InstallerDownloadServer {
   readonly url: string
   readonly pin: string
   /** Replaces the release being served. */
@@ -31,7 +31,7 @@ export interface DownloadSite {
 }
 
 /** Starts the download server on the lab's admin machine. It runs until the lab closes. */
-export const openDownloadSite = async (lab: Lab, folder: string): Promise<DownloadSite> => {
+export const startDownloadServer = async (lab: Lab, folder: string): Promise<InstallerDownloadServer> => {
   mkdirSync(join(folder, 'www/artifacts/sha256'), { recursive: true })
   const files = ['-keyout', join(folder, 'tls.key'), '-out', join(folder, 'tls.crt')]
   execFileSync(

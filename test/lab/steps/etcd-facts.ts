@@ -13,7 +13,7 @@ const PROGRAM = '/opt/drover/print-etcd.mjs'
  * Bundles `print-etcd.ts`, which prints a host's etcd state as the Drover agent reports it, and returns the
  * bundle.
  */
-export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
+export const bundleEtcdFactPrinter = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-print-etcd-'))
   try {
     const outfile = join(folder, 'print-etcd.mjs')
@@ -37,14 +37,14 @@ export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
 }
 
 /** Writes the bundled `print-etcd` program to a host. */
-export const installPrintEtcd = (host: Host, program: Uint8Array): Promise<void> =>
+export const installEtcdFactPrinter = (host: Host, program: Uint8Array): Promise<void> =>
   host.writeFile(PROGRAM, program)
 
 /**
  * Reads a host's etcd state. `reported` is what the Drover agent would send, and `seen` is the membership
  * status that the planner derives from it.
  */
-export const readEtcdOn = async (
+export const readEtcdFact = async (
   host: Host,
 ): Promise<{ readonly reported: EtcdFact | null; readonly seen: EtcdMember }> => {
   const reported = HOST_FACTS.etcd.schema.parse(JSON.parse(await host.must(`${LAB_NODE_BINARY} ${PROGRAM}`)))

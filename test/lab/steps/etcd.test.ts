@@ -10,18 +10,18 @@ import {
   type StepParams,
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { k3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
+import { prepareK3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
-import { bundlePrintEtcd, installPrintEtcd, readEtcdOn } from './etcd-facts.ts'
+import { bundleEtcdFactPrinter, installEtcdFactPrinter, readEtcdFact } from './etcd-facts.ts'
 import {
   bundleStepRunner,
   executeOrder,
-  testClaimOf,
+  testClusterClaim,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
   readOrderRecords,
   stepCommand,
@@ -44,8 +44,8 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   const folder = mkdtempSync(join(tmpdir(), 'drover-etcd-'))
   let k3s: K3sBinary
   let lab: Lab
-  const on = new Map<Server, OrderHost>()
-  const hostOf = (name: Server): OrderHost => {
+  const on = new Map<Server, StepTestHost>()
+  const hostOf = (name: Server): StepTestHost => {
     const found = on.get(name)
     if (found === undefined) throw new Error(`there is no ${name}`)
     return found
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
       `curl -sS --cacert ${TLS}/server-ca.crt --cert ${TLS}/client.crt --key ${TLS}/client.key -d '${body}' https://127.0.0.1:2382/v3/cluster/member/${path}`,
     )
   const listOn = (name: Server): Promise<string> => callEtcd(name, 'list')
-  const factsOn = (name: Server): ReturnType<typeof readEtcdOn> => readEtcdOn(hostOf(name).host)
+  const factsOn = (name: Server): ReturnType<typeof readEtcdFact> => readEtcdFact(hostOf(name).host)
 
   const configOf = (name: Server, change: K3sConfig = {}): K3sConfig => {
     const { address } = hostOf(name).host
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     executeOrder(
       hostOf(name),
       await writeSignedOrder(hostOf(name), 'k3s.config', {
-        params: { role: 'server', claim: testClaimOf(hostOf('one')), config: configOf(name, change) },
+        params: { role: 'server', claim: testClusterClaim(hostOf('one')), config: configOf(name, change) },
       }),
     )
   const startOf = (name: Server): StepParams<'k3s.start'> => ({
@@ -110,17 +110,17 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
   }
 
   beforeAll(async () => {
-    k3s = await k3sBinary(folder)
+    k3s = await prepareK3sBinary(folder)
     process.stderr.write(`runs on ${k3s.description}\n`)
-    const programs = { agent: await bundleStepRunner(), facts: await bundlePrintEtcd() }
+    const programs = { agent: await bundleStepRunner(), facts: await bundleEtcdFactPrinter() }
     lab = await openLab({
       name: `etcd-${String(process.pid)}`,
       hosts: SERVERS.map((name) => ({ name, node: true, k3sReal: k3s.isReal })),
     })
     const site = createClusterCredentials()
     for (const name of SERVERS) {
-      const prepared = await prepareOrderHost(lab.host(name), site, programs.agent)
-      await installPrintEtcd(prepared.host, programs.facts)
+      const prepared = await prepareStepTestHost(lab.host(name), site, programs.agent)
+      await installEtcdFactPrinter(prepared.host, programs.facts)
       await prepared.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
       on.set(name, prepared)
     }

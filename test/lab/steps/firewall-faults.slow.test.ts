@@ -12,17 +12,17 @@ import {
   bundleStepRunner,
   executeOrder,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
   stepCommand,
 } from './order-host.ts'
-import { startResidentAgent } from './resident-agent.ts'
+import { startAgentService } from './resident-agent.ts'
 
 describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-firewall-'))
   let lab: Lab
-  let on: OrderHost
+  let on: StepTestHost
 
   const old = (): Ruleset => testRulesetFor(lab)
   const next = (): Ruleset => ({
@@ -38,7 +38,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
         { name: 'two', node: true },
       ],
     })
-    on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    on = await prepareStepTestHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
     await stageAndCommitRules(on, old())
   })
   afterAll(async () => {
@@ -112,7 +112,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
   )
 
   it('the Drover agent restores flushed firewall rules within seconds, without a coordinator', async () => {
-    await startResidentAgent(on, folder)
+    await startAgentService(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
     const took: number[] = []
     for (let flush = 0; flush < 3; flush += 1) {

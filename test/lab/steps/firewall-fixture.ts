@@ -5,8 +5,8 @@ import {
   bundleStepRunner,
   executeOrder,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
 } from './order-host.ts'
 
@@ -43,7 +43,7 @@ export const testRulesetFor = (lab: Lab, overrides: Partial<Ruleset> = {}): Rule
  * Sets up a fake pod, a NodePort-style DNAT, a route from the outside machine to the pod, and the listeners.
  * The host's part doesn't survive a reboot.
  */
-export const startPodAndListeners = async (lab: Lab, on: OrderHost): Promise<void> => {
+export const startPodAndListeners = async (lab: Lab, on: StepTestHost): Promise<void> => {
   const listen = (unit: string, ports: readonly number[], before = ''): string =>
     `systemd-run --quiet --unit=${unit} --collect ${before} ${LAB_NODE_BINARY} -e '${TCP_LISTENER_SCRIPT}' ${ports.join(' ')}`
   await on.host.must(`
@@ -60,15 +60,15 @@ export const startPodAndListeners = async (lab: Lab, on: OrderHost): Promise<voi
 }
 
 /** Prepares host `one` for firewall steps and starts its pod and listeners. */
-export const prepareFirewallHost = async (lab: Lab): Promise<OrderHost> => {
-  const on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+export const prepareFirewallHost = async (lab: Lab): Promise<StepTestHost> => {
+  const on = await prepareStepTestHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
   await startPodAndListeners(lab, on)
   return on
 }
 
 /** Executes one step on a host and returns its last journal record. */
 export const runStep = async <K extends StepKind>(
-  on: OrderHost,
+  on: StepTestHost,
   kind: K,
   params: StepParams<K>,
 ): ReturnType<typeof executeOrder> => executeOrder(on, await writeSignedOrder(on, kind, { params }))
@@ -78,7 +78,7 @@ export const runStep = async <K extends StepKind>(
  * the port that must stay reachable.
  */
 export const stageRules = (
-  on: OrderHost,
+  on: StepTestHost,
   ruleset: Ruleset,
   windowMs = 60_000,
 ): ReturnType<typeof executeOrder> =>
@@ -88,7 +88,7 @@ export const stageRules = (
  * Stages a firewall ruleset and commits it at once, skipping the test from outside that normally comes
  * between.
  */
-export const stageAndCommitRules = async (on: OrderHost, ruleset: Ruleset): Promise<void> => {
+export const stageAndCommitRules = async (on: StepTestHost, ruleset: Ruleset): Promise<void> => {
   for (const end of [
     await stageRules(on, ruleset),
     await runStep(on, 'firewall.commit', { rules: rulesDigest(ruleset) }),
@@ -98,7 +98,7 @@ export const stageAndCommitRules = async (on: OrderHost, ruleset: Ruleset): Prom
 }
 
 /** Flushes a host's whole nftables ruleset and returns the milliseconds until Drover's rules are back. */
-export const measureFlushRecovery = async ({ host }: OrderHost): Promise<number> =>
+export const measureFlushRecovery = async ({ host }: StepTestHost): Promise<number> =>
   Number(
     await host.must(
       'nft flush ruleset; a=$(date +%s%N); until nft list chain inet drover edge >/dev/null 2>&1; do :; done; b=$(date +%s%N); echo $(( (b - a) / 1000000 ))',

@@ -7,8 +7,13 @@ import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import { dialTcpOnce } from '../drover/port-probes.ts'
 import { measureFlushRecovery, stageAndCommitRules, testRulesetFor, stageRules } from './firewall-fixture.ts'
-import { bundleStepRunner, createClusterCredentials, type OrderHost, prepareOrderHost } from './order-host.ts'
-import { startResidentAgent } from './resident-agent.ts'
+import {
+  bundleStepRunner,
+  createClusterCredentials,
+  type StepTestHost,
+  prepareStepTestHost,
+} from './order-host.ts'
+import { startAgentService } from './resident-agent.ts'
 
 const WINDOW_MS = 5_000
 /**
@@ -25,7 +30,7 @@ const DISABLE_ROLLBACK_COMMANDS = {
 describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-lockouts-'))
   let lab: Lab
-  let on: OrderHost
+  let on: StepTestHost
 
   beforeAll(async () => {
     lab = await openLab({
@@ -35,9 +40,9 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
         { name: 'two', node: true },
       ],
     })
-    on = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    on = await prepareStepTestHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
     await stageAndCommitRules(on, testRulesetFor(lab))
-    await startResidentAgent(on, folder)
+    await startAgentService(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
   })
   afterAll(async () => {

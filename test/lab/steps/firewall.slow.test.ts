@@ -1,4 +1,4 @@
-import { rulesetDigests, toMembersRef, rulesDigest } from '@drover/protocol'
+import { rulesetDigests, toMemberListDigest, rulesDigest } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
@@ -14,11 +14,11 @@ import {
   testRulesetFor,
   stageRules,
 } from './firewall-fixture.ts'
-import type { OrderHost } from './order-host.ts'
+import type { StepTestHost } from './order-host.ts'
 
 describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   let lab: Lab
-  let on: OrderHost
+  let on: StepTestHost
   let before = ''
 
   const ip = (): string => on.host.address
@@ -135,7 +135,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     await new Promise((resolve) => connection.stdout?.once('data', resolve))
     const left = { nodes: [ip()], servers: [ip()] }
     const change = (list = left, digest = rulesDigest(rules)) =>
-      runStep(on, 'firewall.members', { rules: digest, members: toMembersRef(list), list })
+      runStep(on, 'firewall.members', { rules: digest, members: toMemberListDigest(list), list })
     expect(await change()).toMatchObject({ type: 'DONE', result: rulesetDigests({ ...rules, ...left }) })
     expect(await dialTcpOnce(two, ip(), 6443)).toBe('filtered')
     expect(
@@ -150,7 +150,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(
       await runStep(on, 'firewall.members', {
         rules: rulesDigest(rules),
-        members: toMembersRef(rules),
+        members: toMemberListDigest(rules),
         list: left,
       }),
     ).toMatchObject({ type: 'FAILED', code: 'firewall.other-members' })

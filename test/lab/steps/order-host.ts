@@ -2,18 +2,18 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
-  type Claim,
+  type ClusterClaim,
   ClusterNameSchema,
   type HostId,
   OrderIdSchema,
   type OrderReport,
-  sealContextOf,
+  orderSecretSealContext,
   STEPS,
   type StepKind,
   type StepParams,
 } from '@drover/protocol'
 import {
-  generateSealPair,
+  generateEncryptionKeyPair,
   generateSigningPair,
   hostIdOf,
   jsonBytes,
@@ -61,7 +61,7 @@ export const createClusterCredentials = (): ClusterCredentials => ({
 })
 
 /** A lab host on which a test runs steps directly, without a coordinator or the Drover agent service. */
-export type OrderHost = {
+export type StepTestHost = {
   readonly host: Host
   readonly id: HostId
   readonly sealPub: Uint8Array
@@ -70,13 +70,13 @@ export type OrderHost = {
 }
 
 /** Installs the step runner, agent config and keys on a host. Doesn't start the Drover agent service. */
-export const prepareOrderHost = async (
+export const prepareStepTestHost = async (
   host: Host,
   site: ClusterCredentials,
   agent: Uint8Array,
-): Promise<OrderHost> => {
+): Promise<StepTestHost> => {
   const node = generateSigningPair()
-  const seal = generateSealPair()
+  const seal = generateEncryptionKeyPair()
   const keyFileText = (type: string, pair: RawKeyPair): string =>
     `${JSON.stringify({ type, public: toBase64Url(pair.publicKey), secret: toBase64Url(pair.secret) })}\n`
   await host.writeFile(AGENT, agent, 0o755)
@@ -98,14 +98,14 @@ const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 const CLUSTER = ClusterNameSchema.parse('home')
 
 const sealAll = async (
-  on: OrderHost,
+  on: StepTestHost,
   names: readonly string[],
-  order: Parameters<typeof sealContextOf>[0],
+  order: Parameters<typeof orderSecretSealContext>[0],
 ): Promise<Record<string, string>> => {
   const sealed: Record<string, string> = {}
   for (const name of names) {
     const token = name === 'server-token' ? on.site.tokens['server-token'] : on.site.tokens['agent-token']
-    sealed[name] = toBase64Url(await sealSecret(utf8(token), sealContextOf(order, name), on.sealPub))
+    sealed[name] = toBase64Url(await sealSecret(utf8(token), orderSecretSealContext(order, name), on.sealPub))
   }
   return sealed
 }
@@ -115,7 +115,7 @@ const sealAll = async (
  * receiving one. Returns the order's ID.
  */
 export const writeSignedOrder = async <K extends StepKind>(
-  on: OrderHost,
+  on: StepTestHost,
   kind: K,
   wanted: { params: StepParams<K>; answerTo?: string },
 ): Promise<string> => {
@@ -171,7 +171,7 @@ export const stepCommand = (id: string): readonly string[] => [
 ]
 
 /** Reads the progress records that the host has written to its journal file for one step order. */
-export const readOrderRecords = async (on: OrderHost, id: string): Promise<readonly JournalRecord[]> => {
+export const readOrderRecords = async (on: StepTestHost, id: string): Promise<readonly JournalRecord[]> => {
   const base64 = await on.host.must(`base64 -w0 ${JOURNAL}/${id}-1.jnl`)
   return decodeRecords(Buffer.from(base64, 'base64')).records
 }
@@ -180,7 +180,7 @@ export const readOrderRecords = async (on: OrderHost, id: string): Promise<reado
 const STEP_TIMEOUT_MS = 600_000
 
 /** Runs an order's step, waits for its unit to exit and returns the last journal record. */
-export const executeOrder = async (on: OrderHost, id: string): Promise<JournalRecord | undefined> => {
+export const executeOrder = async (on: StepTestHost, id: string): Promise<JournalRecord | undefined> => {
   const [program = '', ...rest] = stepCommand(id)
   const ran = await on.host.exec([program, '--wait', ...rest], { timeoutMs: STEP_TIMEOUT_MS })
   const last = (await readOrderRecords(on, id)).at(-1)
@@ -194,14 +194,14 @@ export const executeOrder = async (on: OrderHost, id: string): Promise<JournalRe
  * Returns the cluster membership record (claim) for a host of the test cluster, given the cluster's first
  * server.
  */
-export const testClaimOf = (firstServer: OrderHost): Claim => ({
+export const testClusterClaim = (firstServer: StepTestHost): ClusterClaim => ({
   cluster: CLUSTER,
   incarnation: 1,
   seed: firstServer.id,
 })
 
 /** Reads the progress report that the step process wrote next to its journal. Returns null if there is none. */
-export const readOrderProgress = async (on: OrderHost, id: string): Promise<OrderReport | null> => {
+export const readOrderProgress = async (on: StepTestHost, id: string): Promise<OrderReport | null> => {
   const text = await on.host.sh(`cat ${JOURNAL}/${id}-1.said`)
   return text.code === 0 ? (JSON.parse(text.stdout) as OrderReport) : null
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
 import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
-import type { OrderHost } from './order-host.ts'
+import type { StepTestHost } from './order-host.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * Installs and starts the Drover agent service with an unreachable coordinator, so that it maintains the host
  * on its own. `folder` receives the build output.
  */
-export const startResidentAgent = async (on: OrderHost, folder: string): Promise<void> => {
+export const startAgentService = async (on: StepTestHost, folder: string): Promise<void> => {
   const { node } = nodeRuntimeFor(nativeArch(), {
     root,
     cache: join(root, 'node_modules/.cache/drover-package'),

@@ -13,7 +13,7 @@ import { generateToken, formatToken } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
 import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
-import { k3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
+import { prepareK3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
 import type { Host } from '../host.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
@@ -21,10 +21,10 @@ import { until } from '../until.ts'
 import {
   bundleStepRunner,
   executeOrder,
-  testClaimOf,
+  testClusterClaim,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
   readOrderRecords,
   stepCommand,
@@ -45,13 +45,13 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   const folder = mkdtempSync(join(tmpdir(), 'drover-route-'))
   let k3s: K3sBinary
   let lab: Lab
-  let one: OrderHost
-  let two: OrderHost
+  let one: StepTestHost
+  let two: StepTestHost
 
-  const defaults = async ({ host }: OrderHost): Promise<string> =>
+  const defaults = async ({ host }: StepTestHost): Promise<string> =>
     (await host.must('ip -4 route show default')).trim()
   /** Returns the route that the kernel would choose, without sending a packet. */
-  const routeTo = async ({ host }: OrderHost, to: string): Promise<string> => {
+  const routeTo = async ({ host }: StepTestHost, to: string): Promise<string> => {
     const result = await host.exec(['ip', '-4', 'route', 'get', to])
     return result.code === 0 ? result.stdout.replace(/ uid[\s\S]*/, '').trim() : result.stderr.trim()
   }
@@ -68,7 +68,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
       await executeOrder(
         one,
         await writeSignedOrder(one, 'k3s.config', {
-          params: { role: 'server', claim: testClaimOf(one), config: fullConfig },
+          params: { role: 'server', claim: testClusterClaim(one), config: fullConfig },
         }),
       ),
     ).toMatchObject({ type: 'DONE' })
@@ -87,7 +87,7 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
   })
 
   beforeAll(async () => {
-    k3s = await k3sBinary(folder)
+    k3s = await prepareK3sBinary(folder)
     process.stderr.write(`runs on ${k3s.description}\n`)
     const program = await bundleStepRunner()
     const as = { defaultRoute: false, node: true, k3sReal: k3s.isReal } as const
@@ -99,8 +99,8 @@ describe.skipIf(skipOrFail())('route.keep on a host without a default route', ()
       ],
     })
     const site = createClusterCredentials()
-    one = await prepareOrderHost(lab.host('one'), site, program)
-    two = await prepareOrderHost(lab.host('two'), site, program)
+    one = await prepareStepTestHost(lab.host('one'), site, program)
+    two = await prepareStepTestHost(lab.host('two'), site, program)
     await one.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
     for (const name of ['agent', 'children'] as const) {
       const outFile = join(folder, `${name}.cjs`)

@@ -5,8 +5,8 @@ import { DatabaseSync } from 'node:sqlite'
 import { type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
-import { finalRecordOf } from '../drover/scheduled-snapshots.ts'
-import { type OrderJournal, journalsOf, killAgent } from '../drover/journal-triggers.ts'
+import { finalJournalRecordOf } from '../drover/scheduled-snapshots.ts'
+import { type StepJournal, readStepJournals, killAgent } from '../drover/journal-triggers.ts'
 import { openSite, type Site } from '../drover/site.ts'
 import type { Host } from '../host.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
@@ -46,8 +46,8 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
       async () => (await snapshots()).find((one) => one.name === name && one.copied !== null) ?? null,
       { limitMs: 180_000 },
     )
-  const backupJournals = (): readonly OrderJournal[] =>
-    journalsOf(one, since).filter(({ kind }) => kind === 'snapshot.copy')
+  const backupJournals = (): readonly StepJournal[] =>
+    readStepJournals(one, since).filter(({ kind }) => kind === 'snapshot.copy')
   const waitForUploadProgress = (bytes: number): Promise<number> =>
     until('the copy to be under way', () => (partialUploadBytes() > bytes ? partialUploadBytes() : null), {
       everyMs: 5,
@@ -96,8 +96,8 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     expect(killAgent(site.lab.name, one, 'run-step')).toBe(1)
     const { bytes } = await waitForBackup(name)
     const ends = await until('the end of the order', () =>
-      backupJournals().some((one) => finalRecordOf(one) !== undefined)
-        ? backupJournals().flatMap((each) => finalRecordOf(each) ?? [])
+      backupJournals().some((one) => finalJournalRecordOf(one) !== undefined)
+        ? backupJournals().flatMap((each) => finalJournalRecordOf(each) ?? [])
         : null,
     )
     expect(ends).toMatchObject([{ type: 'DONE', recovered: true }])

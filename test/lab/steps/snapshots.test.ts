@@ -3,17 +3,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterNameSchema, type K3sConfig, RequestIdSchema, type Snapshot } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { k3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
+import { prepareK3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import {
   bundleStepRunner,
   executeOrder,
-  testClaimOf,
+  testClusterClaim,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
   stepCommand,
 } from './order-host.ts'
@@ -31,19 +31,19 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
   const folder = mkdtempSync(join(tmpdir(), 'drover-snapshots-'))
   let k3s: K3sBinary
   let lab: Lab
-  let one: OrderHost
+  let one: StepTestHost
   let taken: Snapshot
   let written = 0
 
   beforeAll(async () => {
-    k3s = await k3sBinary(folder)
+    k3s = await prepareK3sBinary(folder)
     process.stderr.write(`runs on ${k3s.description}\n`)
     const bundle = await bundleStepRunner()
     lab = await openLab({
       name: `snapshots-${String(process.pid)}`,
       hosts: [{ name: 'one', node: true, k3sReal: k3s.isReal }],
     })
-    one = await prepareOrderHost(lab.host('one'), createClusterCredentials(), bundle)
+    one = await prepareStepTestHost(lab.host('one'), createClusterCredentials(), bundle)
     await one.host.writeFile('/var/lib/drover/import/k3s', readFileSync(k3s.path))
     const sha256 = (await one.host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
     const address = one.host.address
@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     await executeOrder(
       one,
       await writeSignedOrder(one, 'k3s.config', {
-        params: { role: 'server', claim: testClaimOf(one), config },
+        params: { role: 'server', claim: testClusterClaim(one), config },
       }),
     )
     await executeOrder(

@@ -1,20 +1,20 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { responseSealContextOf, ClusterNameSchema, RequestIdSchema, type StepParams } from '@drover/protocol'
-import { fromBase64Url, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { userSecretSealContext, ClusterNameSchema, RequestIdSchema, type StepParams } from '@drover/protocol'
+import { fromBase64Url, generateEncryptionKeyPair, openSealed, toBase64Url } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildK3sStandIn } from '../../kit/k3s-double/build.ts'
+import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 import { LEDGER_FILE, parseLedger } from '../../kit/k3s-double/ledger.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import {
   bundleStepRunner,
   executeOrder,
-  testClaimOf,
+  testClusterClaim,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
   stepCommand,
 } from './order-host.ts'
@@ -29,21 +29,21 @@ const VERSION = 'v1.36.2+k3s1'
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 
-const captureState = (on: OrderHost): Promise<string> =>
+const captureState = (on: StepTestHost): Promise<string> =>
   on.host.must(
     "{ find /etc /usr/local /var/lib /opt -xdev \\( -path /var/lib/drover -o -path /var/lib/k3s-double -o -path /var/lib/systemd \\) -prune -o -printf '%p %y %m %l\\n' | sort; ls -d /run/k3s /run/flannel /run/netns/* 2>/dev/null || true; ls /sys/class/net; awk '{print $2}' /proc/self/mounts | sort; iptables-save 2>/dev/null | grep -E '^-A|^:.* - ' || true; }",
   )
 
 describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
   let lab: Lab
-  let server: OrderHost
-  let agent: OrderHost
+  let server: StepTestHost
+  let agent: StepTestHost
   let sha256 = ''
   let before: readonly string[] = []
 
   beforeAll(async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-double-'))
-    const double = await buildK3sStandIn(join(folder, 'k3s'), { version: VERSION })
+    const double = await buildFakeK3s(join(folder, 'k3s'), { version: VERSION })
     sha256 = double.sha256
     const bundle = await bundleStepRunner()
     lab = await openLab({
@@ -54,8 +54,8 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
       ],
     })
     const site = createClusterCredentials()
-    server = await prepareOrderHost(lab.host('one'), site, bundle)
-    agent = await prepareOrderHost(lab.host('two'), site, bundle)
+    server = await prepareStepTestHost(lab.host('one'), site, bundle)
+    agent = await prepareStepTestHost(lab.host('two'), site, bundle)
     for (const { host } of [server, agent])
       await host.writeFile('/var/lib/drover/import/k3s-of-any-name', readFileSync(double.path))
     rmSync(folder, { recursive: true })
@@ -88,7 +88,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
       await executeOrder(
         server,
         await writeSignedOrder(server, 'k3s.config', {
-          params: { role: 'server', claim: testClaimOf(server), config },
+          params: { role: 'server', claim: testClusterClaim(server), config },
         }),
       ),
     ).toMatchObject({ type: 'DONE' })
@@ -118,7 +118,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
       await executeOrder(
         agent,
         await writeSignedOrder(agent, 'k3s.config', {
-          params: { role: 'agent', claim: testClaimOf(server), config },
+          params: { role: 'agent', claim: testClusterClaim(server), config },
         }),
       ),
     ).toMatchObject({ type: 'DONE' })
@@ -133,7 +133,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
   })
 
   it("the kubeconfig.read step returns a working kubeconfig, encrypted to the requester's key", async () => {
-    const pair = generateSealPair()
+    const pair = generateEncryptionKeyPair()
     const params = { request: REQUEST, server: `https://${server.host.address}:6443`, context: 'home' }
     const end = await executeOrder(
       server,
@@ -141,7 +141,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     )
     if (end?.type !== 'DONE') throw new Error(JSON.stringify(end))
     const sealed = fromBase64Url((end.result as { sealed: string }).sealed) ?? new Uint8Array()
-    const opened = await openSealed(sealed, responseSealContextOf(CLUSTER, REQUEST), pair.secret)
+    const opened = await openSealed(sealed, userSecretSealContext(CLUSTER, REQUEST), pair.secret)
     if (!opened.ok) throw new Error(opened.reason)
     await agent.host.writeFile('/root/kubeconfig', opened.secret, 0o600)
     expect(await agent.host.must('KUBECONFIG=/root/kubeconfig k3s kubectl get nodes')).toContain('one')

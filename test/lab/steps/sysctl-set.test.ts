@@ -9,8 +9,8 @@ import {
   bundleStepRunner,
   executeOrder,
   createClusterCredentials,
-  type OrderHost,
-  prepareOrderHost,
+  type StepTestHost,
+  prepareStepTestHost,
   writeSignedOrder,
 } from './order-host.ts'
 
@@ -29,7 +29,7 @@ const NAMES = sysctlEntries(INITIAL_SYSCTLS).map(([name]) => name)
 
 describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
   let lab: Lab
-  let one: OrderHost
+  let one: StepTestHost
 
   const writeSysctls = async (values: typeof INITIAL_SYSCTLS): Promise<void> => {
     for (const [name, value] of sysctlEntries(values))
@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
 
   beforeAll(async () => {
     lab = await openLab({ name: `sysctl-${String(process.pid)}`, hosts: [{ name: 'one', node: true }] })
-    one = await prepareOrderHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
+    one = await prepareStepTestHost(lab.host('one'), createClusterCredentials(), await bundleStepRunner())
     await writeSysctls(INITIAL_SYSCTLS)
   })
   afterAll(() => lab.close())

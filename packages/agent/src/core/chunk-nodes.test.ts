@@ -1,4 +1,4 @@
-import { NODES_LIMITS, type ObservedNode } from '@drover/protocol'
+import { NODE_LIST_LIMITS, type ObservedNode } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { chunkNodes } from './chunk-nodes.ts'
 
@@ -24,8 +24,8 @@ it.each([
 ])('splits nodes with %s into well-filled chunks within the size limit, losing none', (_, nodes) => {
   const chunks = chunkNodes(nodes) ?? []
   expect(chunks.flat()).toEqual(nodes)
-  for (const chunk of chunks) expect(bytes(chunk)).toBeLessThanOrEqual(NODES_LIMITS.partBytes)
-  expect(chunks.length).toBeLessThanOrEqual(Math.ceil(bytes(nodes) / (NODES_LIMITS.partBytes / 2)))
+  for (const chunk of chunks) expect(bytes(chunk)).toBeLessThanOrEqual(NODE_LIST_LIMITS.partBytes)
+  expect(chunks.length).toBeLessThanOrEqual(Math.ceil(bytes(nodes) / (NODE_LIST_LIMITS.partBytes / 2)))
 })
 
 it('returns one empty chunk for an empty node list', () => {
@@ -33,7 +33,7 @@ it('returns one empty chunk for an empty node list', () => {
 })
 
 it('chunkNodes limits the nodes per chunk, and returns null if it would need too many chunks', () => {
-  const limits = { ...NODES_LIMITS, parts: 2, perPart: 3 } as unknown as typeof NODES_LIMITS
+  const limits = { ...NODE_LIST_LIMITS, parts: 2, perPart: 3 } as unknown as typeof NODE_LIST_LIMITS
   expect(chunkNodes(many(6, String), limits)?.map((chunk) => chunk.length)).toEqual([3, 3])
   expect(chunkNodes(many(7, String), limits)).toBeNull()
 })

@@ -1,4 +1,4 @@
-import { NODES_LIMITS, type ObservedNode } from '@drover/protocol'
+import { NODE_LIST_LIMITS, type ObservedNode } from '@drover/protocol'
 
 /**
  * Splits a node list, in order, into chunks that each fit in one message. Returns at least one chunk, or null
@@ -6,7 +6,7 @@ import { NODES_LIMITS, type ObservedNode } from '@drover/protocol'
  */
 export const chunkNodes = (
   nodes: readonly ObservedNode[],
-  limits: typeof NODES_LIMITS = NODES_LIMITS,
+  limits: typeof NODE_LIST_LIMITS = NODE_LIST_LIMITS,
 ): readonly (readonly ObservedNode[])[] | null => {
   const chunks: ObservedNode[][] = [[]]
   let bytes = 2

@@ -1,4 +1,4 @@
-import { PACKAGE_SETS, type PackageManager, type PackageSet } from '@drover/protocol'
+import { ADDON_OS_PACKAGES, type PackageManager, type PackageSet } from '@drover/protocol'
 
 /**
  * Commands that install OS packages non-interactively. Failures of the `before` commands are ignored, because
@@ -31,5 +31,5 @@ export const PACKAGE_MANAGERS = Object.keys(COMMANDS) as readonly PackageManager
 /** Returns the commands that install the OS packages an add-on needs. */
 export const packageCommands = (manager: PackageManager, set: PackageSet): PackageCommands => {
   const { before, install } = COMMANDS[manager]
-  return { before, install: [`/usr/bin/${manager}`, ...install, ...PACKAGE_SETS[set].packages[manager]] }
+  return { before, install: [`/usr/bin/${manager}`, ...install, ...ADDON_OS_PACKAGES[set].packages[manager]] }
 }

@@ -1,26 +1,26 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { type RulesetDigests, rulesetDigests, DROVER_LAYOUT, EXAMPLE_RULESET } from '@drover/protocol'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { flushNftRuleset } from '@drover/test/kit/fake-host/fake-host.ts'
 import { afterEach, expect, test } from 'vitest'
-import { type FirewallState, NO_TABLE } from '../core/firewall/state.ts'
+import { type FirewallState, EMPTY_FIREWALL_STATE } from '../core/firewall/state.ts'
 import { firewallDriftRepair, detectFirewallDrift } from './firewall.ts'
 import { watchDrift } from './watch-drift.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(removeHostRoot))
+afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
 const RULES = EXAMPLE_RULESET
 const committed = rulesetDigests(RULES)
 const other: RulesetDigests = { rules: 'a'.repeat(64), members: 'b'.repeat(64) }
 const loaded = (digests: RulesetDigests) => ({ digests, ruleset: null })
-const state = (more: Partial<FirewallState>): FirewallState => ({ ...NO_TABLE, ...more })
+const state = (more: Partial<FirewallState>): FirewallState => ({ ...EMPTY_FIREWALL_STATE, ...more })
 
 test.each([
   [null, state({ active: loaded(committed) }), committed],
-  ['gone', NO_TABLE, committed],
+  ['gone', EMPTY_FIREWALL_STATE, committed],
   ['differs', state({ active: loaded(other) }), committed],
   ['differs', state({ active: loaded({ ...committed, members: other.members }) }), committed],
-  [null, NO_TABLE, null],
+  [null, EMPTY_FIREWALL_STATE, null],
   [null, state({ staged: loaded(other) }), null],
   [null, state({ active: loaded(other), staged: loaded(committed) }), committed],
   [null, state({ staged: loaded(committed) }), committed],
@@ -32,7 +32,7 @@ test.each([
 })
 
 test('flushed firewall rules are restored and the repair is counted, unless the VETO file exists', async () => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   roots.push(root)
   const host = fakeHostAt(root)
   await host.firewall.commit(RULES)

@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { restoreHostPorts, findMissingHostPorts } from './host-ports.ts'
@@ -9,8 +9,8 @@ const WEB = { HostPort: 80, ContainerPort: 8080, Protocol: 'tcp', HostIP: '' }
 const RESULT = { ips: [{ address: '10.42.1.2/24' }] }
 
 it('restores hostPort rules only for running pods that are missing from the chain', async () => {
-  const root = createHostRoot()
-  onTestFinished(() => removeHostRoot(root))
+  const root = createFakeHostDir()
+  onTestFinished(() => removeFakeHostDir(root))
   for (const folder of ['var/lib/cni/results', 'run/netns'])
     mkdirSync(`${root}/${folder}`, { recursive: true })
   const pods = {

@@ -4,18 +4,14 @@ import { type DriftWatcher, watchDrift, type DriftWatchOptions } from './watch-d
 import { routeDriftRepair } from './route.ts'
 import { vipDriftRepair } from './vip.ts'
 
-/**
- * The host state that the agent repairs when it drifts: firewall rules, the default route and the virtual IP.
- */
+/** The host state that the agent repairs when it drifts: firewall rules, the default route and the virtual IP. */
 const DRIFT_REPAIRS: readonly ((tools: DriftWatchOptions) => DriftWatcher)[] = [
   watchDrift(firewallDriftRepair),
   watchDrift(routeDriftRepair),
   watchDrift(vipDriftRepair),
 ]
 
-/**
- * The readers of the firewall, route and virtual IP facts. Each reader repairs any drift before it reports.
- */
+/** The readers of the firewall, route and virtual IP facts. Each reader repairs any drift before it reports. */
 export type RunningDriftRepairs = { readonly readers: Partial<FactReaders>; readonly stop: () => void }
 
 /** Sets up all drift repairs. Each starts checking the first time that its fact reader is called. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { DROVER_LAYOUT, FALLBACK_ROUTE } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import {
@@ -17,7 +17,7 @@ import { routeDriftRepair } from './route.ts'
 const fresh = createPreparedHostFactory()
 const hostWithRoute = async (): Promise<string> => {
   const root = await fresh('route.keep')
-  await executeTestOrder({ root, order: orderForCase('route.keep') })
+  await executeStepOnFakeHost({ root, order: orderForCase('route.keep') })
   return root
 }
 const table = (root: string): string => readFileSync(`${root}/proc/net/route`, 'utf8')

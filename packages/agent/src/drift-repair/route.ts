@@ -1,6 +1,6 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import type { ProcRoute } from '../core/parse/linux/proc-route.ts'
-import { type RouteFault, findRouteFault } from '../core/route/fault.ts'
+import { type DummyRouteFault, findDummyRouteFault } from '../core/route/fault.ts'
 import { defaultRouteState } from '../core/route/state.ts'
 import { type DesiredServiceRoute, serviceRouteArgs } from '../core/route/unit.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -42,7 +42,7 @@ const removeRoute = async (host: HostWriter, desired: DesiredServiceRoute): Prom
  * Adds Drover's fallback default route (set up by the route.keep step) when the host has no default route,
  * and removes it when the host has one.
  */
-export const routeDriftRepair: DriftRepair<'route', RouteObservation, RouteFault> = {
+export const routeDriftRepair: DriftRepair<'route', RouteObservation, DummyRouteFault> = {
   name: "Drover's default route",
   fact: 'route',
   createFactReader:
@@ -50,7 +50,7 @@ export const routeDriftRepair: DriftRepair<'route', RouteObservation, RouteFault
     async () =>
       defaultRouteState((await look()).routes),
   observe: async (host) => ({ routes: await readRoutes(host), desired: await readDesiredServiceRoute(host) }),
-  detect: ({ routes, desired }) => findRouteFault(routes, desired),
+  detect: ({ routes, desired }) => findDummyRouteFault(routes, desired),
   repair: async (host, fault, { desired }) => {
     if (fault === 'gone') return createRoute(host)
     if (desired === null) return

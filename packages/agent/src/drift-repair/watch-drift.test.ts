@@ -78,11 +78,14 @@ test('repairs a possibly transient fault only when a scheduled second check also
   expect(await read()).toEqual({ seen: 'null', repairs: '1' })
 })
 
-test.each([{ isForbidden: true }, { isAtRest: false }])('the drift watcher repairs nothing when %o', async (change) => {
-  const { world: state, read } = createFixture()
-  Object.assign(state, { fault: 'gone', ...change })
-  expect(await read()).toEqual({ seen: 'gone', repairs: '0' })
-})
+test.each([{ isForbidden: true }, { isAtRest: false }])(
+  'the drift watcher repairs nothing when %o',
+  async (change) => {
+    const { world: state, read } = createFixture()
+    Object.assign(state, { fault: 'gone', ...change })
+    expect(await read()).toEqual({ seen: 'gone', repairs: '0' })
+  },
+)
 
 test('the drift watcher runs its monitor only while state is managed, and rechecks on monitor output', async () => {
   const { world: state, read, stop } = createFixture()

@@ -27,16 +27,16 @@ const TIMEOUT_MS = 2_000
 const MAX_BODY_BYTES = 8_388_608
 
 /** The URL of a server's Kubernetes API, and the folder with k3s's admin credentials. */
-export type ClusterSource = { readonly url: string; readonly tls: string }
+export type KubeApiEndpoint = { readonly url: string; readonly tls: string }
 
 /** Whether the API server's /readyz succeeded, and its Nodes sorted by name (null if they couldn't be listed). */
-export type ClusterReading = { readonly ready: boolean; readonly nodes: readonly ObservedNode[] | null }
+export type KubeApiStatus = { readonly ready: boolean; readonly nodes: readonly ObservedNode[] | null }
 
 /**
  * Queries this host's API server. Returns null if it doesn't respond within 2 s or its certificate isn't the
  * cluster's. `refresh` bypasses cached values.
  */
-export type ReadCluster = (refresh?: boolean) => Promise<ClusterReading | null>
+export type ReadCluster = (refresh?: boolean) => Promise<KubeApiStatus | null>
 
 type Credentials = { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer }
 type ApiResponse = { readonly status: number; readonly body: string }
@@ -45,7 +45,7 @@ type ApiResponse = { readonly status: number; readonly body: string }
  * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
  * connection.
  */
-export const createReadCluster = (source: ClusterSource): ReadCluster => {
+export const createReadCluster = (source: KubeApiEndpoint): ReadCluster => {
   let agent: Agent | null = null
   let voters: { readonly at: number; readonly conditions: ReadonlyMap<string, boolean> } = {
     at: Number.NEGATIVE_INFINITY,

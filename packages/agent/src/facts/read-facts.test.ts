@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import {
   DEFAULT_REPORTED_FACTS,
-  ClaimSchema,
+  ClusterClaimSchema,
   DROVER_LAYOUT,
   HostFactsMessageSchema,
   K3S_LAYOUT,
@@ -16,12 +16,12 @@ import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.
 import { renderMarker } from '../core/k3s/install/markers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { UnitState } from '../host/units.ts'
-import { settingsDigest } from '../host/read/k3s-markers.ts'
+import { k3sSettingsDigest } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { createReadFacts, type HostReading, readFacts } from './read-facts.ts'
 
 const SHA = 'a'.repeat(64)
-const claim = ClaimSchema.parse({ cluster: 'home', incarnation: 2, seed: 'h-aaaaaaaaaaaaaaaa' })
+const claim = ClusterClaimSchema.parse({ cluster: 'home', incarnation: 2, seed: 'h-aaaaaaaaaaaaaaaa' })
 const stopped: UnitState = {
   load: 'loaded',
   active: 'inactive',
@@ -156,7 +156,7 @@ describe('readFacts', () => {
       DROVER_LAYOUT.started,
       renderMarker({
         binary: SHA,
-        settings: await settingsDigest(host, 'server'),
+        settings: await k3sSettingsDigest(host, 'server'),
         before: 'first',
         cursor: '',
         order: 'ord-aaaaaaaaaaaaaaaa',
@@ -275,7 +275,7 @@ describe('readFacts', () => {
       DROVER_LAYOUT.started,
       renderMarker({
         binary: SHA,
-        settings: await settingsDigest(host, 'server'),
+        settings: await k3sSettingsDigest(host, 'server'),
         before: 'first',
         cursor: '',
         order: 'ord-aaaaaaaaaaaaaaaa',

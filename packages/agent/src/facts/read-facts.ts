@@ -1,10 +1,10 @@
 import { OWN_FACT_NAMES, type OwnFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
-import type { ClusterReading, ReadCluster } from './read-cluster.ts'
+import type { KubeApiStatus, ReadCluster } from './read-cluster.ts'
 
 /** The result of one poll of this host. `cluster` is set only on a server whose API responds. */
-export type HostReading = { readonly facts: ReportedFacts; readonly cluster: ClusterReading | null }
+export type HostReading = { readonly facts: ReportedFacts; readonly cluster: KubeApiStatus | null }
 
 /**
  * Dependencies for reading host facts. `readers` overrides the default readers, for example with the stateful
@@ -69,7 +69,7 @@ export const createReadFacts = ({
     return {
       facts,
       cluster: isApiExpected(facts)
-        ? ((await cached('cluster', DEFAULT_CACHE_MS, () => cluster(refresh))) as ClusterReading | null)
+        ? ((await cached('cluster', DEFAULT_CACHE_MS, () => cluster(refresh))) as KubeApiStatus | null)
         : null,
     }
   }

@@ -1,6 +1,10 @@
 import { EXAMPLE_RULESET } from '@drover/protocol'
 import { afterEach, expect, test } from 'vitest'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '../../../../test/contracts/step/step-case.ts'
+import {
+  removeFakeHostDir,
+  fakeHostAt,
+  createFakeHostDir,
+} from '../../../../test/contracts/step/step-case.ts'
 import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.ts'
 import { updateHostState } from '../../../../test/kit/fake-host/host-state.ts'
 import { nftablesBackend } from '../host/firewall/backends/nftables.ts'
@@ -8,9 +12,9 @@ import type { HostReader } from '../host/host.ts'
 import { createReadFirewall } from './read-firewall.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(removeHostRoot))
+afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
 const fresh = (): string => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   roots.push(root)
   return root
 }

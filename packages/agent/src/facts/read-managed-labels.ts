@@ -12,21 +12,21 @@ const CACHE_MS_PER_PAGE = 15_000
 const RETRY_DELAY_MS = 2_000
 
 /** Fetches a path from the API server. Resolves with the body on success, and null otherwise. */
-export type GetBody = (path: string) => Promise<string | null>
+export type FetchKubeApiBody = (path: string) => Promise<string | null>
 
 /**
  * Adds each Node's Drover-managed labels and taints. Leaves the Nodes unchanged if those have never been read
  * successfully.
  */
 export type AddManagedLabels = (
-  get: GetBody,
+  get: FetchKubeApiBody,
   nodes: readonly ObservedNode[],
   refresh: boolean,
 ) => Promise<readonly ObservedNode[]>
 
 type ManagedLabelsResult = { readonly given: ReadonlyMap<string, readonly string[]>; readonly pages: number }
 
-const fetchManagedLabels = async (get: GetBody): Promise<ManagedLabelsResult | null> => {
+const fetchManagedLabels = async (get: FetchKubeApiBody): Promise<ManagedLabelsResult | null> => {
   const given = new Map<string, readonly string[]>()
   let next = ''
   let pages = 0

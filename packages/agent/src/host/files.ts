@@ -66,7 +66,7 @@ export type FilesWriter = FilesReader & {
 }
 
 /** The mutating methods of `host.files`. */
-export const FILES_MUTATIONS: HostSubsystem<FilesReader, FilesWriter> = {
+export const FILES_MUTATING_METHODS: HostSubsystem<FilesReader, FilesWriter> = {
   write: firstArgument,
   makeFolder: firstArgument,
   remove: firstArgument,

@@ -1,6 +1,6 @@
-import { DroverError, type FrontEndName, type FirewallMembers, type Ruleset } from '@drover/protocol'
+import { DroverError, type DistroFirewall, type FirewallMembers, type Ruleset } from '@drover/protocol'
 import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
-import type { FirewallBackend, StageRequest } from './firewall/backend.ts'
+import type { FirewallBackend, FirewallTrialRequest } from './firewall/backend.ts'
 import { FIREWALL_BACKENDS } from './firewall/backends/index.ts'
 import { disarmRollbackTimer } from './firewall/rollback-timer.ts'
 import {
@@ -28,7 +28,7 @@ export type FirewallReader = {
    */
   readonly inCharge: () => Promise<OtherFirewallInfo | null>
   /** Returns the host's own firewall (ufw or firewalld) that Drover disabled, or null. */
-  readonly replaced: () => Promise<FrontEndName | null>
+  readonly replaced: () => Promise<DistroFirewall | null>
   /**
    * Compares ufw's or firewalld's rules with these rulesets. Returns `lacking` if it blocks traffic that they
    * allow, or `surplus` if it has Drover rules that are no longer needed.
@@ -42,7 +42,7 @@ export type FirewallReader = {
  */
 export type FirewallWriter = FirewallReader & {
   /** Applies rules for a trial period. The host rolls them back automatically unless they are committed. */
-  readonly stage: (wanted: StageRequest) => Promise<void>
+  readonly stage: (wanted: FirewallTrialRequest) => Promise<void>
   /** Makes the rules on trial, or the active rules, permanent: first on disk and then in the kernel. */
   readonly commit: (ruleset: Ruleset) => Promise<void>
   /** Updates the cluster member addresses in the active rules, first on disk and then in the kernel. */
@@ -62,7 +62,7 @@ export type FirewallWriter = FirewallReader & {
   /** Like `open`, but also removes the rules that Drover added to ufw or firewalld and no longer needs. */
   readonly align: () => Promise<void>
   /** Enables or disables ufw or firewalld. */
-  readonly turn: (name: FrontEndName, to: 'on' | 'off') => Promise<void>
+  readonly turn: (name: DistroFirewall, to: 'on' | 'off') => Promise<void>
   /**
    * Removes all of Drover's firewall setup, and re-enables ufw or firewalld if Drover disabled it. Returns
    * what was removed.

@@ -1,15 +1,15 @@
 import { EXAMPLE_RULESET } from '@drover/protocol'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, expect, test } from 'vitest'
 import { absolutePath } from './path.ts'
 import { interceptMutations } from './intercept-mutations.ts'
 
 const roots: string[] = []
-afterEach(() => roots.splice(0).forEach(removeHostRoot))
+afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
 
 /** Returns a host that records every mutation, and blocks it if `isVetoed`. */
 const watched = (isVetoed = false) => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   roots.push(root)
   const changes: string[] = []
   const host = interceptMutations(fakeHostAt(root), async (name, target, proceed) => {

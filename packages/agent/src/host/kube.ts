@@ -48,7 +48,7 @@ export type KubeReader = {
  * A k3s supervisor request that changes the cluster-wide token or encryption config, or reads its status if
  * there is no body. `token` is the current server token.
  */
-export type SupervisorCall = {
+export type K3sSupervisorCall = {
   readonly path: '/v1-k3s/token' | '/v1-k3s/encrypt/config' | '/v1-k3s/encrypt/status'
   readonly body?: object
   readonly token: string
@@ -62,7 +62,7 @@ export type KubeWriter = KubeReader & {
    * Asks the k3s server to change the cluster-wide token or Secrets encryption config. Returns null on
    * timeout.
    */
-  readonly changeShared: (change: SupervisorCall) => Promise<LoopbackResponse | null>
+  readonly changeShared: (change: K3sSupervisorCall) => Promise<LoopbackResponse | null>
 }
 
 /** The mutating methods of `host.kube`. */
@@ -91,7 +91,7 @@ const AS_KUBELET = {
  * Builds the HTTP request for a call to k3s's supervisor API. It can change state, so it must not be sent
  * through the read-only host interface.
  */
-export const buildSupervisorRequest = ({ path, body, token }: SupervisorCall): LoopbackRequest => ({
+export const buildSupervisorRequest = ({ path, body, token }: K3sSupervisorCall): LoopbackRequest => ({
   url: `https://127.0.0.1:6443${path}`,
   ca: AS_ADMIN.ca,
   timeoutMs: 30_000,

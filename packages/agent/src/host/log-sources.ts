@@ -6,7 +6,7 @@ import type { ReadOnlyTool, ToolsReader } from './tools.ts'
  * How reading a program's output ended: `whole` at its end, `enough` when the caller stopped, or `late` on
  * timeout.
  */
-export type LinesRead = { readonly end: 'whole' | 'enough' | 'late'; readonly stderr: string }
+export type LineStreamOutcome = { readonly end: 'whole' | 'enough' | 'late'; readonly stderr: string }
 
 /** Streaming access to logs of any size. Only one line is held in memory at a time. */
 export type LogSources = Pick<ToolsReader, 'read'> &
@@ -16,7 +16,7 @@ export type LogSources = Pick<ToolsReader, 'read'> &
       tool: ReadOnlyTool,
       args: readonly string[],
       take: (line: string) => boolean,
-    ) => Promise<LinesRead>
+    ) => Promise<LineStreamOutcome>
     /**
      * Reads the last bytes of a file as text, starting at a line boundary. Returns null if the file doesn't
      * exist.

@@ -27,7 +27,7 @@ export const poll = async <T>(
 }
 
 /** Wraps a progress reporter so that it skips a message equal to the previous one. */
-export const skipRepeats = (report: (message: string) => void): ((message: string) => void) => {
+export const skipRepeatedMessages = (report: (message: string) => void): ((message: string) => void) => {
   let previous = ''
   return (message) => {
     if (message !== previous) report(message)

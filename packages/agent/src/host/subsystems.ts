@@ -1,5 +1,5 @@
 import { ETCD_MUTATIONS } from './etcd.ts'
-import { FILES_MUTATIONS } from './files.ts'
+import { FILES_MUTATING_METHODS } from './files.ts'
 import { KERNEL_MUTATIONS } from './kernel.ts'
 import { KUBE_MUTATIONS } from './kube.ts'
 import { NET_MUTATIONS } from './net.ts'
@@ -13,7 +13,7 @@ import { UNITS_MUTATIONS } from './units.ts'
  * one, define its reader and writer in a new file and list it here.
  */
 export const HOST_SUBSYSTEMS = {
-  files: FILES_MUTATIONS,
+  files: FILES_MUTATING_METHODS,
   units: UNITS_MUTATIONS,
   tools: TOOLS_MUTATIONS,
   kernel: KERNEL_MUTATIONS,

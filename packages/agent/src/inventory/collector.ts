@@ -1,4 +1,4 @@
-import type { Inventory, SectionName } from '@drover/protocol'
+import type { Inventory, InventorySectionName } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 
 /**
@@ -21,6 +21,6 @@ export type CollectorContext = {
 }
 
 /** Collects one inventory section. It throws on failure, which doesn't affect the other sections. */
-export type InventoryCollector<S extends SectionName> = (
+export type InventoryCollector<S extends InventorySectionName> = (
   tools: CollectorContext,
 ) => Promise<NonNullable<Inventory[S]>>

@@ -25,12 +25,15 @@ it.each([
   ],
   ['by its short name', 'ExecStart=/usr/local/bin/k3s agent --server https://10.0.0.11:6443 -t secret\n'],
   ['in its environment', 'Environment="K3S_TOKEN=secret"\n'],
-])('a k3s token %s is reported as exposed only while the unit file is world-readable', async (_where, text) => {
-  write('k3s.service', 0o644, text)
-  expect(await found()).toEqual([at('k3s.service')])
-  write('k3s.service', 0o640, text)
-  expect(await found()).toEqual([])
-})
+])(
+  'a k3s token %s is reported as exposed only while the unit file is world-readable',
+  async (_where, text) => {
+    write('k3s.service', 0o644, text)
+    expect(await found()).toEqual([at('k3s.service')])
+    write('k3s.service', 0o640, text)
+    expect(await found()).toEqual([])
+  },
+)
 
 it("a token in a k3s config file is reported as exposed unless other users can't enter its folder", async () => {
   write('settings/config.yaml', 0o644, 'token-file: /etc/k3s-token\ntls-san: [k3s.example]\n')

@@ -76,8 +76,11 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     { '/etc/default/k3s': 'K3S_CONFIG_FILE=/srv/k3s.yaml' },
     { pending: ['config'], serviceOverrides: { K3S_CONFIG_FILE: '/etc/default/k3s' } },
   ],
-])("the check of an existing k3s's unit and config before Drover takes it over reports %s", async (_what, files, expected) => {
-  expect(await readStartupDifferences(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
-    expected,
-  )
-})
+])(
+  "the check of an existing k3s's unit and config before Drover takes it over reports %s",
+  async (_what, files, expected) => {
+    expect(await readStartupDifferences(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
+      expected,
+    )
+  },
+)

@@ -37,7 +37,7 @@ type ConnectionLoop<M extends LinkMessageSchemas> = {
  * makes all the same checks and never reuses the join token. It trusts only the TLS pin and key from the join
  * command, or replacements signed by that key.
  */
-export const connect = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
+export const connectToCoordinator = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
   const times: LinkTimeouts = { ...DEFAULT_LINK_TIMEOUTS, ...options.times }
   const running: ConnectionLoop<M> = {
     options,

@@ -1,6 +1,6 @@
 import { CLOSE_CODES, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import {
-  fetchSuccession,
+  fetchKeyRotationRecords,
   type HandshakeCredentials,
   verifyEnrolment,
   type VerifyKey,
@@ -96,6 +96,6 @@ const followKeyRotation = async <M extends LinkMessageSchemas>(
   const timeoutSignal = AbortSignal.timeout(times?.connect ?? SESSION_TIMEOUTS_MS.connect)
   const proxies = coordinator.proxies?.() ?? null
   return coordinator.applySuccession(
-    await fetchSuccession(url, { proxies, signal: AbortSignal.any([target.signal, timeoutSignal]) }),
+    await fetchKeyRotationRecords(url, { proxies, signal: AbortSignal.any([target.signal, timeoutSignal]) }),
   )
 }

@@ -1,4 +1,4 @@
-export { DEFAULT_LINK_TIMEOUTS, connect } from './connect.ts'
+export { DEFAULT_LINK_TIMEOUTS, connectToCoordinator } from './connect.ts'
 export {
   LinkClosed,
   type AcceptedEnrolment,

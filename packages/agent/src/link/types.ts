@@ -1,5 +1,5 @@
 import type { ProxySettings } from '@drover/protocol'
-import type { HelloFacts, NodeState, RefuseCode, SignedEnrolment } from '@drover/protocol/wire'
+import type { HelloFacts, HostAdmissionState, RefuseCode, SignedEnrolment } from '@drover/protocol/wire'
 import type { HandshakeCredentials, SigningKey, VerifyKey } from '@drover/protocol/node'
 import type * as z from 'zod'
 
@@ -28,7 +28,7 @@ export type LinkKeys = { node: SigningKey; sealPub: Uint8Array }
 /** The parts of an ACCEPT message that the agent persists. */
 export type AcceptedEnrolment = {
   nodeId: string
-  state: NodeState
+  state: HostAdmissionState
   enrolment: SignedEnrolment
   endpoints: readonly string[]
   epoch: number
@@ -77,7 +77,7 @@ export type DisconnectCause =
 /** The state of the connection; `skewMs` is this host's wall clock minus the coordinator's. */
 export type LinkState =
   | { kind: 'connecting'; url: string }
-  | { kind: 'open'; url: string; nodeId: string; state: NodeState; epoch: number; skewMs: number }
+  | { kind: 'open'; url: string; nodeId: string; state: HostAdmissionState; epoch: number; skewMs: number }
   | { kind: 'waiting'; cause: DisconnectCause; retryInMs: number }
   | { kind: 'closed' }
 

@@ -2,8 +2,8 @@ import process from 'node:process'
 import type { OrderReport } from '@drover/protocol'
 import { hostIdOf } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'
-import type { OrderKeys } from '../runner/accept-order.ts'
-import { createExecutor, type Executor, type Orders } from '../runner/executor.ts'
+import type { CoordinatorSigningKeys } from '../runner/accept-order.ts'
+import { createExecutor, type Executor, type OrderService } from '../runner/executor.ts'
 import { createUnitLauncher } from '../runner/launcher.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import { createChildDueJobsQuery } from './spawn-due.ts'
@@ -12,10 +12,10 @@ import { createChildDueJobsQuery } from './spawn-due.ts'
  * What the step executor and the scheduler need from the agent process. `program` is the script whose
  * `run-step` command executes one step.
  */
-export type OrdersOptions = {
+export type OrderServiceOptions = {
   readonly host: HostWriter
   readonly nodeKey: Uint8Array
-  readonly coordinator: () => OrderKeys
+  readonly coordinator: () => CoordinatorSigningKeys
   readonly journals: string
   readonly program: string
   readonly serverNow: () => number | null
@@ -23,7 +23,7 @@ export type OrdersOptions = {
   readonly log: (line: string) => void
 }
 
-const executorOf = (options: OrdersOptions): Executor =>
+const executorOf = (options: OrderServiceOptions): Executor =>
   createExecutor({
     dir: options.journals,
     host: options.host,
@@ -35,7 +35,10 @@ const executorOf = (options: OrdersOptions): Executor =>
     onWarning: options.log,
   })
 
-const schedulerOf = ({ host, nodeKey, program, log }: OrdersOptions, { fire, tried }: Executor): Scheduler =>
+const schedulerOf = (
+  { host, nodeKey, program, log }: OrderServiceOptions,
+  { fire, tried }: Executor,
+): Scheduler =>
   createScheduler({
     host,
     queryDue: createChildDueJobsQuery(program, hostIdOf(nodeKey)),
@@ -51,7 +54,7 @@ const isFinalReport = (report: OrderReport): boolean => report.state === 'done' 
  * Connects the step executor and the scheduler. Steps come from the coordinator and from the host's own
  * schedules. Each gets its own journal file and runs in a transient systemd unit.
  */
-export const createOrders = (options: OrdersOptions): Orders => {
+export const createOrderService = (options: OrderServiceOptions): OrderService => {
   const onReport = (report: OrderReport): void => {
     options.onReport(report)
     if (isFinalReport(report)) scheduler.onOrderEnded(report)

@@ -4,14 +4,14 @@ import process from 'node:process'
 export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-source'
 
 /** Command handlers by name. Each resolves with the exit code. */
-export type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number>>>
+export type CommandHandlers = Readonly<Record<string, (args: readonly string[]) => Promise<number>>>
 
 /**
  * Runs the command named in the process arguments, and handles `--version` and `--help`. Exits with 2 for an
  * unknown command and with 1 if the command throws.
  */
-export const dispatchCommand = (commands: Commands, help: string): void => {
-  const all: Commands = {
+export const dispatchCommand = (commands: CommandHandlers, help: string): void => {
+  const all: CommandHandlers = {
     ...commands,
     '--version': async () => print(`${VERSION}\n`),
     '--help': async () => print(help),

@@ -9,7 +9,7 @@ import { readSchedules } from '../schedule/schedule-file.ts'
  * The `due HOST-ID` command: prints the scheduled jobs that are due now as one line of JSON. Exits with 1 if
  * the schedule file is corrupt.
  */
-export const runDueCommand = async (args: readonly string[]): Promise<number> => {
+export const runDueJobsCommand = async (args: readonly string[]): Promise<number> => {
   if (args.length !== 1) throw new RangeError('usage: due HOST-ID')
   const host = createRealHost()
   const file = await readSchedules(host)

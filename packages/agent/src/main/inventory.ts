@@ -1,6 +1,6 @@
 import { setPriority } from 'node:os'
 import process from 'node:process'
-import { DROVER_LAYOUT, K3S_LAYOUT, type SectionName } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT, type InventorySectionName } from '@drover/protocol'
 import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from '../inventory/collect.ts'
 
@@ -17,7 +17,7 @@ export const runInventoryCommand = async (args: readonly string[]): Promise<numb
   }
   setPriority(10)
   const line = await collectInventory(
-    names.filter((name): name is SectionName => isSectionName(name)),
+    names.filter((name): name is InventorySectionName => isSectionName(name)),
     {
       host: createRealHost(),
       data: K3S_LAYOUT.data,

@@ -7,33 +7,33 @@ import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createReadCluster } from '../facts/read-cluster.ts'
 import { createReadFacts } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
-import { followTool } from '../host/real/follow.ts'
+import { streamToolOutput } from '../host/real/follow.ts'
 import { readHostProxies } from '../host/real/host-proxies.ts'
 import { createRealLogSources } from '../host/real/log-sources.ts'
 import { createRealHost } from '../host/real/real-host.ts'
 import { writeStatusFile } from '../resident/state/status-file.ts'
-import { openAuditHeadStore } from '../resident/state/audit-heads.ts'
+import { openAuditHashStore } from '../resident/state/audit-heads.ts'
 import { countBoot } from '../resident/state/boot-count.ts'
 import {
   type CoordinatorIdentityStore,
   openCoordinatorIdentity,
 } from '../resident/state/coordinator-identity.ts'
-import { createHelloFacts, sanitizeHostname } from '../resident/reporting/hello-facts.ts'
-import { openLinkStore, type ResidentStore } from '../resident/state/link-store.ts'
+import { createHelloFactsReader, sanitizeHostname } from '../resident/reporting/hello-facts.ts'
+import { openEnrolmentStore, type EnrolmentStore } from '../resident/state/link-store.ts'
 import { type NodeKeys, openNodeKeys } from '../resident/state/node-keys.ts'
 import { createPathProber } from '../resident/probing/path-prober.ts'
 import { createHostNetworkInfo } from '../resident/probing/host-network-info.ts'
-import { runResident } from '../resident/run-resident.ts'
+import { startAgentDaemon } from '../resident/run-resident.ts'
 import { toAgentStatus } from '../resident/state/link-status.ts'
 import { StateFileError } from '../resident/state/state-file-error.ts'
 import { readFences } from '../runner/fences.ts'
 import { readJournalHead } from '../runner/journal-head.ts'
-import { repairClaim } from '../runner/repair-claim.ts'
-import { repairFences } from '../runner/repair-fences.ts'
+import { repairClaimFile } from '../runner/repair-claim.ts'
+import { repairFencesFile } from '../runner/repair-fences.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
 import { createChildInventoryCollector } from './spawn-inventory.ts'
-import { createOrders } from './create-orders.ts'
+import { createOrderService } from './create-orders.ts'
 import { type AgentPaths, AGENT_PATHS } from './paths.ts'
 
 /** Runs the resident agent until SIGTERM or SIGINT. Returns exit code 78 if a config or state file is invalid. */
@@ -52,7 +52,7 @@ export const runAgent = async (version: string, paths: AgentPaths = AGENT_PATHS)
 type LoadedState = {
   readonly config: AgentConfig
   readonly keys: NodeKeys
-  readonly store: ResidentStore
+  readonly store: EnrolmentStore
   readonly followed: CoordinatorIdentityStore
 }
 
@@ -67,7 +67,7 @@ const loadState = (paths: AgentPaths): LoadedState => {
     epoch: () => store.epoch(),
     log,
   })
-  const store = openLinkStore({
+  const store = openEnrolmentStore({
     record: `${paths.state}/enrolment.json`,
     token: `${paths.state}/join-token`,
     coordinator: followed.keys(),
@@ -105,10 +105,10 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
   const children = join(dirname(program), `children${extname(program)}`)
   const journals = `${paths.state}/journal`
   const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
-  await repairFences(host, { ...repairInput, epoch: store.epoch() })
-  await repairClaim(host, repairInput)
+  await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
+  await repairClaimFile(host, repairInput)
   const cluster = createReadCluster({ url: 'https://127.0.0.1:6443', tls: `${K3S_LAYOUT.data}/server/tls` })
-  const resident = await runResident({
+  const resident = await startAgentDaemon({
     link: {
       coordinator: {
         urls: config.urls,
@@ -124,7 +124,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
       store,
     },
-    hello: createHelloFacts({
+    hello: createHelloFactsReader({
       version,
       bundle: program,
       policy: DROVER_LAYOUT.policy,
@@ -135,10 +135,10 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
     asked: {
       logs: createRealLogSources(host),
       paths: createPathProber(createHostNetworkInfo(host)),
-      heads: openAuditHeadStore(`${paths.state}/audit-heads.json`, log),
+      heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
     },
     orders: ({ onReport, serverNow }) =>
-      createOrders({
+      createOrderService({
         host,
         nodeKey: keys.node.publicKey,
         coordinator: followed.keys,
@@ -149,7 +149,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
         log,
       }),
     facts: (isAtRest) => {
-      const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: followTool, log })
+      const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
       return {
         read: createReadFacts({ host, cluster, readers: { ...readers, ...createStatefulReaders(Date.now) } }),
         stop,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import process from 'node:process'
 import * as z from 'zod'
-import type { SectionName } from '@drover/protocol'
+import type { InventorySectionName } from '@drover/protocol'
 import { readJsonAs, utf8 } from '@drover/protocol/node'
 import { runProgram, toolPath } from '../host/real/exec.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
@@ -22,7 +22,7 @@ const LineSchema = z.strictObject({ sections: z.looseObject({}), failed: z.recor
  */
 export const createChildInventoryCollector = (
   program: string,
-): ((sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>) => {
+): ((sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>) => {
   const systemdRun =
     existsSync('/run/systemd/system') && process.geteuid?.() === 0 ? toolPath('systemd-run') : null
   return async (sections, fresh) => {

@@ -1,7 +1,7 @@
 import type { ToAgentBody, ToCoordinatorBody, ToAgentName, ToCoordinatorName } from '@drover/protocol'
 import type { LogSources } from '../host/log-sources.ts'
-import type { Orders } from '../runner/executor.ts'
-import type { AuditHeadStore } from './state/audit-heads.ts'
+import type { OrderService } from '../runner/executor.ts'
+import type { AuditHashStore } from './state/audit-heads.ts'
 import { runMinorGc } from './shared/minor-gc.ts'
 import type { startFactsReporter } from './reporting/facts-reporter.ts'
 import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
@@ -16,8 +16,8 @@ export type MessageHandlers = { readonly [T in ToAgentName]: (body: ToAgentBody<
 type HandlerDependencies = {
   readonly logs: LogSources
   readonly paths: PathProber
-  readonly heads: AuditHeadStore
-  readonly orders: Orders
+  readonly heads: AuditHashStore
+  readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
   readonly inventory: ReturnType<typeof startInventoryReporter>
   readonly send: <T extends ToCoordinatorName>(t: T, body: ToCoordinatorBody<T>) => Promise<void>

@@ -1,7 +1,12 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DEFAULT_REPORTED_FACTS, OrderIdSchema, type OrderReport, type SectionName } from '@drover/protocol'
+import {
+  DEFAULT_REPORTED_FACTS,
+  OrderIdSchema,
+  type OrderReport,
+  type InventorySectionName,
+} from '@drover/protocol'
 import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import {
@@ -15,12 +20,12 @@ import { DEFAULT_HELLO_FACTS } from '../../../../test/kit/wire/identity.ts'
 import { eventually } from '../../../../test/kit/wire/eventually.ts'
 import { readAgentConfig } from '../config.ts'
 import type { LinkState } from '../link/index.ts'
-import type { Orders } from '../runner/executor.ts'
-import { openAuditHeadStore } from './state/audit-heads.ts'
-import { openLinkStore } from './state/link-store.ts'
+import type { OrderService } from '../runner/executor.ts'
+import { openAuditHashStore } from './state/audit-heads.ts'
+import { openEnrolmentStore } from './state/link-store.ts'
 import { openNodeKeys } from './state/node-keys.ts'
 import { createPathProber } from './probing/path-prober.ts'
-import { type ExecutorCallbacks, type Resident, runResident } from './run-resident.ts'
+import { type ExecutorCallbacks, type AgentDaemon, startAgentDaemon } from './run-resident.ts'
 
 const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }
 const done: OrderReport = { ...id, state: 'done', result: {}, recovered: false, elapsedMs: 1 }
@@ -34,7 +39,7 @@ const makeOrders = () => {
     acknowledged: [] as OrderReport['order'][],
     parts: null as ExecutorCallbacks | null,
   }
-  const orders: Orders = {
+  const orders: OrderService = {
     submit: async (signed) => void kept.submitted.push(signed),
     acknowledge: ({ order: ended }) => {
       kept.acknowledged.push(ended)
@@ -51,20 +56,20 @@ const makeOrders = () => {
 describe('the agent daemon against a minimal coordinator', () => {
   let folder: string
   let coordinator: TestHubServer
-  let residents: Resident[]
+  let residents: AgentDaemon[]
   let states: LinkState[]
-  let collectRequests: { sections: readonly SectionName[]; fresh: boolean }[]
+  let collectRequests: { sections: readonly InventorySectionName[]; fresh: boolean }[]
   let executor: ReturnType<typeof makeOrders>
 
-  const start = async (https = ''): Promise<Resident> => {
+  const start = async (https = ''): Promise<AgentDaemon> => {
     const config = readAgentConfig(join(folder, 'agent.json'))
     const keys = openNodeKeys(join(folder, 'keys'))
-    const store = openLinkStore({
+    const store = openEnrolmentStore({
       record: join(folder, 'enrolment.json'),
       token: join(folder, 'join-token'),
       coordinator: config.coordinator,
     })
-    const resident = await runResident({
+    const resident = await startAgentDaemon({
       link: {
         coordinator: {
           urls: config.urls,
@@ -89,7 +94,7 @@ describe('the agent daemon against a minimal coordinator', () => {
           keepsJournal: () => true,
         },
         paths: createPathProber(loopbackHost()),
-        heads: openAuditHeadStore(join(folder, 'audit-heads.json'), () => undefined),
+        heads: openAuditHashStore(join(folder, 'audit-heads.json'), () => undefined),
       },
       orders: executor.make,
       facts: () => ({

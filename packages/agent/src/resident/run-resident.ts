@@ -2,7 +2,7 @@ import { uptime } from 'node:os'
 import {
   type ToCoordinatorBody,
   type OrderReport,
-  type SectionName,
+  type InventorySectionName,
   TO_AGENT_SCHEMAS,
   type ToCoordinatorName,
 } from '@drover/protocol'
@@ -11,9 +11,15 @@ import { isFinalReport } from '../core/is-final-report.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { LogSources } from '../host/log-sources.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
-import type { Orders } from '../runner/executor.ts'
-import { connect, type Link, LinkClosed, type LinkOptions, type LinkState } from '../link/index.ts'
-import type { AuditHeadStore } from './state/audit-heads.ts'
+import type { OrderService } from '../runner/executor.ts'
+import {
+  connectToCoordinator,
+  type Link,
+  LinkClosed,
+  type LinkOptions,
+  type LinkState,
+} from '../link/index.ts'
+import type { AuditHashStore } from './state/audit-heads.ts'
 import { runMinorGc } from './shared/minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import { type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
@@ -26,23 +32,23 @@ type Messages = typeof TO_AGENT_SCHEMAS
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
 
 /** Dependencies of the long-running agent process. */
-export type ResidentOptions = {
+export type AgentDaemonOptions = {
   readonly link: AgentLink
   /** Returns the host details for the handshake's HELLO message. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** The sources used to answer the coordinator's queries. */
-  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeadStore }
+  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHashStore }
   /**
    * Builds the step executor. It gets a callback that sends its reports to the coordinator, and the
    * coordinator's clock (ms, null until known) for checking whether a step has expired.
    */
-  readonly orders: (parts: ExecutorCallbacks) => Orders
+  readonly orders: (parts: ExecutorCallbacks) => OrderService
   /**
    * Builds the reader of the host's facts. The reader may also repair drift in what earlier steps set up;
    * `isAtRest` tells it that no step is queued or running.
    */
   readonly facts: (isAtRest: () => boolean) => { readonly read: ReadFacts; readonly stop: () => void }
-  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>
+  readonly collect: (sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>
   readonly onLink: (state: LinkState) => void
   /** Writes one line to the unit's log. */
   readonly log: (linkRef: string) => void
@@ -55,7 +61,7 @@ export type ExecutorCallbacks = {
 }
 
 /** A running agent. */
-export type Resident = {
+export type AgentDaemon = {
   /** Closes the session. Running steps continue in their own units. */
   readonly stop: () => Promise<void>
 }
@@ -79,10 +85,10 @@ const debounce = (ms: number, work: () => void): (() => void) => {
  * Runs the agent: stays connected to the coordinator, reports facts and inventory, and accepts steps to run.
  * Losing the connection changes nothing on the host.
  */
-export const runResident = async (options: ResidentOptions): Promise<Resident> => {
+export const startAgentDaemon = async (options: AgentDaemonOptions): Promise<AgentDaemon> => {
   const parts = assemble(options)
   parts.orders.start()
-  const link = connect({ ...options.link, ...parts.linkParts })
+  const link = connectToCoordinator({ ...options.link, ...parts.linkParts })
   parts.attach(link)
   return {
     stop: async () => {
@@ -100,7 +106,7 @@ export const runResident = async (options: ResidentOptions): Promise<Resident> =
  * Creates and connects the agent's components. Until the coordinator connection is attached, sending throws
  * LinkClosed, as it does while disconnected.
  */
-const assemble = (options: ResidentOptions) => {
+const assemble = (options: AgentDaemonOptions) => {
   const linkRef: { link: Link | null } = { link: null }
   const send = async <T extends ToCoordinatorName>(
     t: T,
@@ -162,8 +168,8 @@ const assemble = (options: ResidentOptions) => {
 }
 
 type LinkWiring = {
-  readonly options: ResidentOptions
-  readonly orders: Orders
+  readonly options: AgentDaemonOptions
+  readonly orders: OrderService
   readonly handlers: MessageHandlers
   readonly opened: () => void
 }

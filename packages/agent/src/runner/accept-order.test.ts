@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type Order } from '@drover/protocol'
 import { newOrderKeys, sealAndSign, OTHER_HOST_ID } from '@drover/test/kit/orders/sign-order.ts'
 import {
-  removeHostRoot,
-  CASE_HOST_ID,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -15,16 +15,16 @@ import { readFences } from './fences.ts'
 const fixture = { root: '' }
 const keys = newOrderKeys()
 beforeEach(() => {
-  fixture.root = createHostRoot()
+  fixture.root = createFakeHostDir()
   mkdirSync(`${fixture.root}/etc/drover`)
 })
-afterEach(() => removeHostRoot(fixture.root))
+afterEach(() => removeFakeHostDir(fixture.root))
 
 const accept = (change: Partial<Order> = {}, now: number | null = 1000) => {
   const order = { ...orderForCase('k3s.config'), ...change } as Order
   return acceptOrder(order, {
     host: fakeHostAt(fixture.root),
-    hostId: CASE_HOST_ID,
+    hostId: STEP_TEST_HOST_ID,
     coordinatorKey: () => keys.verify,
     serverNow: () => now,
   })
@@ -106,10 +106,13 @@ describe('acceptOrder', () => {
     ['another cluster', '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['a later incarnation', '{"cluster":"home","incarnation":2,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['something unreadable', '{"cluster":"home"'],
-  ])("acceptOrder refuses a step order when the host's cluster membership record names %s", async (_name, text) => {
-    claim(text)
-    expect(await accept()).toMatchObject({ ok: false, code: 'order.claim' })
-  })
+  ])(
+    "acceptOrder refuses a step order when the host's cluster membership record names %s",
+    async (_name, text) => {
+      claim(text)
+      expect(await accept()).toMatchObject({ ok: false, code: 'order.claim' })
+    },
+  )
 
   it('accepts an order for the cluster that the host belongs to', async () => {
     claim('{"cluster":"home","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}')

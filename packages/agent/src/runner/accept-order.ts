@@ -10,20 +10,20 @@ import type { SignedOrderText } from '@drover/protocol/wire'
 import { verifySignedOrder, type VerifyKey } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
-import { fenceFault, raiseFences, readFences } from './fences.ts'
+import { staleOrderError, raiseFences, readFences } from './fences.ts'
 import { checkOrderPolicy } from './policy-gate.ts'
 
 /**
  * The coordinator's signing key, or all keys that it has had, because a step sent before a key rotation
  * carries the older signature. The connection itself is always authenticated with the newest key.
  */
-export type OrderKeys = VerifyKey | readonly VerifyKey[]
+export type CoordinatorSigningKeys = VerifyKey | readonly VerifyKey[]
 
 /** This host's identity, the coordinator's keys, and the coordinator's clock (ms, null until known). */
 export type AcceptOrderOptions = {
   readonly host: HostWriter
   readonly hostId: HostId
-  readonly coordinatorKey: () => OrderKeys
+  readonly coordinatorKey: () => CoordinatorSigningKeys
   readonly serverNow: () => number | null
 }
 
@@ -31,12 +31,12 @@ export type AcceptOrderOptions = {
  * An order that may be executed, or the reason it was refused. `order` is null if the signature is invalid,
  * because its content can't be trusted then.
  */
-export type AcceptResult =
+export type AcceptOrderResult =
   | { readonly ok: true; readonly order: TypedOrder }
   | { readonly ok: false; readonly order: Order | null; readonly code: ErrorCode; readonly message: string }
 
 /** Verifies the signature over the exact bytes, then parses them. Returns null if either fails. */
-export const verifyOrder = (signed: SignedOrderText, keys: OrderKeys): Order | null => {
+export const verifyOrder = (signed: SignedOrderText, keys: CoordinatorSigningKeys): Order | null => {
   for (const key of 'publicKey' in keys ? [keys] : keys) {
     const opened = verifySignedOrder(signed, key, OrderSchema)
     if (opened.ok) return opened.order
@@ -65,11 +65,16 @@ const FENCE_MESSAGES = {
  * with valid params, and allowed by policy.json and the VETO file. An accepted order's sequence counters
  * (epoch and fence) are saved to disk before this resolves.
  */
-export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Promise<AcceptResult> => {
+export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Promise<AcceptOrderResult> => {
   const { host, hostId, serverNow } = options
-  const refuse = (code: ErrorCode, message: string): AcceptResult => ({ ok: false, order, code, message })
+  const refuse = (code: ErrorCode, message: string): AcceptOrderResult => ({
+    ok: false,
+    order,
+    code,
+    message,
+  })
   if (order.audience !== hostId) return refuse('order.audience', `the order is for ${order.audience}`)
-  const stale = fenceFault(await readFences(host), order)
+  const stale = staleOrderError(await readFences(host), order)
   if (stale !== null) return refuse(stale, FENCE_MESSAGES[stale])
   const now = serverNow()
   if (now === null || now > order.notAfter)

@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { DroverError, type OrderReport } from '@drover/protocol'
 import {
-  removeHostRoot,
-  CASE_HOST_ID,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
-  CASE_SECRETS,
+  STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -14,7 +14,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
-import { journalName, openJournal, readJournal } from './journal.ts'
+import { journalFileName, openJournal, readJournal } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
@@ -26,12 +26,12 @@ describe('executor fault handling', () => {
   let fixture: Fixture
 
   beforeEach(() => {
-    fixture = { root: createHostRoot(), reports: [], troubles: [], open: [] }
+    fixture = { root: createFakeHostDir(), reports: [], troubles: [], open: [] }
   })
   afterEach(() => {
     vi.restoreAllMocks()
     for (const executor of fixture.open) executor.stop()
-    removeHostRoot(fixture.root)
+    removeFakeHostDir(fixture.root)
   })
 
   const inProcess: Launcher['start'] = async (id) => {
@@ -47,7 +47,7 @@ describe('executor fault handling', () => {
     const executor = createExecutor({
       dir: `${fixture.root}.journal`,
       host: fakeHostAt(fixture.root),
-      hostId: CASE_HOST_ID,
+      hostId: STEP_TEST_HOST_ID,
       coordinatorKey: () => keys.verify,
       serverNow: () => 1000,
       launcher,
@@ -62,11 +62,11 @@ describe('executor fault handling', () => {
   const ended = (state: OrderReport['state']): Promise<void> =>
     vi.waitFor(() => expect(fixture.reports.at(-1)).toMatchObject({ state }), { timeout: 20_000 })
   const recordsOf = ({ id }: { id: typeof install.id }) =>
-    readJournal(`${fixture.root}.journal/${journalName({ order: id, attempt: 1 })}`)
+    readJournal(`${fixture.root}.journal/${journalFileName({ order: id, attempt: 1 })}`)
 
   it('a step delivered over two connections at once is written to the journal only once', async () => {
     const executor = executorOf()
-    const signed = await sealAndSign(keys, install, CASE_SECRETS)
+    const signed = await sealAndSign(keys, install, STEP_TEST_SECRETS)
     await Promise.all([executor.submit(signed), executor.submit(signed)])
     await ended('done')
     expect(recordsOf(install).filter(({ type }) => type === 'RECEIVED')).toHaveLength(1)
@@ -78,7 +78,7 @@ describe('executor fault handling', () => {
     const executor = executorOf({
       host: withHostOverrides(fakeHostAt(fixture.root), { files: { write: () => Promise.reject(full) } }),
     })
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     expect(fixture.reports).toMatchObject([{ order: install.id, state: 'refused', code: 'step.space' }])
     executor.acknowledge({ order: install.id, attempt: 1 })
     expect(executor.open()).toBe(0)
@@ -86,14 +86,14 @@ describe('executor fault handling', () => {
 
   it("a refused step is journaled as one record, so that a crash can't leave it looking accepted", async () => {
     const executor = executorOf()
-    await executor.submit(await sealAndSign(keys, { ...install, notAfter: 5 }, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, { ...install, notAfter: 5 }, STEP_TEST_SECRETS))
     expect(recordsOf(install)).toMatchObject([{ type: 'REFUSED', code: 'order.expired' }])
     expect(executor.pending()).toMatchObject([{ state: 'refused' }])
   })
 
   it('the executor runs a resent step that was written to the journal but never queued', async () => {
     const executor = executorOf()
-    const signed = await sealAndSign(keys, install, CASE_SECRETS)
+    const signed = await sealAndSign(keys, install, STEP_TEST_SECRETS)
     const journal = openJournal(`${fixture.root}.journal`, { order: install.id, attempt: 1 })
     journal.append({ type: 'RECEIVED', ...signed, at: 1 })
     journal.close()
@@ -111,7 +111,7 @@ describe('executor fault handling', () => {
       )
     }
     const executor = executorOf({ launcher: { ...launcher, start } })
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended('done')
     expect(fixture.reports[1]).toMatchObject({
       state: 'progress',
@@ -121,7 +121,7 @@ describe('executor fault handling', () => {
 
   it('eventually fails an order that cannot be started, with the reason', async () => {
     const never: Launcher = { ...launcher, start: () => Promise.reject(new Error('no bus')) }
-    await executorOf({ launcher: never }).submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executorOf({ launcher: never }).submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended('failed')
     expect(fixture.reports.at(-1)).toMatchObject({
       code: 'step.indeterminate',
@@ -133,8 +133,8 @@ describe('executor fault handling', () => {
   it("steps keep their arrival order when the host's clock is set back between them", async () => {
     const executor = executorOf({ launcher: { ...launcher, start: () => new Promise(() => undefined) } })
     vi.spyOn(Date, 'now').mockReturnValueOnce(2_000_000_000_000).mockReturnValue(1000)
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
-    await executor.submit(await sealAndSign(keys, config, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
+    await executor.submit(await sealAndSign(keys, config, STEP_TEST_SECRETS))
     expect([install, config].map((order) => recordsOf(order)[0])).toMatchObject([
       { at: 2_000_000_000_000 },
       { at: 2_000_000_000_001 },
@@ -145,14 +145,14 @@ describe('executor fault handling', () => {
     const executor = executorOf()
     rmSync(`${fixture.root}.journal`, { recursive: true })
     expect([executor.open(), executor.pending()]).toEqual([0, []])
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended('done')
     expect(recordsOf(install).length).toBeGreaterThan(1)
   })
 
   it('at startup, the executor deletes leftover rollback copies of finished steps only', async () => {
     const executor = executorOf()
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended('done')
     const [finished, open] = [install, config].map(({ id }) => `${fixture.root}/var/lib/drover/undo/${id}-1`)
     for (const folder of [finished ?? '', open ?? '']) mkdirSync(folder)

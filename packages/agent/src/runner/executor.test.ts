@@ -1,26 +1,26 @@
 import { writeFileSync } from 'node:fs'
 import { type OrderReport, OrderReportSchema } from '@drover/protocol'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import {
-  removeHostRoot,
-  CASE_HOST_ID,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
-  CASE_SECRETS,
+  STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
-import { journalName, readJournal } from './journal.ts'
+import { journalFileName, readJournal } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
 const keys = newOrderKeys()
 type Fixture = { root: string; reports: OrderReport[]; troubles: string[]; open: Executor[] }
-const newFixture = (): Fixture => ({ root: createHostRoot(), reports: [], troubles: [], open: [] })
+const newFixture = (): Fixture => ({ root: createFakeHostDir(), reports: [], troubles: [], open: [] })
 const fixture: { now: Fixture | null } = { now: null }
 const current = (): Fixture => {
   if (fixture.now === null) throw new Error('no test runs')
@@ -32,7 +32,7 @@ beforeEach(() => {
 })
 afterEach(() => {
   for (const executor of current().open) executor.stop()
-  removeHostRoot(current().root)
+  removeFakeHostDir(current().root)
 })
 
 /**
@@ -62,7 +62,7 @@ const executorOf = (wanted: Launcher): Executor => {
   const executor = createExecutor({
     dir: `${current().root}.journal`,
     host: fakeHostAt(current().root),
-    hostId: CASE_HOST_ID,
+    hostId: STEP_TEST_HOST_ID,
     coordinatorKey: () => keys.verify,
     serverNow: () => 1000,
     launcher: wanted,
@@ -88,8 +88,8 @@ describe('createExecutor', () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
     executor.start()
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
-    await executor.submit(await sealAndSign(keys, config, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
+    await executor.submit(await sealAndSign(keys, config, STEP_TEST_SECRETS))
     await ended(2)
     expect(results()).toEqual([`${install.id} done`, `${config.id} done`])
     expect(starts.map(({ order }) => order)).toEqual([install.id, config.id])
@@ -104,7 +104,7 @@ describe('createExecutor', () => {
   it('answers a duplicate order with the recorded result and does not run it again', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
-    const signed = await sealAndSign(keys, install, CASE_SECRETS)
+    const signed = await sealAndSign(keys, install, STEP_TEST_SECRETS)
     await executor.submit(signed)
     await ended(1)
     await executor.submit(signed)
@@ -118,17 +118,17 @@ describe('createExecutor', () => {
       '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}',
     )
     const executor = executorOf(launcher([]))
-    await executor.submit(await sealAndSign(newOrderKeys(), install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(newOrderKeys(), install, STEP_TEST_SECRETS))
     expect(current().reports).toEqual([])
     expect(current().troubles).toEqual(["refused an order: its signature isn't valid"])
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     expect(executor.pending()).toMatchObject([{ order: install.id, state: 'refused', code: 'order.claim' }])
   })
 
   it('the executor resumes unfinished steps after the agent restarts', async () => {
     const never: Launcher = { start: () => new Promise(() => undefined), isRunning: async () => false }
     const first = executorOf(never)
-    await first.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await first.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     expect(first.open()).toBe(1)
     first.stop()
     const second = executorOf(launcher([]))
@@ -148,7 +148,7 @@ describe('createExecutor', () => {
           ? Promise.reject(new Error('systemctl show failed'))
           : works.isRunning(id),
     })
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended(1)
     expect(results()).toEqual([`${install.id} done`])
     expect(starts).toHaveLength(1)
@@ -160,12 +160,12 @@ describe('createExecutor', () => {
     const starts: AttemptId[] = []
     let deaths = 0
     const executor = executorOf(launcher(starts, () => (deaths += 1) <= 2))
-    await executor.submit(await sealAndSign(keys, install, CASE_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended(1)
     expect(starts).toHaveLength(3)
     expect(results()).toEqual([`${install.id} done`])
     const always = executorOf(launcher(starts, () => true))
-    await always.submit(await sealAndSign(keys, config, CASE_SECRETS))
+    await always.submit(await sealAndSign(keys, config, STEP_TEST_SECRETS))
     await ended(2)
     expect(current().reports.at(-1)).toMatchObject({
       state: 'failed',
@@ -176,10 +176,10 @@ describe('createExecutor', () => {
 
   it('reports a corrupt journal and leaves it unchanged', async () => {
     const first = executorOf(launcher([]))
-    const signed = await sealAndSign(keys, install, CASE_SECRETS)
+    const signed = await sealAndSign(keys, install, STEP_TEST_SECRETS)
     await first.submit(signed)
     await ended(1)
-    const path = `${current().root}.journal/${journalName({ order: install.id, attempt: 1 })}`
+    const path = `${current().root}.journal/${journalFileName({ order: install.id, attempt: 1 })}`
     writeFileSync(path, 'x'.repeat(5), { flag: 'r+' })
     expect(() => readJournal(path)).toThrow('broken record')
     const second = executorOf(launcher([]))
@@ -194,17 +194,17 @@ describe('createExecutor', () => {
   it('relays step progress, and keeps tokens out of journals and reports', async () => {
     const executor = executorOf(launcher([]))
     for (const kind of ['binary.install', 'k3s.config', 'k3s.start'] as const)
-      await executor.submit(await sealAndSign(keys, orderForCase(kind), CASE_SECRETS))
+      await executor.submit(await sealAndSign(keys, orderForCase(kind), STEP_TEST_SECRETS))
     await ended(3)
-    expect(k3sLedgerOf(current().root)).toEqual(['start server', 'initialise'])
+    expect(readK3sEventLog(current().root)).toEqual(['start server', 'initialise'])
     const withProgress = current().reports.flatMap((report) =>
       report.state === 'progress' ? [OrderReportSchema.parse(report).order] : [],
     )
     expect(withProgress).toContain(install.id)
     const journals = [install, config].map(({ id }) =>
-      JSON.stringify(readJournal(`${current().root}.journal/${journalName({ order: id, attempt: 1 })}`)),
+      JSON.stringify(readJournal(`${current().root}.journal/${journalFileName({ order: id, attempt: 1 })}`)),
     )
-    for (const secret of Object.values(CASE_SECRETS))
+    for (const secret of Object.values(STEP_TEST_SECRETS))
       expect(`${journals.join()} ${JSON.stringify(current().reports)}`).not.toContain(secret)
   })
 })

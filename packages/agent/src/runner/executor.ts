@@ -18,10 +18,10 @@ import {
   reportAndBackOff,
 } from './supervise-attempt.ts'
 import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-helpers.ts'
-import { journalScheduledJob, jobAttemptsOf } from './scheduled-jobs.ts'
+import { journalScheduledJob, readJobAttempts } from './scheduled-jobs.ts'
 import { advanceJournalHead } from './journal-head.ts'
 import { type AttemptId, parseJournalName } from './journal.ts'
-import { finalReportOf, type AttemptEntry, openJournalStore, type JournalStore } from './journal-store.ts'
+import { finalReportOf, type JournaledAttempt, openJournalStore, type JournalStore } from './journal-store.ts'
 import { type AttemptQueue, createAttemptQueue } from './queue.ts'
 
 const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)
@@ -30,7 +30,7 @@ const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)
  * True if a step's rollback copies can be deleted. They are kept if its undo failed, because the operator may
  * need them.
  */
-const isSafeToRemove = (entry: AttemptEntry | null): boolean =>
+const isSafeToRemove = (entry: JournaledAttempt | null): boolean =>
   entry?.state.at === 'ended' &&
   !(entry.state.end.type === 'FAILED' && entry.state.end.undone === 'undo-failed')
 
@@ -81,7 +81,7 @@ export type Executor = {
  * The executor without its methods for scheduled jobs: what the coordinator connection needs to submit steps
  * and collect results. Submitted steps survive disconnects and agent restarts.
  */
-export type Orders = Omit<Executor, 'fire' | 'tried'>
+export type OrderService = Omit<Executor, 'fire' | 'tried'>
 
 const RETAINED_JOURNALS = 200
 
@@ -127,7 +127,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
     },
     submit: (signed) => serialized(state, () => submit(state, signed)),
     fire: (job) => serialized(state, () => submitScheduledJob(state, job)),
-    tried: (job) => jobAttemptsOf(state.book, job),
+    tried: (job) => readJobAttempts(state.book, job),
     acknowledge: ({ order, attempt }) => acknowledge(state, { order, attempt }),
     pending: () =>
       state.book
@@ -144,7 +144,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   }
 }
 
-const reportCorruptJournal = (state: ExecutorState, entry: AttemptEntry): void => {
+const reportCorruptJournal = (state: ExecutorState, entry: JournaledAttempt): void => {
   if (state.corrupt.has(attemptKey(entry.id))) return
   state.corrupt.add(attemptKey(entry.id))
   state.options.onWarning(entry.corrupt ?? '')
@@ -216,7 +216,7 @@ const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<vo
  * Handles a step order that was received before: reports its current state, and queues it if it hasn't
  * finished.
  */
-const resumeKnownOrder = (state: ExecutorState, entry: AttemptEntry): void => {
+const resumeKnownOrder = (state: ExecutorState, entry: JournaledAttempt): void => {
   state.options.onReport(finalReportOf(entry) ?? { ...entry.id, state: 'received' })
   if (isOrderOpen(entry)) state.queue.push(entry.id)
 }
@@ -272,7 +272,7 @@ const codeOf = (error: unknown, message: string): ErrorCode => {
   return error instanceof DroverError ? error.code : 'step.journal'
 }
 
-const reportCorruptJournalAgain = (state: ExecutorState, entry: AttemptEntry): void => {
+const reportCorruptJournalAgain = (state: ExecutorState, entry: JournaledAttempt): void => {
   state.corrupt.delete(attemptKey(entry.id))
   reportCorruptJournal(state, entry)
 }

@@ -13,13 +13,13 @@ const FencesSchema = z.strictObject({
  * The counters that let this host refuse outdated step orders: the highest coordinator start counter seen
  * (epoch) and, within it, the highest order sequence number (fence) of each resource.
  */
-export type Fences = z.infer<typeof FencesSchema>
+export type OrderFences = z.infer<typeof FencesSchema>
 
 /**
  * Reads the highest order counters that this host has seen, or epoch 0 if there is no file. Throws
  * step.journal if the file is corrupt, because a guess could let outdated orders run.
  */
-export const readFences = async (host: HostReader): Promise<Fences> => {
+export const readFences = async (host: HostReader): Promise<OrderFences> => {
   const bytes = await host.files.read(FENCES_FILE)
   if (bytes === null) return { epoch: 0, fences: {} }
   try {
@@ -33,8 +33,8 @@ export const readFences = async (host: HostReader): Promise<Fences> => {
  * Returns an error code if the order is outdated, otherwise null. It is outdated if it comes from an earlier
  * coordinator start (epoch), or from the same start with a lower sequence number (fence).
  */
-export const fenceFault = (
-  fences: Fences,
+export const staleOrderError = (
+  fences: OrderFences,
   order: Pick<Order, 'epoch' | 'fence'>,
 ): 'order.epoch' | 'order.fence' | null => {
   if (order.epoch !== fences.epoch) return order.epoch < fences.epoch ? 'order.epoch' : null
@@ -45,7 +45,10 @@ export const fenceFault = (
  * Returns the highest counters seen, updated with those of this order, or the same object if they aren't
  * higher. A later coordinator start (epoch) resets all sequence numbers (fences).
  */
-export const withRaisedFences = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fence'>): Fences => {
+export const withRaisedFences = (
+  seen: OrderFences,
+  { epoch, fence }: Pick<Order, 'epoch' | 'fence'>,
+): OrderFences => {
   const { resource, value } = fence
   const isNewEpoch = epoch > seen.epoch
   if (epoch < seen.epoch || (!isNewEpoch && value <= (seen.fences[resource] ?? 0))) return seen
@@ -53,7 +56,7 @@ export const withRaisedFences = (seen: Fences, { epoch, fence }: Pick<Order, 'ep
 }
 
 /** Durably writes the highest order counters that this host has seen. */
-export const writeFences = (host: HostWriter, fences: Fences): Promise<void> =>
+export const writeFences = (host: HostWriter, fences: OrderFences): Promise<void> =>
   host.files.write(FENCES_FILE, `${JSON.stringify(fences)}\n`, 0o600)
 
 /**

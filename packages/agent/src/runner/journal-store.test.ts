@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { OrderIdSchema } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { journalName } from './journal.ts'
+import { journalFileName } from './journal.ts'
 import { finalReportOf, openJournalStore, readProgress, progressPath } from './journal-store.ts'
 
 const fixture = { folder: '' }
@@ -22,19 +22,19 @@ describe('openJournalStore', () => {
     const book = openJournalStore(fixture.folder)
     for (const [index, letter] of ['a', 'b', 'c'].entries()) {
       book.append(id(letter), [RECEIVED, REFUSED, ACKED])
-      utimesSync(`${fixture.folder}/${journalName(id(letter))}`, index + 1, index + 1)
+      utimesSync(`${fixture.folder}/${journalFileName(id(letter))}`, index + 1, index + 1)
     }
     book.append(id('d'), [RECEIVED, REFUSED])
     book.append(id('e'), [RECEIVED])
-    utimesSync(`${fixture.folder}/${journalName(id('d'))}`, 0, 0)
+    utimesSync(`${fixture.folder}/${journalFileName(id('d'))}`, 0, 0)
     writeFileSync(progressPath(fixture.folder, id('a')), '{}')
     writeFileSync(`${fixture.folder}/notes of somebody`, '')
     book.compact(1)
     expect(readdirSync(fixture.folder).toSorted()).toEqual([
       'notes of somebody',
-      journalName(id('c')),
-      journalName(id('d')),
-      journalName(id('e')),
+      journalFileName(id('c')),
+      journalFileName(id('d')),
+      journalFileName(id('e')),
     ])
     expect(existsSync(progressPath(fixture.folder, id('a')))).toBe(false)
     expect(book.all()).toHaveLength(3)

@@ -3,17 +3,17 @@ import { type OrderReport, OrderReportSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { type StepState, stepStateOf } from '../core/step-machine.ts'
 import {
-  type AppendHook,
+  type JournalAppendHook,
   type AttemptId,
   parseJournalName,
   type Journal,
-  journalName,
+  journalFileName,
   openJournal,
   readJournal,
 } from './journal.ts'
 
 /** One attempt of an order, as read from its journal. `corrupt` says why the journal can't be read. */
-export type AttemptEntry = {
+export type JournaledAttempt = {
   readonly id: AttemptId
   readonly records: readonly JournalRecord[]
   readonly state: StepState
@@ -23,8 +23,8 @@ export type AttemptEntry = {
 /** The journal directory, with one file per attempt of an order. */
 export type JournalStore = {
   readonly folder: string
-  readonly all: () => readonly AttemptEntry[]
-  readonly find: (id: AttemptId) => AttemptEntry | null
+  readonly all: () => readonly JournaledAttempt[]
+  readonly find: (id: AttemptId) => JournaledAttempt | null
   /** Appends records to an attempt's journal, creating it if needed. */
   readonly append: (id: AttemptId, records: readonly JournalRecord[]) => void
   readonly open: (id: AttemptId) => Journal
@@ -32,9 +32,9 @@ export type JournalStore = {
   readonly compact: (keep: number) => void
 }
 
-const readEntry = (folder: string, id: AttemptId): AttemptEntry => {
+const readEntry = (folder: string, id: AttemptId): JournaledAttempt => {
   try {
-    const records = readJournal(`${folder}/${journalName(id)}`)
+    const records = readJournal(`${folder}/${journalFileName(id)}`)
     return { id, records, state: stepStateOf(records), corrupt: null }
   } catch (error) {
     return {
@@ -50,7 +50,7 @@ const readEntry = (folder: string, id: AttemptId): AttemptEntry => {
 const listFiles = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : [])
 
 /** Opens the journal directory (0700), creating it if needed. `hook` is for tests. */
-export const openJournalStore = (folder: string, hook?: AppendHook): JournalStore => {
+export const openJournalStore = (folder: string, hook?: JournalAppendHook): JournalStore => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const ids = (): readonly AttemptId[] =>
     listFiles(folder)
@@ -67,7 +67,7 @@ export const openJournalStore = (folder: string, hook?: AppendHook): JournalStor
   return {
     folder,
     all: () => ids().map((id) => readEntry(folder, id)),
-    find: (id) => (existsSync(`${folder}/${journalName(id)}`) ? readEntry(folder, id) : null),
+    find: (id) => (existsSync(`${folder}/${journalFileName(id)}`) ? readEntry(folder, id) : null),
     append,
     open: (id) => openJournal(folder, id, hook),
     compact: (keep) => {
@@ -76,8 +76,8 @@ export const openJournalStore = (folder: string, hook?: AppendHook): JournalStor
       const files = known
         .filter((id) => isAcknowledged(readEntry(folder, id).state))
         .map((id) => ({
-          path: `${folder}/${journalName(id)}`,
-          at: statSync(`${folder}/${journalName(id)}`).mtimeMs,
+          path: `${folder}/${journalFileName(id)}`,
+          at: statSync(`${folder}/${journalFileName(id)}`).mtimeMs,
         }))
         .toSorted((a, b) => b.at - a.at)
       for (const { path } of files.slice(keep)) {
@@ -91,7 +91,7 @@ export const openJournalStore = (folder: string, hook?: AppendHook): JournalStor
 const isAcknowledged = (state: StepState): boolean => state.at === 'ended' && state.acknowledged
 
 /** The report of an attempt's result, or null if it hasn't finished. */
-export const finalReportOf = ({ id, state }: Pick<AttemptEntry, 'id' | 'state'>): OrderReport | null => {
+export const finalReportOf = ({ id, state }: Pick<JournaledAttempt, 'id' | 'state'>): OrderReport | null => {
   if (state.at !== 'ended') return null
   const { end } = state
   if (end.type === 'DONE') {
@@ -119,4 +119,4 @@ export const readProgress = (folder: string, id: AttemptId): OrderReport | null 
 
 /** The path of the file in which the child process reports its progress. */
 export const progressPath = (folder: string, id: AttemptId): string =>
-  `${folder}/${journalName(id).replace(/\.jnl$/, '.said')}`
+  `${folder}/${journalFileName(id).replace(/\.jnl$/, '.said')}`

@@ -14,7 +14,7 @@ import { join } from 'node:path'
 import { OrderIdSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { parseJournalName, journalName, openJournal, readJournal } from './journal.ts'
+import { parseJournalName, journalFileName, openJournal, readJournal } from './journal.ts'
 import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
 const fixture = { folder: '' }
@@ -109,7 +109,7 @@ describe('journal files', () => {
   })
 
   it('opening a journal truncates a partly written last record and appends after the complete ones', () => {
-    const path = join(fixture.folder, journalName(ID))
+    const path = join(fixture.folder, journalFileName(ID))
     writeFileSync(path, BYTES.subarray(0, BYTES.length - 2))
     const journal = openJournal(fixture.folder, ID)
     expect(journal.records()).toEqual(RECORDS.slice(0, -1))
@@ -119,7 +119,7 @@ describe('journal files', () => {
   })
 
   it('rejects a journal that is corrupt in the middle and leaves it unchanged', () => {
-    const path = join(fixture.folder, journalName(ID))
+    const path = join(fixture.folder, journalFileName(ID))
     const broken = Buffer.from(BYTES)
     broken[20] = (broken[20] ?? 0) ^ 1
     writeFileSync(path, broken)
@@ -138,7 +138,7 @@ describe('journal files', () => {
   })
 
   it("parseJournalName returns a journal file's order id and attempt, and null for other files", () => {
-    expect(parseJournalName(journalName(ID))).toEqual(ID)
+    expect(parseJournalName(journalFileName(ID))).toEqual(ID)
     for (const name of [
       'ord-aaaaaaaaaaaaaaaa-0.jnl',
       'ord-aaaaaaaaaaaaaaaa-2.said',
@@ -150,7 +150,7 @@ describe('journal files', () => {
 
   it('does not leak a file descriptor when the journal cannot be opened', () => {
     const id = { order: ID.order, attempt: 77 }
-    const path = `${fixture.folder}/${journalName(id)}`
+    const path = `${fixture.folder}/${journalFileName(id)}`
     writeFileSync(path, '')
     truncateSync(path, 3 * 2 ** 30)
     expect(() => openJournal(fixture.folder, id)).toThrow("can't be opened")

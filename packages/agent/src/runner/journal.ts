@@ -15,7 +15,7 @@ import type { JournalRecord } from '../core/journal-record.ts'
 import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
 /** Called before a record is written and after it is durable. Tests use it to simulate power cuts. */
-export type AppendHook = (when: 'before' | 'after', record: JournalRecord) => void
+export type JournalAppendHook = (when: 'before' | 'after', record: JournalRecord) => void
 
 /**
  * The write-ahead log of one attempt at a step on this host. Each record is on disk before the next action
@@ -33,7 +33,7 @@ export type Journal = {
 export type AttemptId = { readonly order: OrderId; readonly attempt: number }
 
 /** Name of an attempt's journal file. */
-export const journalName = (id: AttemptId): string => `${id.order}-${String(id.attempt)}.jnl`
+export const journalFileName = (id: AttemptId): string => `${id.order}-${String(id.attempt)}.jnl`
 
 /** Parses a journal file name into its attempt. Returns null for any other file. */
 export const parseJournalName = (name: string): AttemptId | null => {
@@ -68,8 +68,12 @@ export const readJournal = (path: string): readonly JournalRecord[] => {
  * Opens or creates an attempt's journal and truncates a torn write at the end. A corrupt journal is rejected
  * and left unchanged.
  */
-export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = () => undefined): Journal => {
-  const path = `${folder}/${journalName(id)}`
+export const openJournal = (
+  folder: string,
+  id: AttemptId,
+  hook: JournalAppendHook = () => undefined,
+): Journal => {
+  const path = `${folder}/${journalFileName(id)}`
   return withJournalError(path, "can't be opened", () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const fd = openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW, 0o600)
@@ -90,7 +94,7 @@ export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = ()
 type OpenJournalFile = {
   readonly path: string
   readonly fd: number
-  readonly hook: AppendHook
+  readonly hook: JournalAppendHook
   end: number
   readonly records: JournalRecord[]
 }

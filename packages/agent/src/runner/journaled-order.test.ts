@@ -1,5 +1,5 @@
 import { ClusterNameSchema, OrderIdSchema } from '@drover/protocol'
-import { CASE_HOST_ID, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { STEP_TEST_HOST_ID, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import { describe, expect, it } from 'vitest'
 import type { ScheduledJobRecord } from '../core/schedule/job-order.ts'
@@ -14,7 +14,7 @@ const fired: ScheduledJobRecord = {
   params: { name: 'six-20261121t1800z', cluster: 'home', incarnation: 1, datastore: 'sqlite' },
   cluster: ClusterNameSchema.parse('home'),
   incarnation: 1,
-  host: CASE_HOST_ID,
+  host: STEP_TEST_HOST_ID,
   at: 1,
 }
 

@@ -1,7 +1,7 @@
 import { DroverError, type TypedOrder, toTypedOrder } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { orderFromJobRecord } from '../core/schedule/job-order.ts'
-import { type OrderKeys, verifyOrder } from './accept-order.ts'
+import { type CoordinatorSigningKeys, verifyOrder } from './accept-order.ts'
 import type { AttemptId } from './journal.ts'
 
 /**
@@ -11,7 +11,7 @@ import type { AttemptId } from './journal.ts'
 export const readJournaledOrder = (
   id: AttemptId,
   first: JournalRecord | undefined,
-  keys: OrderKeys,
+  keys: CoordinatorSigningKeys,
 ): TypedOrder => {
   if (first?.type === 'FIRED') {
     const fired = orderFromJobRecord(id.order, first, id.attempt)

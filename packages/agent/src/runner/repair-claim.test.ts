@@ -2,23 +2,23 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import type { Order, OrderId } from '@drover/protocol'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import {
-  removeHostRoot,
+  removeFakeHostDir,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { repairClaim } from './repair-claim.ts'
+import { repairClaimFile } from './repair-claim.ts'
 import { openJournalStore, type JournalStore } from './journal-store.ts'
 
 const fixture = {} as { root: string; book: JournalStore; said: string[] }
 const keys = newOrderKeys()
 beforeEach(() => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   Object.assign(fixture, { root, book: openJournalStore(`${root}/var/lib/drover/journal`), said: [] })
 })
-afterEach(() => removeHostRoot(fixture.root))
+afterEach(() => removeFakeHostDir(fixture.root))
 
 const FILE = '/var/lib/drover/claim.json'
 const CLAIM = { cluster: 'home', incarnation: 1, seed: 'h-aaaaaaaaaaaaaaaa' }
@@ -35,7 +35,7 @@ const journalOrder = async (
   fixture.book.append({ order: id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at }, ...end])
 }
 const repair = async (): Promise<unknown> => {
-  await repairClaim(fakeHostAt(fixture.root), {
+  await repairClaimFile(fakeHostAt(fixture.root), {
     book: fixture.book,
     coordinator: keys.verify,
     log: (line) => void fixture.said.push(line),

@@ -1,4 +1,4 @@
-import { type Claim, ClaimSchema, type Order } from '@drover/protocol'
+import { type ClusterClaim, ClusterClaimSchema, type Order } from '@drover/protocol'
 import { renderMarker } from '../core/k3s/install/markers.ts'
 import type { HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
@@ -7,13 +7,11 @@ import type { FenceRepairSources } from './repair-fences.ts'
 
 const CLAIMING_STEP_KINDS: readonly string[] = ['k3s.adopt', 'k3s.config', 'k3s.restore', 'k3s.set-aside']
 
-/**
- * Returns the cluster membership record (claim) that a step writes, or null if the step doesn't change it.
- */
-const claimSetBy = ({ kind, params }: Order): Claim | null => {
+/** Returns the cluster membership record (claim) that a step writes, or null if the step doesn't change it. */
+const claimSetBy = ({ kind, params }: Order): ClusterClaim | null => {
   const { claim, ...own } = params as { readonly claim?: unknown } & Readonly<Record<string, unknown>>
   const { cluster, incarnation, seed } = own
-  const read = ClaimSchema.safeParse(claim ?? { cluster, incarnation, seed })
+  const read = ClusterClaimSchema.safeParse(claim ?? { cluster, incarnation, seed })
   return CLAIMING_STEP_KINDS.includes(kind) && read.success ? read.data : null
 }
 
@@ -21,7 +19,7 @@ const claimSetBy = ({ kind, params }: Order): Claim | null => {
  * Rebuilds a corrupt cluster membership record (claim.json) from the last successful step that wrote it.
  * While it is corrupt, the host refuses every step.
  */
-export const repairClaim = async (
+export const repairClaimFile = async (
   host: HostWriter,
   { book, coordinator, log }: Omit<FenceRepairSources, 'epoch'>,
 ): Promise<void> => {

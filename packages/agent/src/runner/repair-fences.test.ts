@@ -2,25 +2,25 @@ import { writeFileSync } from 'node:fs'
 import type { Order, OrderId } from '@drover/protocol'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import {
-  removeHostRoot,
+  removeFakeHostDir,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { acceptOrder } from './accept-order.ts'
 import { readFences } from './fences.ts'
 import { readJournalHead } from './journal-head.ts'
-import { repairFences } from './repair-fences.ts'
+import { repairFencesFile } from './repair-fences.ts'
 import { openJournalStore, type JournalStore } from './journal-store.ts'
 
 const fixture = {} as { root: string; book: JournalStore; said: string[] }
 const keys = newOrderKeys()
 beforeEach(() => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   Object.assign(fixture, { root, book: openJournalStore(`${root}/var/lib/drover/journal`), said: [] })
 })
-afterEach(() => removeHostRoot(fixture.root))
+afterEach(() => removeFakeHostDir(fixture.root))
 
 const FILE = '/var/lib/drover/fences.json'
 const journalOrder = async (id: string, change: Partial<Order>, by = keys): Promise<void> => {
@@ -29,28 +29,31 @@ const journalOrder = async (id: string, change: Partial<Order>, by = keys): Prom
   fixture.book.append({ order: order.id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at: 1 }])
 }
 const repair = (epoch = 0): Promise<void> =>
-  repairFences(fakeHostAt(fixture.root), {
+  repairFencesFile(fakeHostAt(fixture.root), {
     book: fixture.book,
     coordinator: keys.verify,
     epoch,
     log: (line) => void fixture.said.push(line),
   })
 
-it.each(['', '{"epoch":4,"fen'])('a corrupt file of order sequence counters (%j) is rebuilt from the step journals', async (text) => {
-  await journalOrder('ord-aaaaaaaaaaaaaaaa', { epoch: 3, fence: { resource: 'host/a', value: 12 } })
-  await journalOrder('ord-bbbbbbbbbbbbbbbb', { epoch: 4, fence: { resource: 'host/a', value: 2 } })
-  await journalOrder(
-    'ord-cccccccccccccccc',
-    { epoch: 9, fence: { resource: 'host/a', value: 99 } },
-    newOrderKeys(),
-  )
-  writeFileSync(`${fixture.root}${FILE}`, text)
-  await repair()
-  expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { 'host/a': 2 } })
-  expect(fixture.said).toEqual([expect.stringContaining(`${FILE} is damaged; rebuilding it`)])
-  await repair()
-  expect(fixture.said).toHaveLength(1)
-})
+it.each(['', '{"epoch":4,"fen'])(
+  'a corrupt file of order sequence counters (%j) is rebuilt from the step journals',
+  async (text) => {
+    await journalOrder('ord-aaaaaaaaaaaaaaaa', { epoch: 3, fence: { resource: 'host/a', value: 12 } })
+    await journalOrder('ord-bbbbbbbbbbbbbbbb', { epoch: 4, fence: { resource: 'host/a', value: 2 } })
+    await journalOrder(
+      'ord-cccccccccccccccc',
+      { epoch: 9, fence: { resource: 'host/a', value: 99 } },
+      newOrderKeys(),
+    )
+    writeFileSync(`${fixture.root}${FILE}`, text)
+    await repair()
+    expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { 'host/a': 2 } })
+    expect(fixture.said).toEqual([expect.stringContaining(`${FILE} is damaged; rebuilding it`)])
+    await repair()
+    expect(fixture.said).toHaveLength(1)
+  },
+)
 
 it("after fences.json is rebuilt, an order from before the coordinator's last start is refused", async () => {
   writeFileSync(`${fixture.root}${FILE}`, '')

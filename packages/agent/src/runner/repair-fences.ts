@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
-import { type OrderKeys, verifyOrder } from './accept-order.ts'
+import { type CoordinatorSigningKeys, verifyOrder } from './accept-order.ts'
 import { withRaisedFences, readFences, writeFences } from './fences.ts'
 import type { JournalStore } from './journal-store.ts'
 
@@ -10,7 +10,7 @@ import type { JournalStore } from './journal-store.ts'
  */
 export type FenceRepairSources = {
   readonly book: Pick<JournalStore, 'all'>
-  readonly coordinator: OrderKeys
+  readonly coordinator: CoordinatorSigningKeys
   readonly epoch: number
   readonly log: (line: string) => void
 }
@@ -19,7 +19,7 @@ export type FenceRepairSources = {
  * Rebuilds fences.json, the counters that let this host refuse outdated orders, if it is corrupt. Uses the
  * orders in the step journals and the coordinator's start counter (epoch) at the last connection.
  */
-export const repairFences = async (host: HostWriter, sources: FenceRepairSources): Promise<void> => {
+export const repairFencesFile = async (host: HostWriter, sources: FenceRepairSources): Promise<void> => {
   try {
     await readFences(host)
     return

@@ -8,17 +8,17 @@ import {
   DEFAULT_RELEASE_URL,
 } from '../core/agent-settings.ts'
 import { PROXY_FILE, parseProxyFile } from '../core/proxy-file.ts'
-import { checkJobClaim } from '../core/schedule/job-order.ts'
+import { checkJobClusterMembership } from '../core/schedule/job-order.ts'
 import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { stepModuleOf } from '../steps/index.ts'
 import { undoDirOf } from '../steps/shared/rollback-copies.ts'
-import type { OrderKeys } from './accept-order.ts'
+import type { CoordinatorSigningKeys } from './accept-order.ts'
 import { checkOrderPolicy } from './policy-gate.ts'
-import { type AppendHook, type AttemptId, openJournal } from './journal.ts'
-import { openSecrets } from './open-secrets.ts'
+import { type JournalAppendHook, type AttemptId, openJournal } from './journal.ts'
+import { decryptOrderSecrets } from './open-secrets.ts'
 import { readJournaledOrder } from './journaled-order.ts'
 import { progressPath } from './journal-store.ts'
 import { runStepPhases, type StepClock } from './run-step-phases.ts'
@@ -28,10 +28,10 @@ export type StepProcessOptions = {
   readonly dir: string
   /** Creates the host interface. The signal aborts its sleeps and downloads. */
   readonly host: (signal: AbortSignal) => HostWriter
-  readonly coordinatorKey: () => Promise<OrderKeys>
+  readonly coordinatorKey: () => Promise<CoordinatorSigningKeys>
   /** The host's X25519 secret, 32 bytes. */
   readonly sealKey: () => Promise<Uint8Array>
-  readonly hook?: AppendHook
+  readonly hook?: JournalAppendHook
   /** Replaces the real clock in tests. */
   readonly clock?: StepClock
 }
@@ -73,8 +73,8 @@ export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptio
       journal,
       denial: async () =>
         (await checkOrderPolicy(host, order)) ??
-        (first?.type === 'FIRED' ? checkJobClaim(order, await readClaimFile(host)) : null),
-      secrets: () => openSecrets(order, options.sealKey),
+        (first?.type === 'FIRED' ? checkJobClusterMembership(order, await readClaimFile(host)) : null),
+      secrets: () => decryptOrderSecrets(order, options.sealKey),
       settings: await loadSettings(host),
       progress: (progress) => writeProgress(dir, { ...id, state: 'progress', ...progress }, id),
       ...(options.clock === undefined ? {} : { clock: options.clock }),

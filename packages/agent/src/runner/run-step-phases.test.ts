@@ -1,7 +1,7 @@
 import type { StepKind } from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { captureHostState } from '@drover/test/contracts/step/execute-order.ts'
-import { fakeHostAt, orderForCase, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_SECRETS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { PolicyDenial } from '../core/policy.ts'
@@ -20,7 +20,7 @@ const run = async (root: string, change: Partial<RunStepOptions>) => {
     host: () => fakeHostAt(root),
     journal,
     denial: async () => null,
-    secrets: async () => CASE_SECRETS,
+    secrets: async () => STEP_TEST_SECRETS,
     settings: { releaseBase: DEFAULT_RELEASE_URL, coordinators: [], pin: null },
     progress: () => undefined,
     ...change,
@@ -104,8 +104,8 @@ describe('runStepPhases', () => {
     const reports: StepProgress[] = []
     const module = moduleWith({
       apply: async (_host, context) => {
-        context.reportProgress(`the token is ${CASE_SECRETS['server-token']}`)
-        throw new Error(`k3s said: ${CASE_SECRETS['agent-token']} is wrong`)
+        context.reportProgress(`the token is ${STEP_TEST_SECRETS['server-token']}`)
+        throw new Error(`k3s said: ${STEP_TEST_SECRETS['agent-token']} is wrong`)
       },
     })
     const { end, text } = await run(await fresh('k3s.config'), {
@@ -113,7 +113,7 @@ describe('runStepPhases', () => {
       progress: (progress) => reports.push(progress),
     })
     expect(end).toMatchObject({ message: 'k3s said: [secret] is wrong' })
-    for (const secret of Object.values(CASE_SECRETS))
+    for (const secret of Object.values(STEP_TEST_SECRETS))
       expect(`${text} ${JSON.stringify(reports)}`).not.toContain(secret)
   })
 

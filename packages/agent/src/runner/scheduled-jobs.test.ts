@@ -1,13 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { type ScheduledJob, type OrderReport, formatCompactTime } from '@drover/protocol'
-import { prepareHostForCase } from '@drover/test/contracts/step/execute-order.ts'
+import { prepareHostForStepTest } from '@drover/test/contracts/step/execute-order.ts'
 import {
-  removeHostRoot,
-  CASE_HOST_ID,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
-  CASE_SECRETS,
+  STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -16,7 +16,7 @@ import { createExecutor, type Executor } from './executor.ts'
 import { readFences } from './fences.ts'
 import { readJournalHead } from './journal-head.ts'
 import type { AttemptId } from './journal.ts'
-import { journalName, readJournal } from './journal.ts'
+import { journalFileName, readJournal } from './journal.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
 const keys = newOrderKeys()
@@ -37,14 +37,14 @@ const current = (): Fixture => {
   return fixture.now
 }
 beforeEach(async () => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   fixture.now = { root, reports: [], starts: [], troubles: [], open: [] }
   mkdirSync(`${root}/etc/drover`)
-  await prepareHostForCase(root, 'snapshot.take')
+  await prepareHostForStepTest(root, 'snapshot.take')
 })
 afterEach(() => {
   for (const executor of current().open) executor.stop()
-  removeHostRoot(current().root)
+  removeFakeHostDir(current().root)
 })
 
 /** An executor that runs each step in this process instead of a child process, once `wait` resolves. */
@@ -63,7 +63,7 @@ const executorOf = (wait: Promise<unknown> = Promise.resolve()): Executor => {
   const executor = createExecutor({
     dir: `${root}.resident`,
     host: fakeHostAt(root),
-    hostId: CASE_HOST_ID,
+    hostId: STEP_TEST_HOST_ID,
     coordinatorKey: () => keys.verify,
     serverNow: () => null,
     launcher: {
@@ -100,7 +100,7 @@ describe('scheduled jobs in the executor', () => {
     expect(await names()).toEqual([`six-${formatCompactTime(AT)}`])
     expect(executor.pending()).toMatchObject([{ order: ID, attempt: 1, state: 'done' }])
     const [first] = readJournal(
-      `${current().root}.resident/${journalName({ order: ID as never, attempt: 1 })}`,
+      `${current().root}.resident/${journalFileName({ order: ID as never, attempt: 1 })}`,
     )
     expect(first).toMatchObject({ type: 'FIRED', kind: 'snapshot.take', cluster: 'home' })
     expect(await readJournalHead(fakeHostAt(current().root))).toMatchObject({ count: 0 })
@@ -110,14 +110,14 @@ describe('scheduled jobs in the executor', () => {
   })
 
   it("a scheduled snapshot uses the host's current datastore, not the one when the schedule was set", async () => {
-    removeHostRoot(current().root)
-    current().root = createHostRoot()
+    removeFakeHostDir(current().root)
+    current().root = createFakeHostDir()
     mkdirSync(`${current().root}/etc/drover`)
-    await prepareHostForCase(current().root, 'snapshot.take on etcd')
+    await prepareHostForStepTest(current().root, 'snapshot.take on etcd')
     await executorOf().fire(job())
     await ended(1)
     const [first] = readJournal(
-      `${current().root}.resident/${journalName({ order: ID as never, attempt: 1 })}`,
+      `${current().root}.resident/${journalFileName({ order: ID as never, attempt: 1 })}`,
     )
     expect(first).toMatchObject({ type: 'FIRED', kind: 'snapshot.take', params: { datastore: 'etcd' } })
   })
@@ -181,7 +181,7 @@ describe('scheduled jobs in the executor', () => {
     await executorOf(gate.promise).fire(job())
     writeFileSync(
       `${current().root}/var/lib/drover/claim.json`,
-      `{"cluster":"home","incarnation":2,"seed":"${CASE_HOST_ID}"}`,
+      `{"cluster":"home","incarnation":2,"seed":"${STEP_TEST_HOST_ID}"}`,
     )
     gate.resolve(null)
     await ended(1)
@@ -196,7 +196,7 @@ describe('scheduled jobs in the executor', () => {
     const claim = (incarnation: number): void =>
       writeFileSync(
         `${current().root}/var/lib/drover/claim.json`,
-        `{"cluster":"home","incarnation":${String(incarnation)},"seed":"${CASE_HOST_ID}"}`,
+        `{"cluster":"home","incarnation":${String(incarnation)},"seed":"${STEP_TEST_HOST_ID}"}`,
       )
     for (const attempt of [1, 2]) {
       const gate = Promise.withResolvers<null>()
@@ -246,7 +246,7 @@ describe('scheduled jobs in the executor', () => {
     const signed = await sealAndSign(
       keys,
       { ...orderForCase('snapshot.take'), id: ID } as never,
-      CASE_SECRETS,
+      STEP_TEST_SECRETS,
     )
     await executor.submit(signed)
     expect([...current().reports, ...current().starts]).toEqual([])

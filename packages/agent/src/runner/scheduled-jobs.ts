@@ -13,7 +13,7 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { checkOrderPolicy } from './policy-gate.ts'
 import type { AttemptId } from './journal.ts'
-import type { AttemptEntry, JournalStore } from './journal-store.ts'
+import type { JournaledAttempt, JournalStore } from './journal-store.ts'
 
 /** Dependencies for journaling a scheduled job. `at` returns its arrival time in ms. */
 export type ScheduledJobOptions = {
@@ -34,10 +34,11 @@ const MAX_ATTEMPTS: Readonly<Record<ScheduledJob['what'], number>> = {
   tidy: 1,
 }
 
-const hasFailed = ({ state }: AttemptEntry): boolean => state.at === 'ended' && state.end.type === 'FAILED'
+const hasFailed = ({ state }: JournaledAttempt): boolean =>
+  state.at === 'ended' && state.end.type === 'FAILED'
 
 /** True if the attempt has no journal records, not even a refusal. */
-const isUnused = (entry: AttemptEntry | null): boolean =>
+const isUnused = (entry: JournaledAttempt | null): boolean =>
   entry === null || (entry.corrupt === null && entry.state.at === 'empty')
 
 const nextAttempt = (book: JournalStore, job: ScheduledJob, order: AttemptId['order']): AttemptId | null => {
@@ -51,9 +52,9 @@ const nextAttempt = (book: JournalStore, job: ScheduledJob, order: AttemptId['or
 }
 
 /** Returns the journaled attempts of a scheduled job, or null if there are none. */
-export const jobAttemptsOf = (book: JournalStore, job: ScheduledJob): JobAttempts | null => {
+export const readJobAttempts = (book: JournalStore, job: ScheduledJob): JobAttempts | null => {
   const order = scheduledJobId(job)
-  let last: AttemptEntry | null = null
+  let last: JournaledAttempt | null = null
   for (let attempt = 1; attempt <= MAX_ATTEMPTS[job.what]; attempt += 1) {
     const entry = book.find({ order, attempt })
     if (entry === null || isUnused(entry)) break

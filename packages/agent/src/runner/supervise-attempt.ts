@@ -1,9 +1,9 @@
 import { DroverError, type OrderReport, STEPS } from '@drover/protocol'
-import type { OrderKeys } from './accept-order.ts'
+import type { CoordinatorSigningKeys } from './accept-order.ts'
 import { isOrderOpen, attemptKey } from './entry-helpers.ts'
-import type { AppendHook, AttemptId } from './journal.ts'
+import type { JournalAppendHook, AttemptId } from './journal.ts'
 import type { Launcher } from './launcher.ts'
-import { finalReportOf, type AttemptEntry, type JournalStore, readProgress } from './journal-store.ts'
+import { finalReportOf, type JournaledAttempt, type JournalStore, readProgress } from './journal-store.ts'
 import { readJournaledOrder } from './journaled-order.ts'
 import { UNDO_TIMEOUT_MS } from './run-step-phases.ts'
 
@@ -12,7 +12,7 @@ export type SupervisorOptions = {
   /** The journal directory. */
   readonly dir: string
   readonly launcher: Launcher
-  readonly coordinatorKey: () => OrderKeys
+  readonly coordinatorKey: () => CoordinatorSigningKeys
   /**
    * Called for each state change of an order. Final states also stay in `pending` until they are
    * acknowledged.
@@ -25,7 +25,7 @@ export type SupervisorOptions = {
   /** Sleeps for the given time. Defaults to a real timer. */
   readonly pause?: (ms: number) => Promise<void>
   /** A test hook, called before and after each journal record that this process writes. */
-  readonly hook?: AppendHook
+  readonly hook?: JournalAppendHook
 }
 
 /** What is needed to launch and monitor a step's process: options, the journals and the stop flag. */
@@ -95,7 +95,7 @@ export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): P
 }
 
 /** Starts the child unless it is already running. Returns the error text if the start fails, otherwise null. */
-const startIfNotRunning = async (supervisor: Supervisor, entry: AttemptEntry): Promise<string | null> => {
+const startIfNotRunning = async (supervisor: Supervisor, entry: JournaledAttempt): Promise<string | null> => {
   const { launcher } = supervisor.options
   if (await launcher.isRunning(entry.id)) return null
   return launcher.start(entry.id, unitTimeoutMs(supervisor, entry)).then(() => null, faultText)
@@ -109,7 +109,7 @@ const faultText = (error: unknown): string => {
     .slice(0, 1000)
 }
 
-const stepTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number => {
+const stepTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number => {
   try {
     return STEPS[readJournaledOrder(entry.id, entry.records[0], supervisor.options.coordinatorKey()).kind]
       .timeout
@@ -122,7 +122,7 @@ const stepTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number => {
  * The time limit of a step's systemd unit: the step's own timeout plus time for an undo. If the order's
  * signature no longer verifies, the process is still started, so that it fails the step with the reason.
  */
-const unitTimeoutMs = (supervisor: Supervisor, entry: AttemptEntry): number =>
+const unitTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number =>
   stepTimeoutMs(supervisor, entry) + UNDO_TIMEOUT_MS + 30_000
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))

@@ -1,5 +1,5 @@
 import type { ScheduledJob, Time } from '@drover/protocol'
-import { TIDY_RETENTION } from '../core/schedule/job-order.ts'
+import { AUTO_SNAPSHOT_RETENTION } from '../core/schedule/job-order.ts'
 import { selectCleanup } from '../core/snapshots/select-cleanup.ts'
 import type { HostReader } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
@@ -23,7 +23,7 @@ export const nextCleanupJob = async (host: HostReader, now: Time): Promise<Sched
     snapshots,
     rollbackCopies,
     cluster: claim.cluster,
-    ...TIDY_RETENTION,
+    ...AUTO_SNAPSHOT_RETENTION,
     now,
   })
   return names.length + folders.length === 0

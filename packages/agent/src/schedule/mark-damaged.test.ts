@@ -1,5 +1,5 @@
 import { statSync, writeFileSync } from 'node:fs'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it, onTestFinished } from 'vitest'
@@ -27,6 +27,6 @@ it('a corrupt snapshot is no longer listed once a step fails on it, until it is 
   const failure = { code: 'snapshot.damaged', message: '', evidence: '', undone: 'undone' } as const
   scheduler.onOrderEnded({ order: order.id, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
   await expect.poll(names).toEqual(['first'])
-  expect(await executeTestOrder({ root, order })).toMatchObject({ type: 'DONE' })
+  expect(await executeStepOnFakeHost({ root, order })).toMatchObject({ type: 'DONE' })
   expect(await names()).toEqual(['first', 'older'])
 })

@@ -9,10 +9,10 @@ import {
   wallClockOf,
 } from '@drover/protocol'
 import {
-  removeHostRoot,
-  CASE_HOST_ID,
+  removeFakeHostDir,
+  STEP_TEST_HOST_ID,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
 } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState, ensureSimUnit } from '@drover/test/kit/fake-host/host-state.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -58,7 +58,7 @@ const fakeQueryDue = (fixture: Fixture) => async (): Promise<DueJobs> => {
     ...file,
     fired: await readLastRunTimes(fakeHostAt(fixture.root)),
     now: fixture.now,
-    host: CASE_HOST_ID,
+    host: STEP_TEST_HOST_ID,
     clockOf: wallClockOf,
   })
 }
@@ -104,7 +104,7 @@ const newScheduler = (fixture: Fixture): void => {
 
 /** Each test gets its own fixture, because a stopped scheduler may still be finishing a poll. */
 const createFixture = (): void => {
-  const root = createHostRoot()
+  const root = createFakeHostDir()
   const fixture: Fixture = {
     root,
     now: at('21T13:00'),
@@ -117,7 +117,7 @@ const createFixture = (): void => {
   }
   shared.now = fixture
   newScheduler(fixture)
-  writeFileSync(file(DROVER_LAYOUT.claim), `{"cluster":"home","incarnation":1,"seed":"${CASE_HOST_ID}"}`)
+  writeFileSync(file(DROVER_LAYOUT.claim), `{"cluster":"home","incarnation":1,"seed":"${STEP_TEST_HOST_ID}"}`)
 }
 
 const NOON = 'sched six 11-21T12:00'
@@ -175,7 +175,7 @@ const lastRunTimes = (): Promise<Readonly<Record<string, number>>> =>
 beforeEach(createFixture)
 afterEach(() => {
   scheduler().stop()
-  removeHostRoot(current().root)
+  removeFakeHostDir(current().root)
 })
 
 describe('createScheduler', () => {

@@ -1,5 +1,5 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, releaseBinaryName, k3sUnitFileOf } from '@drover/protocol'
-import { type InstalledMarker, renderMarker } from '../core/k3s/install/markers.ts'
+import { type K3sInstallRecord, renderMarker } from '../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
@@ -8,7 +8,7 @@ import {
   HOST_PATHS,
   latestBinaryPath,
   recordedBinaryHash,
-  readInstalledMarker,
+  readK3sInstallRecord,
 } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { fetchReleaseFile } from './download/fetch-release-file.ts'
@@ -35,7 +35,7 @@ const findForeignFiles = async (host: HostReader, context: Context): Promise<rea
     const text = await host.files.text(absolutePath(k3sUnitFileOf(role)))
     if (text !== null && !hasDroverHeader(text)) found.push(k3sUnitFileOf(role))
   }
-  if ((await readInstalledMarker(host)) !== null) return found
+  if ((await readK3sInstallRecord(host)) !== null) return found
   const stat = await host.files.stat(HOST_PATHS.binary)
   if (stat === null || (await host.files.sha256(HOST_PATHS.binary)) === context.params.sha256) return found
   return [...found, HOST_PATHS.binary]
@@ -60,7 +60,7 @@ const isRequestedBinary = async (
   path: AbsolutePath,
   { params }: Context,
 ): Promise<boolean> =>
-  (recordedBinaryHash(await readInstalledMarker(host), await host.files.stat(path)) ?? params.sha256) ===
+  (recordedBinaryHash(await readK3sInstallRecord(host), await host.files.stat(path)) ?? params.sha256) ===
     params.sha256 && (await host.files.sha256(path)) === params.sha256
 
 const findMissingPart = async (host: HostReader, context: Context): Promise<string | null> => {
@@ -69,7 +69,7 @@ const findMissingPart = async (host: HostReader, context: Context): Promise<stri
   if (!(await isRequestedBinary(host, path, context))) return `${path} isn't ${params.version}`
   const [image] = await missingImages(host, context)
   if (image !== undefined) return `${image.name} is missing`
-  const installed = await readInstalledMarker(host)
+  const installed = await readK3sInstallRecord(host)
   if (installed === null || installed.sha256 !== params.sha256 || installed.version !== params.version)
     return "it isn't recorded as installed"
   const unrecorded = params.images.find((one) => installed.images[one.name] !== one.sha256)
@@ -133,9 +133,9 @@ const verifyRunnable = async (host: HostReader, path: AbsolutePath, version: str
 const writeInstallRecord = async (
   host: HostWriter,
   { params }: Context,
-  has: { file: AbsolutePath; links?: string[]; images?: InstalledMarker['images'] },
+  has: { file: AbsolutePath; links?: string[]; images?: K3sInstallRecord['images'] },
 ): Promise<void> => {
-  const [before, stat] = await Promise.all([readInstalledMarker(host), host.files.stat(has.file)])
+  const [before, stat] = await Promise.all([readK3sInstallRecord(host), host.files.stat(has.file)])
   const mark = renderMarker({
     version: params.version,
     sha256: params.sha256,
@@ -259,7 +259,7 @@ const verify: StepModule<'binary.install'>['verify'] = async (host, context, rec
 }
 
 /** Installs the k3s binary and air-gap images, verified by hash. Starts nothing. */
-export const binaryInstall: StepModule<'binary.install'> = {
+export const binaryInstallStep: StepModule<'binary.install'> = {
   kind: 'binary.install',
   check,
   note,

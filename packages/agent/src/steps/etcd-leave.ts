@@ -37,7 +37,7 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
  * Drops the local etcd member of a server whose address has changed, so that it can rejoin with the new
  * address.
  */
-export const etcdLeave: StepModule<'etcd.leave'> = {
+export const etcdLeaveStep: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,
   note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),

@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import {
   fakeHostAt,
-  JOINING_MEMBER,
+  JOINING_ETCD_MEMBER,
   orderForCase,
-  CASE_PARAMS,
+  STEP_TEST_PARAMS,
 } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
@@ -16,16 +16,16 @@ import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { HostWriter } from '../host/host.ts'
-import { etcdPromote } from './etcd-promote.ts'
+import { etcdPromoteStep } from './etcd-promote.ts'
 import type { StepContext } from './shared/step.ts'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'etcd.promote'>> = {}, place = 0): TypedOrder<'etcd.promote'> =>
   ({
     ...orderForCase('etcd.promote', place),
-    params: { ...CASE_PARAMS['etcd.promote'], ...change },
+    params: { ...STEP_TEST_PARAMS['etcd.promote'], ...change },
   }) as TypedOrder<'etcd.promote'>
-const LEARNER = { ...JOINING_MEMBER, learner: true }
+const LEARNER = { ...JOINING_ETCD_MEMBER, learner: true }
 
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
   updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
@@ -44,7 +44,7 @@ const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.prom
     signal: new AbortController().signal,
     elapsed: () => now,
   }
-  const end = await etcdPromote.apply(clocked, context, null).catch((error: unknown) => error)
+  const end = await etcdPromoteStep.apply(clocked, context, null).catch((error: unknown) => error)
   return { end, said: progress, now }
 }
 
@@ -52,31 +52,33 @@ describe('etcd.promote', () => {
   it('waits for the learner to appear and catch up, then promotes it once', async () => {
     const root = await fresh('etcd.promote')
     const { end, said: progress } = await applyWith(fakeHostAt(root))
-    expect(end).toEqual({ id: JOINING_MEMBER.id, promoted: true })
+    expect(end).toEqual({ id: JOINING_ETCD_MEMBER.id, promoted: true })
     expect(progress).toEqual([
       'there is no etcd member at 10.0.0.12 yet',
-      `learner ${JOINING_MEMBER.id} hasn't caught up with the leader yet`,
-      `learner ${JOINING_MEMBER.id} has been promoted; waiting for the member list to show it`,
+      `learner ${JOINING_ETCD_MEMBER.id} hasn't caught up with the leader yet`,
+      `learner ${JOINING_ETCD_MEMBER.id} has been promoted; waiting for the member list to show it`,
     ])
-    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual(['promote two-f4edddc2'])
+    expect(readK3sEventLog(root).filter((line) => line.startsWith('promote'))).toEqual([
+      'promote two-f4edddc2',
+    ])
   })
 
   it('the etcd.promote step returns the member id and the number of voters', async () => {
     const root = await fresh('etcd.promote')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINING_MEMBER.id, voters: 2 },
+      result: { id: JOINING_ETCD_MEMBER.id, voters: 2 },
     })
   })
 
   it('succeeds without promoting when k3s has already promoted the learner', async () => {
     const root = await fresh('etcd.promote')
-    changeEtcd(root, (etcd) => etcd.members.push({ ...JOINING_MEMBER, learner: false }))
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    changeEtcd(root, (etcd) => etcd.members.push({ ...JOINING_ETCD_MEMBER, learner: false }))
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINING_MEMBER.id },
+      result: { id: JOINING_ETCD_MEMBER.id },
     })
-    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
+    expect(readK3sEventLog(root).filter((line) => line.startsWith('promote'))).toEqual([])
   })
 
   const REFUSAL_CASES: readonly {
@@ -125,7 +127,7 @@ describe('etcd.promote', () => {
       change: (root) =>
         changeEtcd(root, (etcd) => void etcd.members.push(LEARNER, { ...LEARNER, id: '5', name: '' })),
       code: 'etcd.promote',
-      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_MEMBER.id} (two-f4edddc2)`,
+      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_ETCD_MEMBER.id} (two-f4edddc2)`,
     },
   ]
 
@@ -134,13 +136,13 @@ describe('etcd.promote', () => {
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.promote')
       change?.(root)
-      expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
+      expect(await executeStepOnFakeHost({ root, order: order(params) })).toMatchObject({
         type: 'FAILED',
         code,
         message,
         undone: 'nothing-to-undo',
       })
-      expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toEqual([])
+      expect(readK3sEventLog(root).filter((line) => line.startsWith('promote'))).toEqual([])
     },
   )
 
@@ -172,7 +174,7 @@ describe('etcd.promote', () => {
     expect([end, now]).toMatchObject([
       {
         code: 'etcd.promote',
-        message: `learner ${JOINING_MEMBER.id} of two hasn't responded to its peers for 60 s`,
+        message: `learner ${JOINING_ETCD_MEMBER.id} of two hasn't responded to its peers for 60 s`,
       },
       60_000,
     ])
@@ -192,8 +194,8 @@ describe('etcd.promote', () => {
     const { end, said: progress } = await applyWith(host)
     expect(end).toMatchObject({ promoted: true })
     expect(progress.slice(0, 2)).toEqual([
-      `etcd isn't responding to the request to promote learner ${JOINING_MEMBER.id}`,
-      `etcd isn't promoting learner ${JOINING_MEMBER.id} yet: etcdserver: no leader`,
+      `etcd isn't responding to the request to promote learner ${JOINING_ETCD_MEMBER.id}`,
+      `etcd isn't promoting learner ${JOINING_ETCD_MEMBER.id} yet: etcdserver: no leader`,
     ])
   })
 
@@ -213,7 +215,7 @@ describe('etcd.promote', () => {
     const promote: HostWriter['etcd']['promote'] = async (id) =>
       (await fakeHostAt(root).etcd.promote(id))?.status === 200 ? Promise.reject(new Error('cut')) : null
     expect(
-      await executeTestOrder({
+      await executeStepOnFakeHost({
         root,
         order: order(),
         host: withHostOverrides(fakeHostAt(root), { etcd: { promote } }),
@@ -222,10 +224,10 @@ describe('etcd.promote', () => {
       type: 'FAILED',
       undone: 'irreversible',
     })
-    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({}, 1) })).toMatchObject({
       type: 'DONE',
-      result: { id: JOINING_MEMBER.id, voters: 2 },
+      result: { id: JOINING_ETCD_MEMBER.id, voters: 2 },
     })
-    expect(k3sLedgerOf(root).filter((line) => line.startsWith('promote'))).toHaveLength(1)
+    expect(readK3sEventLog(root).filter((line) => line.startsWith('promote'))).toHaveLength(1)
   })
 })

@@ -1,10 +1,10 @@
 import { DroverError } from '@drover/protocol'
-import { type MemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
+import { type EtcdMemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
 import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import { readEtcd } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { poll, skipRepeats } from '../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -12,7 +12,7 @@ type Context = StepContext<'etcd.promote'>
 
 const NO_MEMBER_LIST = { is: 'absent', said: "etcd on this host isn't listing its members" } as const
 
-const lookUpMember = async (host: HostReader, { params }: Context): Promise<MemberLookup> => {
+const lookUpMember = async (host: HostReader, { params }: Context): Promise<EtcdMemberLookup> => {
   const members = await host.etcd.members()
   return members === null ? NO_MEMBER_LIST : findEtcdMember(members, params)
 }
@@ -66,7 +66,7 @@ const REACHABILITY_CHECK_MS = 5_000
 const createReachabilityCheck = (
   host: HostReader,
   context: Context,
-): ((found: MemberLookup) => Promise<void>) => {
+): ((found: EtcdMemberLookup) => Promise<void>) => {
   let reachableAt = context.elapsed()
   let checkedAt = reachableAt
   return async (found) => {
@@ -86,7 +86,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ id: string; 
   const began = context.elapsed()
   const checkReachable = createReachabilityCheck(host, context)
   let promoted = false
-  const report = skipRepeats(context.reportProgress)
+  const report = skipRepeatedMessages(context.reportProgress)
   let id = ''
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const found = await lookUpMember(host, context)
@@ -125,7 +125,7 @@ const verify: StepModule<'etcd.promote'>['verify'] = async (host, { params }) =>
 }
 
 /** Promotes the etcd learner of one joining server as soon as etcd allows it. A promotion can't be undone. */
-export const etcdPromote: StepModule<'etcd.promote'> = {
+export const etcdPromoteStep: StepModule<'etcd.promote'> = {
   kind: 'etcd.promote',
   check,
   note: async () => null,

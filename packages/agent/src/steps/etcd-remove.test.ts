@@ -1,13 +1,13 @@
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import {
   fakeHostAt,
-  JOINING_MEMBER,
+  JOINING_ETCD_MEMBER,
   orderForCase,
-  CASE_PARAMS,
+  STEP_TEST_PARAMS,
 } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
@@ -18,25 +18,25 @@ const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'etcd.remove'>> = {}, place = 0): TypedOrder<'etcd.remove'> =>
   ({
     ...orderForCase('etcd.remove', place),
-    params: { ...CASE_PARAMS['etcd.remove'], ...change },
+    params: { ...STEP_TEST_PARAMS['etcd.remove'], ...change },
   }) as TypedOrder<'etcd.remove'>
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
   updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
 const removals = (root: string): readonly string[] =>
-  k3sLedgerOf(root).filter((line) => line.startsWith('remove'))
+  readK3sEventLog(root).filter((line) => line.startsWith('remove'))
 const asLearner = (etcd: SimEtcd): void =>
   void (etcd.members = etcd.members.map((one) =>
-    one.id === JOINING_MEMBER.id ? { ...one, learner: true } : one,
+    one.id === JOINING_ETCD_MEMBER.id ? { ...one, learner: true } : one,
   ))
 
 describe('etcd.remove', () => {
   it("removes another server's member once and returns the number of voters", async () => {
     const root = await fresh('etcd.remove')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { voters: 1 },
     })
-    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({}, 1) })).toMatchObject({
       type: 'DONE',
       result: { voters: 1 },
     })
@@ -46,7 +46,7 @@ describe('etcd.remove', () => {
   it('the etcd.remove step removes a learner when it is restricted to learners', async () => {
     const root = await fresh('etcd.remove')
     changeEtcd(root, asLearner)
-    expect(await executeTestOrder({ root, order: order({ only: 'learner' }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ only: 'learner' }) })).toMatchObject({
       type: 'DONE',
     })
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
@@ -60,7 +60,7 @@ describe('etcd.remove', () => {
         ? { status: 503, body: '{"code":14,"message":"etcdserver: unhealthy cluster"}' }
         : fakeHostAt(root).etcd.remove(id)
     const host = withHostOverrides(fakeHostAt(root), { etcd: { remove } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
     expect(refusals).toBe(-1)
   })
 
@@ -116,10 +116,10 @@ describe('etcd.remove', () => {
       change: (root) =>
         changeEtcd(
           root,
-          (etcd) => void etcd.members.push({ ...JOINING_MEMBER, id: '5', name: '', learner: true }),
+          (etcd) => void etcd.members.push({ ...JOINING_ETCD_MEMBER, id: '5', name: '', learner: true }),
         ),
       code: 'etcd.remove',
-      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_MEMBER.id} (two-f4edddc2)`,
+      message: `two etcd members have the address 10.0.0.12: 5 (), ${JOINING_ETCD_MEMBER.id} (two-f4edddc2)`,
     },
   ]
 
@@ -128,7 +128,7 @@ describe('etcd.remove', () => {
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.remove')
       change?.(root)
-      expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
+      expect(await executeStepOnFakeHost({ root, order: order(params) })).toMatchObject({
         type: 'FAILED',
         code,
         message,

@@ -1,17 +1,17 @@
 import { DroverError } from '@drover/protocol'
-import { type MemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
+import { type EtcdMemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
 import { checkMemberRemoval } from '../core/k3s/etcd/check-member-removal.ts'
 import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import type { EtcdListMember } from '../core/parse/etcd/members.ts'
 import { readEtcd } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { poll, skipRepeats } from '../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'etcd.remove'>
-type RemovalLookup = { readonly members: readonly EtcdListMember[]; readonly found: MemberLookup }
+type RemovalLookup = { readonly members: readonly EtcdListMember[]; readonly found: EtcdMemberLookup }
 
 const lookUpMember = async (host: HostReader, { params }: Context): Promise<RemovalLookup | null> => {
   const members = await host.etcd.members()
@@ -74,7 +74,7 @@ const tryOnce = async (host: HostWriter, context: Context): Promise<string | nul
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const began = context.elapsed()
-  const report = skipRepeats(context.reportProgress)
+  const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const waitingFor = await tryOnce(host, context)
     if (waitingFor === null) return true
@@ -104,7 +104,7 @@ const verify: StepModule<'etcd.remove'>['verify'] = async (host, context) => {
  * Removes another server's etcd member if the remaining voters keep quorum. etcd itself checks that they are
  * connected.
  */
-export const etcdRemove: StepModule<'etcd.remove'> = {
+export const etcdRemoveStep: StepModule<'etcd.remove'> = {
   kind: 'etcd.remove',
   check,
   note: async () => null,

@@ -1,4 +1,10 @@
-import { type RulesetDigests, DroverError, membersDigest, type Ruleset, rulesDigest } from '@drover/protocol'
+import {
+  type RulesetDigests,
+  DroverError,
+  memberAddressesDigest,
+  type Ruleset,
+  rulesDigest,
+} from '@drover/protocol'
 import {
   isFirewallEnabledAtBoot,
   saveFirewallBootState,
@@ -12,7 +18,7 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 type Context = StepContext<'firewall.commit'>
 
 const isSame = (persisted: Ruleset | null, { rules, members }: RulesetDigests): boolean =>
-  persisted !== null && rulesDigest(persisted) === rules && membersDigest(persisted) === members
+  persisted !== null && rulesDigest(persisted) === rules && memberAddressesDigest(persisted) === members
 
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   if ((await host.firewall.backend()) === null) return blocked('firewall.backend', "nft isn't installed")
@@ -64,7 +70,7 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
 }
 
 /** Makes the staged firewall rules permanent. They are restored at every boot, before k3s starts. */
-export const firewallCommit: StepModule<'firewall.commit'> = {
+export const firewallCommitStep: StepModule<'firewall.commit'> = {
   kind: 'firewall.commit',
   check,
   note: (host, context) => saveFirewallBootState(host, undoDirOf(context.order)),

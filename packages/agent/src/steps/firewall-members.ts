@@ -1,4 +1,9 @@
-import { DroverError, verifiedMemberList, membersDigest, findMemberListProblem } from '@drover/protocol'
+import {
+  DroverError,
+  verifiedMemberList,
+  memberAddressesDigest,
+  findMemberListProblem,
+} from '@drover/protocol'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import type { HostReader } from '../host/host.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
@@ -16,7 +21,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   const wanted = params.members.digest
   const persisted = await host.firewall.kept()
   const isDone =
-    active.digests.members === wanted && persisted !== null && membersDigest(persisted) === wanted
+    active.digests.members === wanted && persisted !== null && memberAddressesDigest(persisted) === wanted
   return isDone
     ? { is: 'satisfied', said: 'the rules already let these members in' }
     : { is: 'needed', said: 'the rules let other members in' }
@@ -26,7 +31,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
  * Updates the cluster host addresses that the firewall lets in, by adding and removing single entries of its
  * sets. The rules don't change.
  */
-export const firewallMembers: StepModule<'firewall.members'> = {
+export const firewallMembersStep: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,
   note: (host, context) => saveFiles(host, undoDirOf(context.order), [FIREWALL_PATHS.active]),

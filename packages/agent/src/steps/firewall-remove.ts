@@ -1,5 +1,5 @@
 import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
-import { NO_TABLE } from '../core/firewall/state.ts'
+import { EMPTY_FIREWALL_STATE } from '../core/firewall/state.ts'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import { saveFirewallBootState, restoreFirewallBootState } from './network/firewall-boot.ts'
 import type { HostReader } from '../host/host.ts'
@@ -18,14 +18,14 @@ const findLeftovers = async (host: HostReader): Promise<readonly string[]> => {
     if (await host.files.has(path)) found.push(path)
   const unit = await host.units.state(FIREWALL_LAYOUT.unit)
   if (unit.load !== 'not-found') found.push(`${FIREWALL_LAYOUT.unit}.service`)
-  if ((await host.firewall.backend()) !== null && (await host.firewall.state()) !== NO_TABLE)
+  if ((await host.firewall.backend()) !== null && (await host.firewall.state()) !== EMPTY_FIREWALL_STATE)
     found.push(`table ${FIREWALL_LAYOUT.table}`)
   if ((await host.firewall.compare([])) !== null) found.push('rules in ufw or firewalld')
   return found
 }
 
 /** Removes Drover's firewall from the host completely. */
-export const firewallRemove: StepModule<'firewall.remove'> = {
+export const firewallRemoveStep: StepModule<'firewall.remove'> = {
   kind: 'firewall.remove',
   check: async (host) => {
     const found = await findLeftovers(host)

@@ -22,7 +22,7 @@ const check = async (
 }
 
 /** Turns ufw or firewalld off once Drover's rules are permanent, or turns it back on. */
-export const firewallReplace: StepModule<'firewall.replace'> = {
+export const firewallReplaceStep: StepModule<'firewall.replace'> = {
   kind: 'firewall.replace',
   check,
   note: async () => ({}),

@@ -1,80 +1,80 @@
 import type { StepKind } from '@drover/protocol'
-import { binaryInstall } from './binary-install.ts'
-import { etcdLeave } from './etcd-leave.ts'
-import { etcdPromote } from './etcd-promote.ts'
-import { etcdRemove } from './etcd-remove.ts'
-import { firewallCommit } from './firewall-commit.ts'
-import { firewallMembers } from './firewall-members.ts'
-import { firewallRemove } from './firewall-remove.ts'
-import { firewallReplace } from './firewall-replace.ts'
-import { firewallStage } from './firewall-stage.ts'
-import { k3sAdopt } from './k3s-adopt.ts'
-import { k3sConfig } from './k3s-config.ts'
-import { k3sRelease } from './k3s-release.ts'
-import { k3sRepairSettings } from './k3s-repair-settings.ts'
-import { k3sRestore } from './k3s-restore.ts'
-import { k3sSetAside } from './k3s-set-aside.ts'
-import { k3sRotate } from './k3s-rotate.ts'
-import { k3sStart } from './k3s-start.ts'
-import { k3sToEtcd } from './k3s-to-etcd.ts'
-import { k3sUninstall } from './k3s-uninstall.ts'
-import { tokensRead } from './tokens-read.ts'
-import { kubeconfigRead } from './kubeconfig-read.ts'
-import { manifestsSet } from './manifests-set.ts'
-import { nodeDelete } from './node-delete.ts'
-import { nodeDrain } from './node-drain.ts'
-import { nodeLabel } from './node-label.ts'
-import { nodeUncordon } from './node-uncordon.ts'
-import { routeKeep } from './route-keep.ts'
-import { snapshotCopy } from './snapshot-copy.ts'
-import { snapshotDelete } from './snapshot-delete.ts'
-import { snapshotFetch } from './snapshot-fetch.ts'
-import { snapshotTake } from './snapshot-take.ts'
-import { snapshotTidy } from './snapshot-tidy.ts'
-import { scheduleSet } from './schedule-set.ts'
+import { binaryInstallStep } from './binary-install.ts'
+import { etcdLeaveStep } from './etcd-leave.ts'
+import { etcdPromoteStep } from './etcd-promote.ts'
+import { etcdRemoveStep } from './etcd-remove.ts'
+import { firewallCommitStep } from './firewall-commit.ts'
+import { firewallMembersStep } from './firewall-members.ts'
+import { firewallRemoveStep } from './firewall-remove.ts'
+import { firewallReplaceStep } from './firewall-replace.ts'
+import { firewallStageStep } from './firewall-stage.ts'
+import { k3sAdoptStep } from './k3s-adopt.ts'
+import { k3sConfigStep } from './k3s-config.ts'
+import { k3sReleaseStep } from './k3s-release.ts'
+import { k3sRepairSettingsStep } from './k3s-repair-settings.ts'
+import { k3sRestoreStep } from './k3s-restore.ts'
+import { k3sSetAsideStep } from './k3s-set-aside.ts'
+import { k3sRotateStep } from './k3s-rotate.ts'
+import { k3sStartStep } from './k3s-start.ts'
+import { k3sToEtcdStep } from './k3s-to-etcd.ts'
+import { k3sUninstallStep } from './k3s-uninstall.ts'
+import { tokensReadStep } from './tokens-read.ts'
+import { kubeconfigReadStep } from './kubeconfig-read.ts'
+import { manifestsSetStep } from './manifests-set.ts'
+import { nodeDeleteStep } from './node-delete.ts'
+import { nodeDrainStep } from './node-drain.ts'
+import { nodeLabelStep } from './node-label.ts'
+import { nodeUncordonStep } from './node-uncordon.ts'
+import { routeKeepStep } from './route-keep.ts'
+import { snapshotCopyStep } from './snapshot-copy.ts'
+import { snapshotDeleteStep } from './snapshot-delete.ts'
+import { snapshotFetchStep } from './snapshot-fetch.ts'
+import { snapshotTakeStep } from './snapshot-take.ts'
+import { snapshotTidyStep } from './snapshot-tidy.ts'
+import { scheduleSetStep } from './schedule-set.ts'
 import type { StepModule } from './shared/step.ts'
-import { sysctlSet } from './sysctl-set.ts'
-import { packagesInstall } from './packages-install.ts'
-import { vipSet } from './vip-set.ts'
+import { sysctlSetStep } from './sysctl-set.ts'
+import { packagesInstallStep } from './packages-install.ts'
+import { vipSetStep } from './vip-set.ts'
 
 /** The implementation of every step kind. */
 const STEP_MODULES = {
-  'binary.install': binaryInstall,
-  'sysctl.set': sysctlSet,
-  'k3s.adopt': k3sAdopt,
-  'k3s.config': k3sConfig,
-  'route.keep': routeKeep,
-  'k3s.start': k3sStart,
-  'k3s.rotate': k3sRotate,
-  'k3s.to-etcd': k3sToEtcd,
-  'etcd.promote': etcdPromote,
-  'node.drain': nodeDrain,
-  'node.uncordon': nodeUncordon,
-  'node.label': nodeLabel,
-  'node.delete': nodeDelete,
-  'etcd.remove': etcdRemove,
-  'etcd.leave': etcdLeave,
-  'kubeconfig.read': kubeconfigRead,
-  'tokens.read': tokensRead,
-  'k3s.uninstall': k3sUninstall,
-  'k3s.release': k3sRelease,
-  'k3s.repair-settings': k3sRepairSettings,
-  'snapshot.take': snapshotTake,
-  'snapshot.copy': snapshotCopy,
-  'snapshot.delete': snapshotDelete,
-  'snapshot.tidy': snapshotTidy,
-  'snapshot.fetch': snapshotFetch,
-  'k3s.restore': k3sRestore,
-  'k3s.set-aside': k3sSetAside,
-  'schedule.set': scheduleSet,
-  'manifests.set': manifestsSet,
-  'vip.set': vipSet,
-  'packages.install': packagesInstall,
-  'firewall.stage': firewallStage,
-  'firewall.commit': firewallCommit,
-  'firewall.members': firewallMembers,
-  'firewall.remove': firewallRemove,
-  'firewall.replace': firewallReplace,
+  'binary.install': binaryInstallStep,
+  'sysctl.set': sysctlSetStep,
+  'k3s.adopt': k3sAdoptStep,
+  'k3s.config': k3sConfigStep,
+  'route.keep': routeKeepStep,
+  'k3s.start': k3sStartStep,
+  'k3s.rotate': k3sRotateStep,
+  'k3s.to-etcd': k3sToEtcdStep,
+  'etcd.promote': etcdPromoteStep,
+  'node.drain': nodeDrainStep,
+  'node.uncordon': nodeUncordonStep,
+  'node.label': nodeLabelStep,
+  'node.delete': nodeDeleteStep,
+  'etcd.remove': etcdRemoveStep,
+  'etcd.leave': etcdLeaveStep,
+  'kubeconfig.read': kubeconfigReadStep,
+  'tokens.read': tokensReadStep,
+  'k3s.uninstall': k3sUninstallStep,
+  'k3s.release': k3sReleaseStep,
+  'k3s.repair-settings': k3sRepairSettingsStep,
+  'snapshot.take': snapshotTakeStep,
+  'snapshot.copy': snapshotCopyStep,
+  'snapshot.delete': snapshotDeleteStep,
+  'snapshot.tidy': snapshotTidyStep,
+  'snapshot.fetch': snapshotFetchStep,
+  'k3s.restore': k3sRestoreStep,
+  'k3s.set-aside': k3sSetAsideStep,
+  'schedule.set': scheduleSetStep,
+  'manifests.set': manifestsSetStep,
+  'vip.set': vipSetStep,
+  'packages.install': packagesInstallStep,
+  'firewall.stage': firewallStageStep,
+  'firewall.commit': firewallCommitStep,
+  'firewall.members': firewallMembersStep,
+  'firewall.remove': firewallRemoveStep,
+  'firewall.replace': firewallReplaceStep,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
 /**

@@ -1,15 +1,18 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { orderForCase, STEP_TEST_PARAMS, STEP_TEST_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'k3s.adopt'>> = {}, place = 0): TypedOrder =>
-  ({ ...orderForCase('k3s.adopt', place), params: { ...CASE_PARAMS['k3s.adopt'], ...change } }) as TypedOrder
+  ({
+    ...orderForCase('k3s.adopt', place),
+    params: { ...STEP_TEST_PARAMS['k3s.adopt'], ...change },
+  }) as TypedOrder
 const K3S = '/etc/rancher/k3s'
 const OWN_TOKEN = '/var/lib/rancher/k3s/server/token'
 
@@ -17,11 +20,11 @@ describe('k3s.adopt', () => {
   it("moves all settings into Drover's files, backs up the originals, and restarts nothing", async () => {
     const root = await fresh('k3s.adopt')
     const read = (path: string): string => readFileSync(`${root}${path}`, 'utf8')
-    const before = k3sLedgerOf(root)
-    const end = await executeTestOrder({ root, order: order() })
+    const before = readK3sEventLog(root)
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE' })
     expect('result' in end ? end.result : {}).toHaveProperty('sealed')
-    expect(k3sLedgerOf(root)).toEqual(before)
+    expect(readK3sEventLog(root)).toEqual(before)
     expect(read('/etc/systemd/system/k3s.service')).toContain('ExecStart=/usr/local/bin/k3s server\n')
     expect(read('/etc/systemd/system/k3s.service.env')).toBe("HTTP_PROXY='http://proxy:3128'\n")
     expect(read(`${K3S}/drover-server-token`)).toBe(`K10${'a'.repeat(64)}::server:secret\n`)
@@ -39,7 +42,7 @@ describe('k3s.adopt', () => {
     const root = await fresh('k3s.adopt')
     const server = `${root}/var/lib/rancher/k3s/server`
     mkdirSync(`${server}/db.before-2`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(server).filter((name) => name.startsWith('db.before'))).toEqual([
       `db.before-2.${order().id}`,
     ])
@@ -48,7 +51,7 @@ describe('k3s.adopt', () => {
   it("adoption deletes an earlier adoption's config drop-in when the spec covers every setting", async () => {
     const root = await fresh('k3s.adopt')
     writeFileSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`, 'disable: [traefik]\n')
-    expect(await executeTestOrder({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
   })
 
@@ -56,14 +59,17 @@ describe('k3s.adopt', () => {
     const root = await fresh('k3s.adopt')
     const before = captureHostState(root)
     const other = { tells: false, ca: 'b'.repeat(64) }
-    expect(await executeTestOrder({ root, order: order(other) })).toMatchObject({ code: 'k3s.adopt' })
+    expect(await executeStepOnFakeHost({ root, order: order(other) })).toMatchObject({ code: 'k3s.adopt' })
     expect(captureHostState(root)).toEqual(before)
-    writeFileSync(`${root}${OWN_TOKEN}`, `K10${'b'.repeat(64)}::server:${CASE_SECRETS['server-token']}\n`)
-    const end = await executeTestOrder({ root, order: order(other, 1) })
+    writeFileSync(
+      `${root}${OWN_TOKEN}`,
+      `K10${'b'.repeat(64)}::server:${STEP_TEST_SECRETS['server-token']}\n`,
+    )
+    const end = await executeStepOnFakeHost({ root, order: order(other, 1) })
     expect(end).toMatchObject({ type: 'DONE' })
     expect('result' in end ? end.result : {}).not.toHaveProperty('sealed')
     expect(readFileSync(`${root}${K3S}/drover-agent-token`, 'utf8')).toBe(
-      `K10${'b'.repeat(64)}::node:${CASE_SECRETS['agent-token']}\n`,
+      `K10${'b'.repeat(64)}::node:${STEP_TEST_SECRETS['agent-token']}\n`,
     )
   })
 
@@ -95,7 +101,7 @@ describe('k3s.adopt', () => {
     const root = await fresh('k3s.adopt')
     change(root)
     const before = captureHostState(root)
-    expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({ code: 'k3s.adopt' })
+    expect(await executeStepOnFakeHost({ root, order: order(params) })).toMatchObject({ code: 'k3s.adopt' })
     expect(captureHostState(root)).toEqual(before)
   })
 })

@@ -2,7 +2,7 @@ import {
   DroverError,
   K3S_LAYOUT,
   renderK3sConfig,
-  tokensSealContextOf,
+  clusterTokensSealContext,
   k3sUnitFileOf,
   k3sUnitOf,
 } from '@drover/protocol'
@@ -17,9 +17,9 @@ import { K3S_SERVER_FOLDER, readDatastore } from '../host/read/datastore.ts'
 import {
   HOST_PATHS,
   readClaimFile,
-  readInstalledMarker,
-  readStartedMarker,
-  settingsDigest,
+  readK3sInstallRecord,
+  readK3sStartRecord,
+  k3sSettingsDigest,
 } from '../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
@@ -111,7 +111,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
   if (
     claim !== null &&
-    (await readStartedMarker(host)) !== null &&
+    (await readK3sStartRecord(host)) !== null &&
     (await outdatedFiles(host, context)).length === 0
   )
     return { is: 'satisfied', said: "its settings are in Drover's files" }
@@ -152,7 +152,7 @@ const recordStart = async (host: HostWriter, { order, params }: Context): Promis
   const { cursor } = await host.units.log(k3sUnitOf(params.role), '')
   const mark = {
     binary: params.sha256,
-    settings: await settingsDigest(host, params.role),
+    settings: await k3sSettingsDigest(host, params.role),
     before: '',
     cursor,
     order: order.id,
@@ -183,7 +183,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   const files = await outdatedFiles(host, context)
   const { role, kept } = context.params
   await backUpOriginalConfig(host, role)
-  if ((await readInstalledMarker(host)) === null) await recordBinary(host, context)
+  if ((await readK3sInstallRecord(host)) === null) await recordBinary(host, context)
   const claim = files.filter(({ path }) => path === HOST_PATHS.claim)
   for (const file of files.filter((one) => !claim.includes(one)))
     await host.files.write(absolutePath(file.path), file.text, file.mode)
@@ -206,7 +206,7 @@ const sealTokens = async (host: HostReader, context: Context): Promise<{ sealed?
     throw new DroverError('step.secret', 'the order has no key to encrypt the tokens with')
   const { server, agent } = await tokensFor(host, context)
   const text = utf8(JSON.stringify({ server, agent }))
-  return { sealed: toBase64Url(await sealSecret(text, tokensSealContextOf(order), key)) }
+  return { sealed: toBase64Url(await sealSecret(text, clusterTokensSealContext(order), key)) }
 }
 
 const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt) => {
@@ -220,7 +220,7 @@ const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt)
 }
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
-export const k3sAdopt: StepModule<'k3s.adopt'> = {
+export const k3sAdoptStep: StepModule<'k3s.adopt'> = {
   kind: 'k3s.adopt',
   check,
   note: async (host, context) => saveFiles(host, undoDirOf(context.order), await pathsOf(host, context)),

@@ -1,15 +1,20 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
+import {
+  fakeHostAt,
+  orderForCase,
+  STEP_TEST_PARAMS,
+  STEP_TEST_SECRETS,
+} from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 import { readK3s } from '../facts/readers/k3s.ts'
-import { settingsDigests } from '../host/read/k3s-markers.ts'
+import { k3sSettingsDigests } from '../host/read/k3s-markers.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
-const P = CASE_PARAMS['k3s.config']
+const P = STEP_TEST_PARAMS['k3s.config']
 const order = (change: Partial<StepParams<'k3s.config'>> = {}, place = 0): TypedOrder =>
   ({ ...orderForCase('k3s.config', place), params: { ...P, ...change } }) as TypedOrder
 
@@ -18,7 +23,7 @@ describe('k3s.config', () => {
     const root = await fresh('k3s.start')
     for (const name of ['server', 'agent'] as const) {
       const path = `${root}/etc/rancher/k3s/drover-${name}-token`
-      expect(readFileSync(path, 'utf8')).toBe(`${CASE_SECRETS[`${name}-token`]}\n`)
+      expect(readFileSync(path, 'utf8')).toBe(`${STEP_TEST_SECRETS[`${name}-token`]}\n`)
       expect(statSync(path).mode & 0o777).toBe(0o600)
     }
   })
@@ -31,14 +36,14 @@ describe('k3s.config', () => {
       https: 'http://anna:a%40b@proxy.example',
       except: 'registry.lan, 203.0.113.0/24',
     }
-    await executeTestOrder({ root, order: order(), proxies })
+    await executeStepOnFakeHost({ root, order: order(), proxies })
     const [, https, except, ...more] = readFileSync(path, 'utf8').split('\n')
     expect([https, ...more]).toEqual(['CONTAINERD_HTTPS_PROXY=http://anna:a%40b@proxy.example:1080', ''])
     expect(except).toMatch(
       /^CONTAINERD_NO_PROXY=registry\.lan,203\.0\.113\.0\/24,127\.0\.0\.0\/8,10\.0\.0\.0\/8,/,
     )
     expect(statSync(path).mode & 0o777).toBe(0o600)
-    await executeTestOrder({ root, order: order({}, 1) })
+    await executeStepOnFakeHost({ root, order: order({}, 1) })
     expect(readFileSync(path, 'utf8')).not.toContain('PROXY')
   })
 
@@ -47,7 +52,7 @@ describe('k3s.config', () => {
     const path = `${root}/etc/systemd/system/k3s.service.env`
     writeFileSync(path, 'HTTPS_PROXY=http://mine.example:3128\n')
     const proxies = { http: '', https: 'http://proxy.example', except: '' }
-    expect(await executeTestOrder({ root, order: order(), proxies })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order(), proxies })).toMatchObject({ type: 'DONE' })
     expect(readFileSync(path, 'utf8')).toBe('HTTPS_PROXY=http://mine.example:3128\n')
   })
 
@@ -58,7 +63,7 @@ describe('k3s.config', () => {
   ])('refuses to overwrite a %s that Drover did not write', async (path, text) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}${path}`, text)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
       undone: 'nothing-to-undo',
@@ -69,7 +74,7 @@ describe('k3s.config', () => {
   it("the k3s.config step fails if the k3s binary wasn't installed by Drover", async () => {
     const root = await fresh('k3s.config')
     rmSync(`${root}/var/lib/drover/k3s-installed.json`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
     })
@@ -82,7 +87,7 @@ describe('k3s.config', () => {
   ])("refuses an order when the host's claim names %s", async (_name, claim) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       undone: 'nothing-to-undo',
@@ -99,7 +104,7 @@ describe('k3s.config', () => {
       const root = await fresh(start)
       writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))
       if (start === 'k3s.start') writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
-      return executeTestOrder({ root, order: order({ claim: wanted }, 1) })
+      return executeStepOnFakeHost({ root, order: order({ claim: wanted }, 1) })
     }
     expect(await claimed('k3s.config', P.claim, other)).toMatchObject({ type: 'DONE' })
     expect(await claimed('k3s.config', other, P.claim)).toMatchObject({ type: 'FAILED', code: 'order.claim' })
@@ -108,10 +113,13 @@ describe('k3s.config', () => {
 
   it("k3s.config advances the host's restore generation, but fails if its claim.json is corrupt", async () => {
     const root = await fresh('k3s.start')
-    const next = await executeTestOrder({ root, order: order({ claim: { ...P.claim, incarnation: 2 } }, 1) })
+    const next = await executeStepOnFakeHost({
+      root,
+      order: order({ claim: { ...P.claim, incarnation: 2 } }, 1),
+    })
     expect(next).toMatchObject({ type: 'DONE', result: { changed: ['/var/lib/drover/claim.json'] } })
     writeFileSync(`${root}/var/lib/drover/claim.json`, '{')
-    expect(await executeTestOrder({ root, order: order({}, 2) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({}, 2) })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
     })
@@ -119,7 +127,7 @@ describe('k3s.config', () => {
 
   it('the k3s.config step refuses to configure a k3s server as an agent too', async () => {
     const root = await fresh('k3s.start')
-    expect(await executeTestOrder({ root, order: order({ role: 'agent' }, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ role: 'agent' }, 1) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
     })
@@ -130,7 +138,7 @@ describe('k3s.config', () => {
     mkdirSync(`${root}/etc/rancher/k3s/config.yaml.d`, { recursive: true })
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'debug: true\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/50-drover.yaml`, 'token: by-hand\n')
-    const end = await executeTestOrder({ root, order: order({}, 1) })
+    const end = await executeStepOnFakeHost({ root, order: order({}, 1) })
     expect(end).toMatchObject({
       type: 'DONE',
       result: { changed: ['/etc/rancher/k3s/config.yaml.d/50-drover.yaml'] },
@@ -146,7 +154,7 @@ describe('k3s.config', () => {
       return go()
     })
     const changed = order({ config: { ...P.config, debug: true }, claim: { ...P.claim, incarnation: 2 } }, 1)
-    expect(await executeTestOrder({ root, order: changed, host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: changed, host })).toMatchObject({
       type: 'FAILED',
       undone: 'undone',
     })
@@ -157,14 +165,14 @@ describe('k3s.config', () => {
     const root = await fresh('node.label')
     const host = fakeHostAt(root)
     const path = `${root}/var/lib/drover/k3s-started.json`
-    const { earlier } = await settingsDigests(host, 'server')
+    const { earlier } = await k3sSettingsDigests(host, 'server')
     const mark = JSON.parse(readFileSync(path, 'utf8')) as object
     writeFileSync(path, `${JSON.stringify({ ...mark, settings: earlier[0] })}\n`)
     const config = { ...P.config, 'node-label': ['tier=web'], 'node-taint': ['own=:NoSchedule'] }
-    expect(await executeTestOrder({ root, order: order({ config }) })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order({ config }) })).toMatchObject({ type: 'DONE' })
     expect((await readK3s(host))?.current).toBe(true)
     const other = { ...config, debug: true }
-    expect(await executeTestOrder({ root, order: order({ config: other }, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ config: other }, 1) })).toMatchObject({
       type: 'DONE',
     })
     expect((await readK3s(host))?.current).toBe(false)

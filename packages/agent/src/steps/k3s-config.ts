@@ -13,9 +13,9 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
   readClaimFile,
-  readInstalledMarker,
-  readStartedMarker,
-  settingsDigests,
+  readK3sInstallRecord,
+  readK3sStartRecord,
+  k3sSettingsDigests,
 } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
@@ -81,7 +81,7 @@ const findForeignFiles = async (host: HostReader): Promise<readonly string[]> =>
     const text = await host.files.text(absolutePath(path))
     if (text !== null && !hasDroverHeader(text)) found.push(path)
   }
-  if ((await readInstalledMarker(host)) === null && (await host.files.has(HOST_PATHS.binary)))
+  if ((await readK3sInstallRecord(host)) === null && (await host.files.has(HOST_PATHS.binary)))
     found.push(HOST_PATHS.binary)
   return found
 }
@@ -155,8 +155,8 @@ const resetStaleTokenList = async (
  * still matches the settings.
  */
 const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
-  const started = await readStartedMarker(host)
-  const { settings, earlier } = await settingsDigests(host, role)
+  const started = await readK3sStartRecord(host)
+  const { settings, earlier } = await k3sSettingsDigests(host, role)
   if (started !== null && earlier.includes(started.settings) && started.settings !== settings)
     await host.files.write(HOST_PATHS.started, renderMarker({ ...started, settings }), 0o644)
 }
@@ -186,7 +186,7 @@ const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt
  * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record (claim).
  * Starts nothing.
  */
-export const k3sConfig: StepModule<'k3s.config'> = {
+export const k3sConfigStep: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,
   note: async (host, context) =>

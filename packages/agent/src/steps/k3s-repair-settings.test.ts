@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { expect, it } from 'vitest'
-import { readConfig } from '../facts/readers/config.ts'
+import { readK3sConfigFact } from '../facts/readers/config.ts'
 
 const KIND = 'k3s.repair-settings'
 const fresh = createPreparedHostFactory()
@@ -20,7 +20,7 @@ const hostWith = async (adopted: string, originals: Readonly<Record<string, stri
   return root
 }
 const order = (keys: readonly string[]): TypedOrder =>
-  ({ ...orderForCase(KIND, 0), params: { ...CASE_PARAMS[KIND], keys } }) as TypedOrder
+  ({ ...orderForCase(KIND, 0), params: { ...STEP_TEST_PARAMS[KIND], keys } }) as TypedOrder
 
 it.each<[string, string, Readonly<Record<string, string>>, string]>([
   [
@@ -56,17 +56,20 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
     'kubelet-arg: [x=1, v=4]\nv: 2\n',
   ],
   ['with-node-id', 'log: "/a"\nwith-node-id: "true"\n', {}, 'log: "/a"\n'],
-])('the k3s.repair-settings step repairs the adopted k3s config: %s', async (...[, adopted, originals, repaired]) => {
-  const root = await hostWith(adopted, originals)
-  const { repairable = [] } = (await readConfig(createFakeHost({ root }))) ?? {}
-  expect(await executeTestOrder({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
-  expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe(repaired)
-  expect(await readConfig(createFakeHost({ root }))).not.toHaveProperty('repairable')
-})
+])(
+  'the k3s.repair-settings step repairs the adopted k3s config: %s',
+  async (...[, adopted, originals, repaired]) => {
+    const root = await hostWith(adopted, originals)
+    const { repairable = [] } = (await readK3sConfigFact(createFakeHost({ root }))) ?? {}
+    expect(await executeStepOnFakeHost({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
+    expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe(repaired)
+    expect(await readK3sConfigFact(createFakeHost({ root }))).not.toHaveProperty('repairable')
+  },
+)
 
 it('damaged k3s settings are reported as not repairable when the original config has no copy', async () => {
   const root = await hostWith('cluster-cidr: [10.42.0.0/16, "fd42::/56"]\nkubelet-arg: "true"\n', {})
-  const config = await readConfig(createFakeHost({ root }))
+  const config = await readK3sConfigFact(createFakeHost({ root }))
   expect(config).toMatchObject({ damaged: ['kubelet-arg', 'node-ip'] })
   expect(config).not.toHaveProperty('repairable')
 })
@@ -75,12 +78,14 @@ it("reading the k3s config doesn't fail on a directory that is named like a drop
   const root = await fresh(KIND)
   mkdirSync(`${root}/etc/systemd/system/k3s.service.d/old.conf`, { recursive: true })
   mkdirSync(`${root}${K3S_LAYOUT.dropIns}/70-old.yaml`)
-  expect(await readConfig(createFakeHost({ root }))).toMatchObject({ overridden: {} })
+  expect(await readK3sConfigFact(createFakeHost({ root }))).toMatchObject({ overridden: {} })
 })
 
 it('the k3s.repair-settings step changes nothing if a setting outside the plan is damaged too', async () => {
   const root = await fresh(KIND)
   const before = readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')
-  expect(await executeTestOrder({ root, order: order(['kubelet-arg']) })).toMatchObject({ code: 'k3s.adopt' })
+  expect(await executeStepOnFakeHost({ root, order: order(['kubelet-arg']) })).toMatchObject({
+    code: 'k3s.adopt',
+  })
   expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe(before)
 })

@@ -40,7 +40,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
  * Repairs damaged k3s settings in 60-adopted.yaml, using the original config that adoption saved in the
  * before-drover directory. A crash-looping k3s then recovers by itself.
  */
-export const k3sRepairSettings: StepModule<'k3s.repair-settings'> = {
+export const k3sRepairSettingsStep: StepModule<'k3s.repair-settings'> = {
   kind: 'k3s.repair-settings',
   check,
   note: async (host, { order }) => saveFiles(host, undoDirOf(order), [ADOPTED]),

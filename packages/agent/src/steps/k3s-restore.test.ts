@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
-const P = CASE_PARAMS['k3s.restore']
+const P = STEP_TEST_PARAMS['k3s.restore']
 const OLDER = '/var/lib/drover/snapshots/older'
 const SERVER = '/var/lib/rancher/k3s/server'
 const order = (change: Partial<StepParams<'k3s.restore'>> = {}): TypedOrder =>
@@ -26,7 +26,7 @@ describe('k3s.restore', () => {
   it('a restore replaces the datastore, keeps the old data, and records the new restore generation', async () => {
     const root = await fresh('k3s.restore')
     const before = readFileSync(`${root}${SERVER}/db/state.db`)
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2, aside: `${SERVER}/db.before-2` } })
     expect(readFileSync(`${root}${SERVER}/db/state.db`, 'utf8')).toBe('an older snapshot')
     expect(readFileSync(`${root}${SERVER}/db.before-2/state.db`).equals(before)).toBe(true)
@@ -43,7 +43,7 @@ describe('k3s.restore', () => {
     mkdirSync(`${root}${SERVER}/tls`, { recursive: true })
     writeFileSync(`${root}${SERVER}/tls/server-ca.crt`, 'the CA')
     writeFileSync(`${root}${SERVER}/tls/root-ca.key`, 'the only copy')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(`${root}${SERVER}/tls`)).toEqual(['root-ca.key'])
     expect(readFileSync(`${root}${SERVER}/db.before-2/bootstrap/tls/server-ca.crt`, 'utf8')).toBe('the CA')
   })
@@ -105,23 +105,26 @@ describe('k3s.restore', () => {
       { seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
       'k3s.seed',
     ],
-  ])('the k3s.restore step refuses the snapshot and changes nothing when %s', async (...[, damage, change, code]) => {
-    const root = await fresh('k3s.restore')
-    damage(root)
-    const ledger = k3sLedgerOf(root)
-    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
-      type: 'FAILED',
-      code,
-      undone: 'nothing-to-undo',
-    })
-    expect(k3sLedgerOf(root)).toEqual(ledger)
-    expect(await enabled(root)).toBe('active true')
-  })
+  ])(
+    'the k3s.restore step refuses the snapshot and changes nothing when %s',
+    async (...[, damage, change, code]) => {
+      const root = await fresh('k3s.restore')
+      damage(root)
+      const ledger = readK3sEventLog(root)
+      expect(await executeStepOnFakeHost({ root, order: order(change) })).toMatchObject({
+        type: 'FAILED',
+        code,
+        undone: 'nothing-to-undo',
+      })
+      expect(readK3sEventLog(root)).toEqual(ledger)
+      expect(await enabled(root)).toBe('active true')
+    },
+  )
 
   it("the k3s.restore step fails without stopping k3s when there isn't enough free space", async () => {
     const root = await fresh('k3s.restore')
     expect(
-      await executeTestOrder({
+      await executeStepOnFakeHost({
         root,
         order: order(),
         host: withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 1_000_000 } }),
@@ -136,12 +139,12 @@ describe('k3s.restore', () => {
       if (name === 'files.copy') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
       return go()
     })
-    const ledger = k3sLedgerOf(root)
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    const ledger = readK3sEventLog(root)
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       undone: 'undone',
     })
-    expect(k3sLedgerOf(root)).toEqual(ledger)
+    expect(readK3sEventLog(root)).toEqual(ledger)
     expect(existsSync(`${root}${SERVER}/db.restoring-2`)).toBe(false)
   })
 
@@ -153,13 +156,13 @@ describe('k3s.restore', () => {
         edit(root, `${SERVER}/db.restoring-2/state.db`, (text) => text.replace('older', 'oldes'))
       return result
     })
-    const ledger = k3sLedgerOf(root)
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    const ledger = readK3sEventLog(root)
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
     })
-    expect([k3sLedgerOf(root), existsSync(`${root}${SERVER}/db.restoring-2`)]).toEqual([ledger, false])
+    expect([readK3sEventLog(root), existsSync(`${root}${SERVER}/db.restoring-2`)]).toEqual([ledger, false])
   })
 
   it('keeps k3s from starting on a missing or partial datastore after a power cut', async () => {
@@ -169,7 +172,7 @@ describe('k3s.restore', () => {
       if (name === 'files.rename' && what.endsWith('/db')) throw new Error('the power is cut')
       return result
     })
-    const cut = executeTestOrder({
+    const cut = executeStepOnFakeHost({
       root,
       order: order(),
       host,
@@ -179,8 +182,8 @@ describe('k3s.restore', () => {
     })
     await expect(cut).rejects.toThrow('the power is cut')
     powerCycle(root)
-    expect(k3sLedgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(k3sLedgerOf(root).filter((line) => line === 'initialise')).toHaveLength(1)
+    expect(readK3sEventLog(root).filter((line) => line === 'initialise')).toHaveLength(1)
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readK3sEventLog(root).filter((line) => line === 'initialise')).toHaveLength(1)
   })
 })

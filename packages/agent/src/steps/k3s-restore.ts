@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
@@ -85,7 +85,7 @@ const checkK3sCompatibility = async (
       'snapshot.token',
       `snapshot ${name} needs token ${snapshot.token}, but this host has ${orNone(token)}`,
     )
-  const installed = (await readInstalledMarker(host))?.version ?? ''
+  const installed = (await readK3sInstallRecord(host))?.version ?? ''
   return isNewer(snapshot.version, installed)
     ? blocked(
         'snapshot.version',
@@ -189,7 +189,7 @@ const rollBackData = async (host: HostWriter, context: Context, hadData: boolean
  * Replaces a server's datastore with a snapshot. k3s is stopped, and stays stopped until a later step starts
  * it.
  */
-export const k3sRestore: StepModule<'k3s.restore'> = {
+export const k3sRestoreStep: StepModule<'k3s.restore'> = {
   kind: 'k3s.restore',
   check,
   note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),

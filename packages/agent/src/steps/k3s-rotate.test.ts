@@ -1,21 +1,26 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
+import {
+  fakeHostAt,
+  orderForCase,
+  STEP_TEST_PARAMS,
+  STEP_TEST_SECRETS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog, setK3sStartFailure } from '@drover/test/kit/fake-host/fake-host.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { newAuthority } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
 import { describe, expect, it } from 'vitest'
-import type { SupervisorCall } from '../host/kube.ts'
+import type { K3sSupervisorCall } from '../host/kube.ts'
 import type { HostWriter } from '../host/host.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
 const order = orderForCase('k3s.rotate')
 const secrets = { 'server-token': 'the-new-one' }
-const OLD = CASE_SECRETS['server-token']
+const OLD = STEP_TEST_SECRETS['server-token']
 const textOf = (root: string, path: string): string => readFileSync(`${root}${path}`, 'utf8')
 const fatal = (text: string): string => `time="t" level=fatal msg="${text}"`
 
@@ -32,7 +37,7 @@ const writeTokenList = (root: string, server: string): void => {
 const hostResponding = (
   root: string,
   statuses: number[],
-  requests: (SupervisorCall & { list: string })[],
+  requests: (K3sSupervisorCall & { list: string })[],
 ): HostWriter =>
   withHostOverrides(fakeHostAt(root), {
     kube: {
@@ -73,8 +78,8 @@ describe('k3s.rotate for CAs', () => {
       if (submitted.length === 2) throw new Error('killed')
       return go()
     })
-    await executeTestOrder({ root, order: ca, host: dying })
-    expect(await executeTestOrder({ root, order: { ...ca, attempt: 2 }, host: dying })).toMatchObject({
+    await executeStepOnFakeHost({ root, order: ca, host: dying })
+    expect(await executeStepOnFakeHost({ root, order: { ...ca, attempt: 2 }, host: dying })).toMatchObject({
       type: 'DONE',
     })
     expect(submitted.slice(2)).toEqual(submitted.slice(0, 2))
@@ -91,9 +96,9 @@ describe('k3s.rotate', () => {
   it("a token rotation updates the datastore and the host, and records the old token's fingerprint", async () => {
     const root = await fresh('k3s.rotate')
     writeTokenList(root, OLD)
-    const requests: (SupervisorCall & { list: string })[] = []
+    const requests: (K3sSupervisorCall & { list: string })[] = []
     const host = hostResponding(root, [500, 200], requests)
-    expect(await executeTestOrder({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
     const request = { path: '/v1-k3s/token', body: { newToken: 'the-new-one' }, token: OLD, list: OLD }
     expect(requests).toEqual([request, request])
     expect(textOf(root, K3S_LAYOUT.serverToken)).toBe('the-new-one\n')
@@ -120,8 +125,10 @@ describe('k3s.rotate', () => {
         },
       },
     })
-    const keys = { ...order, params: { ...CASE_PARAMS['k3s.rotate'], what: 'encryption-keys', to: 6 } }
-    expect(await executeTestOrder({ root, order: keys as TypedOrder, host })).toMatchObject({ type: 'DONE' })
+    const keys = { ...order, params: { ...STEP_TEST_PARAMS['k3s.rotate'], what: 'encryption-keys', to: 6 } }
+    expect(await executeStepOnFakeHost({ root, order: keys as TypedOrder, host })).toMatchObject({
+      type: 'DONE',
+    })
     expect(requests).toEqual([{ stage: 'reencrypt_active' }])
     expect(states).toEqual([])
     expect(textOf(root, '/var/lib/drover/k3s-held.json')).toContain('"encryption-keys":6')
@@ -133,17 +140,17 @@ describe('k3s.rotate', () => {
     const newer = `${K3S_LAYOUT.data}/server/cred/passwd newer than datastore and could cause a cluster outage.`
     const faults = [fatal(newer), fatal('bootstrap data already found and encrypted with different token')]
     await fakeHostAt(root).units.stop('k3s')
-    setStartFault(root, faults[0] ?? null)
+    setK3sStartFailure(root, faults[0] ?? null)
     simSystemctl(root, 'start', 'k3s')
     const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
       if (name === 'units.stop') {
         faults.shift()
-        setStartFault(root, faults[0] ?? null)
+        setK3sStartFailure(root, faults[0] ?? null)
       }
       return go()
     })
-    expect(await executeTestOrder({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
-    expect(k3sLedgerOf(root).slice(-4)).toEqual(['stop', 'start server', 'stop', 'start server'])
+    expect(await executeStepOnFakeHost({ root, order, host, secrets })).toMatchObject({ type: 'DONE' })
+    expect(readK3sEventLog(root).slice(-4)).toEqual(['stop', 'start server', 'stop', 'start server'])
     expect(textOf(root, K3S_LAYOUT.serverToken)).toBe('the-new-one\n')
   })
 })

@@ -95,7 +95,7 @@ const replaceToken = async (host: HostWriter, context: Context): Promise<readonl
  * Rotates a credential that the datastore holds for all servers, and installs it on this server for its next
  * start.
  */
-export const k3sRotate: StepModule<'k3s.rotate'> = {
+export const k3sRotateStep: StepModule<'k3s.rotate'> = {
   kind: 'k3s.rotate',
   check,
   note: async () => null,

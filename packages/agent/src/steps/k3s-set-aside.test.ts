@@ -1,14 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { describe, expect, it } from 'vitest'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
-const P = CASE_PARAMS['k3s.set-aside']
+const P = STEP_TEST_PARAMS['k3s.set-aside']
 const SERVER = '/var/lib/rancher/k3s/server'
 const CLAIM = '/var/lib/drover/claim.json'
 const MARK = '/var/lib/drover/k3s-was-active'
@@ -34,7 +34,7 @@ describe('k3s.set-aside', () => {
   it('k3s.set-aside disables k3s, keeps its data for rollback, and records the new restore generation', async () => {
     const root = await fresh('k3s.set-aside')
     expect(existsSync(`${root}${SERVER}/db/etcd/member`)).toBe(true)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { aside: `${SERVER}/db.before-2` },
     })
@@ -76,18 +76,18 @@ describe('k3s.set-aside', () => {
   ])('the k3s.set-aside step fails and changes nothing when %s', async (...[, damage, change, code]) => {
     const root = await fresh('k3s.set-aside')
     damage(root)
-    const ledger = k3sLedgerOf(root)
-    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
+    const ledger = readK3sEventLog(root)
+    expect(await executeStepOnFakeHost({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
     })
-    expect([k3sLedgerOf(root), await unitStatus(root)]).toEqual([ledger, 'active true'])
+    expect([readK3sEventLog(root), await unitStatus(root)]).toEqual([ledger, 'active true'])
   })
 
   it('k3s.set-aside moves the CAs and keys away with the data, as they may be newer than the snapshot', async () => {
     const root = await withBootstrapFiles()
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(BOOTSTRAP_FILES.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
     expect(
       BOOTSTRAP_FILES.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8')),
@@ -101,7 +101,7 @@ describe('k3s.set-aside', () => {
         throw new Error('no space left on device')
       return go()
     })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       undone: 'undone',
     })
@@ -124,7 +124,7 @@ describe('k3s.set-aside', () => {
       if (name === 'files.rename' && what.includes('/db')) throw new Error('the power is cut')
       return result
     })
-    const cut = executeTestOrder({
+    const cut = executeStepOnFakeHost({
       root,
       order: order(),
       host,
@@ -133,10 +133,10 @@ describe('k3s.set-aside', () => {
       },
     })
     await expect(cut).rejects.toThrow('the power is cut')
-    const starts = k3sLedgerOf(root).filter((line) => line === 'start server').length
+    const starts = readK3sEventLog(root).filter((line) => line === 'start server').length
     powerCycle(root)
-    expect(k3sLedgerOf(root).filter((line) => line === 'start server')).toHaveLength(starts)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readK3sEventLog(root).filter((line) => line === 'start server')).toHaveLength(starts)
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}${SERVER}/db.before-2/etcd/member`)).toBe(true)
   })
 })

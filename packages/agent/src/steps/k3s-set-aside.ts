@@ -78,7 +78,7 @@ const rollBackData = async (host: HostWriter, context: Context): Promise<void> =
  * it on that data, because the restored server isn't started until every reachable server has finished this
  * step.
  */
-export const k3sSetAside: StepModule<'k3s.set-aside'> = {
+export const k3sSetAsideStep: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',
   check,
   note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),

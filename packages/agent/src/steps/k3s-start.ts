@@ -1,13 +1,13 @@
 import { DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
-import { isK3sStartCurrent } from '../core/k3s/install/markers.ts'
+import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { requiredK3sPorts } from '../core/k3s/required-ports.ts'
 import { withStartProgress } from '../core/k3s/start-progress.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import { readPinnedCaHash, tokenFiles } from '../host/read/tokens.ts'
@@ -114,8 +114,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (blocker !== null) return blocker
   const { role } = context.params
   const unit = await host.units.state(k3sUnitOf(role))
-  const current = isK3sStartCurrent(
-    await readStartedMarker(host),
+  const current = isRunningK3sUpToDate(
+    await readK3sStartRecord(host),
     await readInstalledK3sState(host, role),
     context.params,
   )
@@ -150,7 +150,7 @@ const startOf = ({ order, params }: Context): K3sStartOptions => ({
 
 const awaitStart = async (host: HostReader, context: Context): Promise<void> => {
   const { role } = context.params
-  const started = await readStartedMarker(host)
+  const started = await readK3sStartRecord(host)
   await waitUntilK3sUp(host, context, {
     role,
     cursor: started?.cursor ?? '',
@@ -220,7 +220,7 @@ const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt)
   const log = openStartLog(
     host,
     k3sUnitOf(context.params.role),
-    (await readStartedMarker(host))?.cursor ?? '',
+    (await readK3sStartRecord(host))?.cursor ?? '',
   )
   const status = await poll(
     host,
@@ -291,7 +291,7 @@ const rollBack = async (
 }
 
 /** Starts k3s, or restarts it if it runs with outdated settings, and waits until it is up. */
-export const k3sStart: StepModule<'k3s.start'> = {
+export const k3sStartStep: StepModule<'k3s.start'> = {
   kind: 'k3s.start',
   check,
   note: async (host, context) => {

@@ -1,10 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { ClusterNameSchema, renderK3sConfig, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { CASE_HOST_ID, fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf, powerCycle, setStartFault } from '@drover/test/kit/fake-host/fake-host.ts'
+import {
+  STEP_TEST_HOST_ID,
+  fakeHostAt,
+  orderForCase,
+  STEP_TEST_PARAMS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog, powerCycle, setK3sStartFailure } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { type HostOverrides, withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -13,7 +18,7 @@ import { createUnitActions } from '../host/units.ts'
 import { type HostMutationName, interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
-const P = CASE_PARAMS['k3s.to-etcd']
+const P = STEP_TEST_PARAMS['k3s.to-etcd']
 const SERVER = '/var/lib/rancher/k3s/server'
 const DROP_IN = '/etc/rancher/k3s/config.yaml.d/50-drover.yaml'
 const BACKUP_DIR = `${SERVER}/before-etcd-1`
@@ -51,11 +56,13 @@ const cutPowerAt = async (
   const hook = (when: string, { type }: { type: string }): void => {
     if (when === 'before' && type === 'UNDOING') throw new Error('the power is cut')
   }
-  await expect(executeTestOrder({ root, order: order(), host, hook })).rejects.toThrow('the power is cut')
+  await expect(executeStepOnFakeHost({ root, order: order(), host, hook })).rejects.toThrow(
+    'the power is cut',
+  )
   powerCycle(root)
   const atBoot = await unitOf(root)
   meanwhile()
-  return { atBoot, end: await executeTestOrder({ root, order: order() }) }
+  return { atBoot, end: await executeStepOnFakeHost({ root, order: order() }) }
 }
 
 /** Asserts that the server runs on SQLite with no trace of the migration. */
@@ -86,7 +93,7 @@ describe('k3s.to-etcd', () => {
   it('migrates all objects, keeps a complete backup, and compares object counts', async () => {
     const root = await fresh('k3s.to-etcd')
     const { keys } = captureState(root)
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2, resources: 2, copy: BACKUP_DIR } })
     expect(exists(root, `${SERVER}/db/state.db`)).toBe(false)
     expect([
@@ -95,7 +102,13 @@ describe('k3s.to-etcd', () => {
       statSync(`${root}${BACKUP_DIR}`).mode & 0o777,
     ]).toEqual([keys, 'ca', 0o700])
     expect(text(root, DROP_IN)).toBe(renderK3sConfig(P.config))
-    expect(k3sLedgerOf(root)).toEqual(['start server', 'initialise', 'stop', 'start server', 'move to etcd'])
+    expect(readK3sEventLog(root)).toEqual([
+      'start server',
+      'initialise',
+      'stop',
+      'start server',
+      'move to etcd',
+    ])
     expect([await unitOf(root), exists(root, NO_RESTART_DROP_IN)]).toEqual(['active true', false])
   })
 
@@ -112,7 +125,7 @@ describe('k3s.to-etcd', () => {
       (root) =>
         writeFileSync(
           `${root}/var/lib/drover/claim.json`,
-          text(root, '/var/lib/drover/claim.json').replace(CASE_HOST_ID, 'h-bbbbbbbbbbbbbbbb'),
+          text(root, '/var/lib/drover/claim.json').replace(STEP_TEST_HOST_ID, 'h-bbbbbbbbbbbbbbbb'),
         ),
       {},
       {},
@@ -155,18 +168,21 @@ describe('k3s.to-etcd', () => {
       'k3s.to-etcd',
     ],
     ['there is no datastore', (root) => rmSync(`${root}${SERVER}/db/state.db`), {}, {}, 'k3s.to-etcd'],
-  ])('the migration to etcd is refused without stopping k3s when %s', async (...[, damage, change, calls, code]) => {
-    const root = await fresh('k3s.to-etcd')
-    damage(root)
-    const ledger = k3sLedgerOf(root)
-    const host = withHostOverrides(fakeHostAt(root), calls)
-    expect(await executeTestOrder({ root, order: order(change), host })).toMatchObject({
-      type: 'FAILED',
-      code,
-      undone: 'nothing-to-undo',
-    })
-    expect([k3sLedgerOf(root), await unitOf(root)]).toEqual([ledger, 'active true'])
-  })
+  ])(
+    'the migration to etcd is refused without stopping k3s when %s',
+    async (...[, damage, change, calls, code]) => {
+      const root = await fresh('k3s.to-etcd')
+      damage(root)
+      const ledger = readK3sEventLog(root)
+      const host = withHostOverrides(fakeHostAt(root), calls)
+      expect(await executeStepOnFakeHost({ root, order: order(change), host })).toMatchObject({
+        type: 'FAILED',
+        code,
+        undone: 'nothing-to-undo',
+      })
+      expect([readK3sEventLog(root), await unitOf(root)]).toEqual([ledger, 'active true'])
+    },
+  )
 
   it.each([
     [
@@ -181,12 +197,12 @@ describe('k3s.to-etcd', () => {
     const before = captureState(root)
     const verbs = createUnitActions(async (verb, unit) => {
       simSystemctl(root, verb, unit)
-      setStartFault(root, verb === 'start' && exists(root, `${SERVER}/db/etcd`) ? line : null)
+      setK3sStartFailure(root, verb === 'start' && exists(root, `${SERVER}/db/etcd`) ? line : null)
       if (how === 'has begun no member')
         rmSync(`${root}${SERVER}/db/etcd/member`, { recursive: true, force: true })
     })
     const host = withHostOverrides(fakeHostAt(root), { units: verbs })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.to-etcd',
       message: expect.stringContaining(message) as string,
@@ -205,7 +221,7 @@ describe('k3s.to-etcd', () => {
           void (etcd !== null && (etcd.keys = etcd.keys.filter((key) => !key.includes('secrets')))),
       )
     const host = withHostOverrides(fakeHostAt(root), { units: { reload } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.objects',
       message: expect.stringContaining('secrets: 1 before, 0 now') as string,
@@ -222,7 +238,7 @@ describe('k3s.to-etcd', () => {
         ? { status: 200, body: '{"header":{}}' }
         : undefined
     })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'DONE',
       result: { objects: 2 },
     })
@@ -232,7 +248,7 @@ describe('k3s.to-etcd', () => {
     const root = await fresh('k3s.to-etcd')
     const { atBoot, end } = await cutPowerAt(root, (name) => name === 'units.start')
     expect([atBoot, end.type]).toEqual(['inactive false', 'DONE'])
-    expect(k3sLedgerOf(root).filter((line) => line === 'move to etcd' || line === 'empty etcd')).toEqual([
+    expect(readK3sEventLog(root).filter((line) => line === 'move to etcd' || line === 'empty etcd')).toEqual([
       'move to etcd',
     ])
   })
@@ -256,7 +272,7 @@ describe('k3s.to-etcd', () => {
     const { end } = await cutPowerAt(root, at)
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2 } })
     expect(
-      k3sLedgerOf(root).filter(
+      readK3sEventLog(root).filter(
         (line) => line === 'move to etcd' || line === 'empty etcd' || line === 'initialise',
       ),
     ).toEqual(['initialise', 'move to etcd'])
@@ -287,19 +303,19 @@ describe('steps that would migrate to etcd without a backup', () => {
     '%s refuses to enable etcd on a SQLite server',
     async (kind) => {
       const root = await fresh('k3s.to-etcd')
-      const ledger = k3sLedgerOf(root)
+      const ledger = readK3sEventLog(root)
       if (kind === 'k3s.start') writeFileSync(`${root}${DROP_IN}`, renderK3sConfig(P.config))
       const params =
         kind === 'k3s.start'
-          ? { ...CASE_PARAMS[kind], datastore: 'etcd' }
-          : { ...CASE_PARAMS[kind], config: P.config }
+          ? { ...STEP_TEST_PARAMS[kind], datastore: 'etcd' }
+          : { ...STEP_TEST_PARAMS[kind], config: P.config }
       expect(
-        await executeTestOrder({ root, order: { ...orderForCase(kind, 1), params } as TypedOrder }),
+        await executeStepOnFakeHost({ root, order: { ...orderForCase(kind, 1), params } as TypedOrder }),
       ).toMatchObject({
         type: 'FAILED',
         code: 'k3s.uncopied',
       })
-      expect(k3sLedgerOf(root)).toEqual(ledger)
+      expect(readK3sEventLog(root)).toEqual(ledger)
     },
   )
 })

@@ -7,12 +7,12 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import * as z from 'zod'
-import { isK3sStartCurrent } from '../core/k3s/install/markers.ts'
+import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS, readDatastore, sqliteBytes } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readStartedMarker } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitStopped, isUnitRunning } from '../host/units.ts'
@@ -84,7 +84,7 @@ const hasSettings = async (host: HostReader, { params }: Context): Promise<boole
 const runsOnEtcd = async (host: HostReader, context: Context): Promise<boolean> =>
   (await hasSettings(host, context)) &&
   isUnitRunning(await host.units.state(UNIT)) &&
-  isK3sStartCurrent(await readStartedMarker(host), await readInstalledK3sState(host, 'server'))
+  isRunningK3sUpToDate(await readK3sStartRecord(host), await readInstalledK3sState(host, 'server'))
 
 const isMigrated = async (host: HostReader): Promise<boolean> => {
   const { sqlite, etcd, migrated } = await readDatastore(host)
@@ -243,7 +243,7 @@ const rollBack = async (host: HostWriter, context: Context, before: Notes): Prom
  * Migrates a server from SQLite to etcd. k3s only starts on etcd once a complete backup exists, and is rolled
  * back to it if it doesn't come up.
  */
-export const k3sToEtcd: StepModule<'k3s.to-etcd'> = {
+export const k3sToEtcdStep: StepModule<'k3s.to-etcd'> = {
   kind: 'k3s.to-etcd',
   check,
   note: async (host, context) => {

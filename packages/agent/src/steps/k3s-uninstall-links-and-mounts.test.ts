@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -17,7 +17,7 @@ import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
-const uninstall = (root: string) => executeTestOrder({ root, order: orderForCase('k3s.uninstall') })
+const uninstall = (root: string) => executeStepOnFakeHost({ root, order: orderForCase('k3s.uninstall') })
 const DATA = '/var/lib/rancher/k3s'
 
 /** Moves a k3s directory and leaves a symlink, as users do when a disk is too small. */
@@ -164,7 +164,7 @@ describe('k3s.uninstall with a mount under the k3s data directory', () => {
     put(root, '/var/lib/kubelet/pods/a/volumes/nfs/film')
     const stuck = '/var/lib/kubelet/pods/a/volumes/nfs'
     const host = withHostOverrides(fakeHostAt(root), { kernel: { mounts: async () => ['/', stuck] } })
-    const end = await executeTestOrder({ root, order: orderForCase('k3s.uninstall'), host })
+    const end = await executeStepOnFakeHost({ root, order: orderForCase('k3s.uninstall'), host })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.mounts', message: `can't be unmounted: ${stuck}` })
     expect(existsSync(`${root}${stuck}/film`)).toBe(true)
   })
@@ -181,7 +181,7 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
     const real = fakeHostAt(root)
     const has = async (tool: Parameters<typeof real.tools.has>[0]) =>
       !isPacketTool(tool) && real.tools.has(tool)
-    const end = await executeTestOrder({
+    const end = await executeStepOnFakeHost({
       root,
       order: orderForCase('k3s.uninstall'),
       host: withHostOverrides(real, { tools: { has } }),
@@ -201,7 +201,7 @@ describe("k3s.uninstall and k3s's packet filter rules", () => {
       tool === 'nft'
         ? { code: 1, stdout: '', stderr: 'busy', timedOut: false }
         : real.tools.change(tool, args, stdin)
-    const end = await executeTestOrder({
+    const end = await executeStepOnFakeHost({
       root,
       order: orderForCase('k3s.uninstall'),
       host: withHostOverrides(real, { tools: { change } }),

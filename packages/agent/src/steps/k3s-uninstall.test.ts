@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
@@ -15,7 +15,7 @@ describe('k3s.uninstall', () => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/etc/rancher/k3s/registries.yaml`, 'mirrors: {}\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'debug: true\n')
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({
       type: 'DONE',
       result: {
@@ -33,7 +33,7 @@ describe('k3s.uninstall', () => {
   it('empties a data directory that is a mount point', async () => {
     const root = await fresh('k3s.uninstall')
     updateHostState(root, (state) => state.mounts.push('/var/lib/rancher/k3s'))
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${root}/var/lib/rancher/k3s`)).toBe(true)
     expect(existsSync(`${root}/var/lib/rancher/k3s/server`)).toBe(false)
   })
@@ -44,24 +44,24 @@ describe('k3s.uninstall', () => {
   ])('the k3s.uninstall step refuses a host with a cluster membership record %s', async (_name, claim) => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/var/lib/drover/claim.json`, claim)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'order.claim',
       undone: 'nothing-to-undo',
     })
-    expect(ClusterNameSchema.parse('home')).toBe(CASE_PARAMS['k3s.uninstall'].cluster)
+    expect(ClusterNameSchema.parse('home')).toBe(STEP_TEST_PARAMS['k3s.uninstall'].cluster)
   })
 
   it('refuses a k3s that Drover did not install', async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/k3s`, 'k3s of somebody')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
     })
     rmSync(`${root}/usr/local/bin/k3s`)
     writeFileSync(`${root}/etc/systemd/system/k3s.service`, '[Service]\n')
-    expect(await executeTestOrder({ root, order: order(1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(1) })).toMatchObject({
       type: 'FAILED',
       code: 'k3s.foreign',
     })
@@ -69,12 +69,12 @@ describe('k3s.uninstall', () => {
 
   it('succeeds when k3s is not installed, and removes a partial installation', async () => {
     const root = await fresh('binary.install')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { removed: [], kept: [] },
     })
     const half = await fresh('k3s.config')
-    expect(await executeTestOrder({ root: half, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root: half, order: order() })).toMatchObject({ type: 'DONE' })
     expect(existsSync(`${half}/usr/local/bin/k3s`)).toBe(false)
     expect(existsSync(`${half}/usr/local/bin/kubectl`)).toBe(false)
   })
@@ -82,7 +82,7 @@ describe('k3s.uninstall', () => {
   it('fails and lists the leftovers when something cannot be removed', async () => {
     const root = await fresh('k3s.uninstall')
     const host = withHostOverrides(fakeHostAt(root), { kernel: { kill: async () => undefined } })
-    const end = await executeTestOrder({ root, order: order(), host })
+    const end = await executeStepOnFakeHost({ root, order: order(), host })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.leftovers', undone: 'irreversible' })
     expect('message' in end ? end.message : '').toContain('process 4000')
   })

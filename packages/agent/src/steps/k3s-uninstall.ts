@@ -3,12 +3,12 @@ import {
   K3S_FILES,
   K3S_INTERFACES,
   K3S_MARKER_FILES,
-  SHARED_FOLDERS,
+  FOLDERS_REMOVED_IF_EMPTY,
   type RealFolderPaths,
 } from '../core/k3s/install/leftovers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readClaimFile, readInstalledMarker } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
 import { poll } from '../host/poll.ts'
@@ -47,7 +47,7 @@ const checkOwnership = async (host: HostReader, { params }: Context): Promise<Bl
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
   }
   const isUnmarked =
-    claim === null && (await readInstalledMarker(host)) === null && (await host.files.has(HOST_PATHS.binary))
+    claim === null && (await readK3sInstallRecord(host)) === null && (await host.files.has(HOST_PATHS.binary))
   const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [K3S_LAYOUT.binary] : [])]
   return foreign.length === 0
     ? null
@@ -124,7 +124,7 @@ const removeFiles = async (host: HostWriter): Promise<readonly string[]> => {
     await remove()
     removed.push(path)
   }
-  const links = (await readInstalledMarker(host))?.links ?? []
+  const links = (await readK3sInstallRecord(host))?.links ?? []
   for (const link of links)
     if ((await host.files.readLink(absolutePath(link))) === 'k3s')
       await removeIfPresent(link, () => host.files.remove(absolutePath(link)))
@@ -170,7 +170,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   await host.units.reload()
   for (const mark of K3S_MARKER_FILES) await host.files.remove(absolutePath(mark))
   const mounted = await host.kernel.mounts()
-  for (const folder of SHARED_FOLDERS.filter((one) => !mounted.includes(one)))
+  for (const folder of FOLDERS_REMOVED_IF_EMPTY.filter((one) => !mounted.includes(one)))
     await host.files.removeEmpty(absolutePath(folder))
   await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   const processes = killed === 0 ? [] : [`${String(killed)} processes`]
@@ -193,7 +193,7 @@ const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, _context, rec
  * Removes k3s from the host and verifies that nothing is left. The host's cluster membership record (claim)
  * is removed last, so that an interrupted uninstall can resume.
  */
-export const k3sUninstall: StepModule<'k3s.uninstall'> = {
+export const k3sUninstallStep: StepModule<'k3s.uninstall'> = {
   kind: 'k3s.uninstall',
   check,
   note: () => Promise.resolve(null),

@@ -1,13 +1,13 @@
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { responseSealContextOf, RequestIdSchema, type TypedOrder } from '@drover/protocol'
-import { fromBase64Url, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { userSecretSealContext, RequestIdSchema, type TypedOrder } from '@drover/protocol'
+import { fromBase64Url, generateEncryptionKeyPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
-const pair = generateSealPair()
+const pair = generateEncryptionKeyPair()
 const order = (answerTo: string | null = toBase64Url(pair.publicKey)): TypedOrder =>
   ({ ...orderForCase('kubeconfig.read'), answerTo }) as TypedOrder
 const FILE = '/etc/rancher/k3s/k3s.yaml'
@@ -15,15 +15,15 @@ const FILE = '/etc/rancher/k3s/k3s.yaml'
 describe('kubeconfig.read', () => {
   it('the kubeconfig is returned with the public server URL, encrypted for this one request', async () => {
     const root = await fresh('kubeconfig.read')
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     const sealed =
       fromBase64Url(end.type === 'DONE' ? (end.result as { sealed: string }).sealed : '') ?? new Uint8Array()
-    const { request } = CASE_PARAMS['kubeconfig.read']
-    const opened = await openSealed(sealed, responseSealContextOf(order().cluster, request), pair.secret)
+    const { request } = STEP_TEST_PARAMS['kubeconfig.read']
+    const opened = await openSealed(sealed, userSecretSealContext(order().cluster, request), pair.secret)
     expect(opened.ok && new TextDecoder().decode(opened.secret)).toContain(
       '    server: https://10.0.0.11:6443\n',
     )
-    const other = responseSealContextOf(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
+    const other = userSecretSealContext(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
     expect(await openSealed(sealed, other, pair.secret)).toEqual({ ok: false, reason: 'context' })
     expect(readFileSync(`${root}${FILE}`, 'utf8')).toContain('https://127.0.0.1:6443')
   })
@@ -51,7 +51,7 @@ describe('kubeconfig.read', () => {
   ])('the kubeconfig.read step fails when the kubeconfig file %s', async (_name, change) => {
     const root = await fresh('kubeconfig.read')
     change(`${root}${FILE}`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'kubeconfig.unsafe',
       undone: 'nothing-to-undo',
@@ -60,7 +60,7 @@ describe('kubeconfig.read', () => {
 
   it('the kubeconfig.read step fails when it is given no public key to encrypt the result with', async () => {
     const root = await fresh('kubeconfig.read')
-    expect(await executeTestOrder({ root, order: order(null) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(null) })).toMatchObject({
       type: 'FAILED',
       code: 'step.secret',
     })

@@ -1,4 +1,4 @@
-import { responseSealContextOf, DroverError } from '@drover/protocol'
+import { userSecretSealContext, DroverError } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { type AdminKubeconfig, parseAdminKubeconfig, renderKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
@@ -31,7 +31,7 @@ const recipientKey = ({ order }: Context): Uint8Array => {
  * Reads the admin kubeconfig, sets the server address that users connect to, and encrypts it with the
  * requester's public key.
  */
-export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
+export const kubeconfigReadStep: StepModule<'kubeconfig.read'> = {
   kind: 'kubeconfig.read',
   check: async (host, context) => {
     await readAdmin(host)
@@ -42,7 +42,7 @@ export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
   apply: () => Promise.resolve(null),
   verify: async (host, context) => {
     const text = renderKubeconfig(await readAdmin(host), context.params.server, context.params.context)
-    const answer = responseSealContextOf(context.order.cluster, context.params.request)
+    const answer = userSecretSealContext(context.order.cluster, context.params.request)
     return {
       sealed: toBase64Url(await sealSecret(new TextEncoder().encode(text), answer, recipientKey(context))),
     }

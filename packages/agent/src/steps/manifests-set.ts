@@ -125,7 +125,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
 }
 
 /** Syncs Drover's manifests on a server. k3s polls for changes every 15 s. */
-export const manifestsSet: StepModule<'manifests.set'> = {
+export const manifestsSetStep: StepModule<'manifests.set'> = {
   kind: 'manifests.set',
   check,
   note,

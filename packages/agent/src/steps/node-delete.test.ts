@@ -1,7 +1,7 @@
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { CASE_HOST_ID, fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { STEP_TEST_HOST_ID, fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import type { TypedOrder } from '@drover/protocol'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -18,7 +18,7 @@ describe('node.delete', () => {
         kubectl: (args, ms) => (kubectlCalls.push(args.join(' ')), fakeHostAt(root).kube.kubectl(args, ms)),
       },
     })
-    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'DONE',
       result: { seconds: 0 },
     })
@@ -38,7 +38,7 @@ describe('node.delete', () => {
       if (requests === 4) updateHostState(root, (state) => void (state.nodes['two'] = false))
       return undefined
     })
-    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: 'Node two is back: k3s is still running on its host',
@@ -51,7 +51,7 @@ describe('node.delete', () => {
     const host = withHostOverrides(fakeHostAt(root), {
       kube: { kubectl: async () => ({ code: 1, stdout: '', stderr, timedOut: false }) },
     })
-    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       message: "couldn't delete node two: error: timed out waiting for the condition on nodes/two",
     })
@@ -70,7 +70,7 @@ describe('node.delete', () => {
     const host = withHostOverrides(seen, {
       kube: { kubectl: async () => ({ code: 1, stdout: '', stderr: 'error: timed out', timedOut: false }) },
     })
-    expect(await executeTestOrder({ root, order: orderForCase('node.delete'), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.delete'), host })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: `Node two is waiting for the controllers behind its finalizers: ${finalizers.join(', ')}`,
@@ -80,12 +80,12 @@ describe('node.delete', () => {
   it('never deletes the Node of its own host', async () => {
     const root = await fresh('node.delete')
     const order = orderForCase('node.delete') as TypedOrder<'node.delete'>
-    const own = { ...order, params: { ...order.params, member: CASE_HOST_ID } }
-    expect(await executeTestOrder({ root, order: own })).toMatchObject({
+    const own = { ...order, params: { ...order.params, member: STEP_TEST_HOST_ID } }
+    expect(await executeStepOnFakeHost({ root, order: own })).toMatchObject({
       type: 'FAILED',
       code: 'node.delete',
       message: "a host can't delete its own Node",
     })
-    expect(k3sLedgerOf(root).filter((line) => line.startsWith('delete'))).toEqual([])
+    expect(readK3sEventLog(root).filter((line) => line.startsWith('delete'))).toEqual([])
   })
 })

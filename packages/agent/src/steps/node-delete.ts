@@ -96,7 +96,7 @@ const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, rec
 }
 
 /** Deletes the Node of a host that has left, and checks for a few seconds that it doesn't come back. */
-export const nodeDelete: StepModule<'node.delete'> = {
+export const nodeDeleteStep: StepModule<'node.delete'> = {
   kind: 'node.delete',
   check,
   note: async () => null,

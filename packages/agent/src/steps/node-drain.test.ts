@@ -1,12 +1,12 @@
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf } from '@drover/test/kit/fake-host/fake-host.ts'
+import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import { describe, expect, it } from 'vitest'
-import { nodeDrain } from './node-drain.ts'
+import { nodeDrainStep } from './node-drain.ts'
 import type { StepContext } from './shared/step.ts'
 
 const fresh = createPreparedHostFactory()
@@ -15,7 +15,7 @@ const BLOCKED_BY_PDB =
 const POD_WITHOUT_CONTROLLER =
   'error: unable to drain node "two" due to error: cannot delete cannot delete Pods that declare no controller (use --force to override): default/bare, continuing command...\n'
 const cordons = (root: string): readonly string[] =>
-  k3sLedgerOf(root).filter((line) => line.includes('cordon'))
+  readK3sEventLog(root).filter((line) => line.includes('cordon'))
 
 /** A step context with a fake clock by which each kubectl attempt takes 15 s. */
 const contextOf = (progress: string[], more: { readonly force?: true } = {}): StepContext<'node.drain'> => {
@@ -35,7 +35,7 @@ const contextOf = (progress: string[], more: { readonly force?: true } = {}): St
 describe('node.drain', () => {
   it('cordons the Node', async () => {
     const root = await fresh('node.drain')
-    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'DONE',
       result: { seconds: 0 },
     })
@@ -46,7 +46,7 @@ describe('node.drain', () => {
     const root = await fresh('node.drain')
     updateHostState(root, ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB))
     const progress: string[] = []
-    expect(await nodeDrain.apply(fakeHostAt(root), contextOf(progress), { cordoned: false })).toEqual({
+    expect(await nodeDrainStep.apply(fakeHostAt(root), contextOf(progress), { cordoned: false })).toEqual({
       seconds: 23,
     })
     expect(progress).toEqual(
@@ -64,7 +64,7 @@ describe('node.drain', () => {
       root,
       ({ drainWords }) => void drainWords.push(...Array.from({ length: 60 }, () => BLOCKED_BY_PDB)),
     )
-    const error = await nodeDrain
+    const error = await nodeDrainStep
       .apply(fakeHostAt(root), contextOf([]), { cordoned: false })
       .catch((thrown: unknown) => thrown)
     expect(error).toMatchObject({
@@ -78,14 +78,14 @@ describe('node.drain', () => {
     const root = await fresh('node.drain')
     updateHostState(root, ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB))
     const progress: string[] = []
-    await nodeDrain.apply(fakeHostAt(root), contextOf(progress, { force: true }), { cordoned: false })
+    await nodeDrainStep.apply(fakeHostAt(root), contextOf(progress, { force: true }), { cordoned: false })
     expect(progress).toEqual([])
   })
 
   it('fails and uncordons the Node rather than deleting a pod that has no controller', async () => {
     const root = await fresh('node.drain')
     updateHostState(root, ({ drainWords }) => void drainWords.push(POD_WITHOUT_CONTROLLER))
-    const end = await executeTestOrder({ root, order: orderForCase('node.drain') })
+    const end = await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })
     expect(end).toMatchObject({
       type: 'FAILED',
       code: 'node.drain',
@@ -102,7 +102,7 @@ describe('node.drain', () => {
       root,
       (state) => void ((state.nodes['two'] = true), state.drainWords.push(POD_WITHOUT_CONTROLLER)),
     )
-    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'FAILED',
       undone: 'undone',
     })
@@ -111,20 +111,20 @@ describe('node.drain', () => {
 
   it('a drain for an upgrade labels the Node before cordoning it, and removes the label on failure', async () => {
     const root = await fresh('node.drain')
-    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'DONE',
     })
-    expect(k3sLedgerOf(root).slice(-2)).toEqual(['label two drover/drained=upgrade', 'cordon two'])
+    expect(readK3sEventLog(root).slice(-2)).toEqual(['label two drover/drained=upgrade', 'cordon two'])
     const other = await fresh('node.drain')
     updateHostState(other, ({ drainWords }) => void drainWords.push(POD_WITHOUT_CONTROLLER))
-    await executeTestOrder({ root: other, order: orderForCase('node.drain') })
+    await executeStepOnFakeHost({ root: other, order: orderForCase('node.drain') })
     expect(readHostState(other)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
   it("the node.drain step succeeds when the Node doesn't exist", async () => {
     const root = await fresh('node.drain')
     updateHostState(root, (state) => void (state.nodes = {}))
-    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'DONE',
     })
   })
@@ -132,7 +132,7 @@ describe('node.drain', () => {
   it("the node.drain step fails when the API server doesn't respond", async () => {
     const root = await fresh('node.drain')
     simSystemctl(root, 'stop', 'k3s')
-    expect(await executeTestOrder({ root, order: orderForCase('node.drain') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.drain') })).toMatchObject({
       type: 'FAILED',
       code: 'step.tool',
       message: "the API server on this host isn't listing its Nodes",

@@ -137,7 +137,7 @@ const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): 
 }
 
 /** Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned. */
-export const nodeDrain: StepModule<'node.drain'> = {
+export const nodeDrainStep: StepModule<'node.drain'> = {
   kind: 'node.drain',
   check: (host, { params }) => checkNode(host, params),
   note: async (host, { params }) => ({ cordoned: (await host.kube.node(params.node))?.is === 'cordoned' }),

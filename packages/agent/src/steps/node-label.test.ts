@@ -1,4 +1,4 @@
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
@@ -9,7 +9,7 @@ const fresh = createPreparedHostFactory()
 describe('node.label', () => {
   it("sets a Node's labels and taints in one patch", async () => {
     const root = await fresh('node.label')
-    expect(await executeTestOrder({ root, order: orderForCase('node.label') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.label') })).toMatchObject({
       type: 'DONE',
     })
     expect(readHostState(root).patched['two']).toMatchObject({
@@ -29,7 +29,7 @@ describe('node.label', () => {
           left -= 1
           return { code: 1, stdout: '', stderr: 'the object has been modified', timedOut: false }
         }
-        return executeTestOrder({
+        return executeStepOnFakeHost({
           root,
           order: orderForCase('node.label'),
           host: { ...host, kube: { ...host.kube, kubectl }, pause: async () => undefined },
@@ -46,7 +46,7 @@ describe('node.label', () => {
   it("the node.label step succeeds without a patch when the Node doesn't exist", async () => {
     const root = await fresh('node.label')
     updateHostState(root, (state) => void (state.nodes = {}))
-    expect(await executeTestOrder({ root, order: orderForCase('node.label') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.label') })).toMatchObject({
       type: 'DONE',
     })
     expect(readHostState(root).patched).toEqual({})

@@ -1,4 +1,4 @@
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
@@ -10,7 +10,7 @@ describe('node.uncordon', () => {
   it('uncordons a Node that Drover drained', async () => {
     const root = await fresh('node.uncordon')
     expect(readHostState(root)).toMatchObject({ nodes: { two: true }, marked: ['two'] })
-    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.uncordon') })).toMatchObject({
       type: 'DONE',
     })
     expect(readHostState(root)).toMatchObject({ nodes: { two: false }, marked: [] })
@@ -19,7 +19,7 @@ describe('node.uncordon', () => {
   it('does not uncordon a Node that the operator cordoned', async () => {
     const root = await fresh('node.uncordon')
     updateHostState(root, (state) => void (state.marked = []))
-    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.uncordon') })).toMatchObject({
       type: 'DONE',
     })
     expect(readHostState(root).nodes).toEqual({ two: true })
@@ -28,7 +28,7 @@ describe('node.uncordon', () => {
   it('removes a leftover drain label from a schedulable Node', async () => {
     const root = await fresh('node.uncordon')
     updateHostState(root, (state) => void (state.nodes['two'] = false))
-    expect(await executeTestOrder({ root, order: orderForCase('node.uncordon') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.uncordon') })).toMatchObject({
       type: 'DONE',
     })
     expect(readHostState(root)).toMatchObject({ nodes: { two: false }, marked: [] })

@@ -22,7 +22,7 @@ const verify: StepModule<'node.uncordon'>['verify'] = async (host, { params }) =
 }
 
 /** Uncordons a Node that Drover drained. A Node that the operator cordoned is left unchanged. */
-export const nodeUncordon: StepModule<'node.uncordon'> = {
+export const nodeUncordonStep: StepModule<'node.uncordon'> = {
   kind: 'node.uncordon',
   check,
   note: () => Promise.resolve(null),

@@ -1,4 +1,4 @@
-import { DroverError, PACKAGE_SETS, type PackageManager, packagesMarkerPath } from '@drover/protocol'
+import { DroverError, ADDON_OS_PACKAGES, type PackageManager, packagesMarkerPath } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import { packageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -48,11 +48,11 @@ const install = async (host: HostWriter, context: Context, manager: PackageManag
  */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params
-  const { programs, unit, module } = PACKAGE_SETS[addon]
+  const { programs, unit, module } = ADDON_OS_PACKAGES[addon]
   const manager = await readPackageManager(host)
   if (manager !== null) await install(host, context, manager)
   if (!(await hasAddonPrograms(host, addon))) {
-    const wanted = manager === null ? programs : PACKAGE_SETS[addon].packages[manager]
+    const wanted = manager === null ? programs : ADDON_OS_PACKAGES[addon].packages[manager]
     const evidence = (await host.units.log(UNIT, '')).lines.slice(-20).join('\n')
     throw new DroverError('packages.failed', `couldn't install ${wanted.join(' and ')}`, { evidence })
   }
@@ -72,7 +72,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
  * Installs the packages that an add-on needs. A missing kernel module is reported in the plan and isn't a
  * failure here.
  */
-export const packagesInstall: StepModule<'packages.install'> = {
+export const packagesInstallStep: StepModule<'packages.install'> = {
   kind: 'packages.install',
   check: async (host, { params: { addon } }) =>
     (await isPreparedForAddon(host, addon))
@@ -81,7 +81,7 @@ export const packagesInstall: StepModule<'packages.install'> = {
   note: () => Promise.resolve(null),
   apply,
   verify: async (host, { params: { addon } }) => {
-    if (await isPreparedForAddon(host, addon)) return { programs: [...PACKAGE_SETS[addon].programs] }
+    if (await isPreparedForAddon(host, addon)) return { programs: [...ADDON_OS_PACKAGES[addon].programs] }
     throw new DroverError('packages.failed', `it still lacks what ${addon} needs`)
   },
   undo: 'irreversible',

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type StepKind, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
@@ -10,7 +10,7 @@ import { readFacts } from '../facts/read-facts.ts'
 const fresh = createPreparedHostFactory()
 const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
 const order = (kind: StepKind, more: object, place = 1): TypedOrder =>
-  ({ ...orderForCase(kind, place), params: { ...CASE_PARAMS[kind], ...more } }) as TypedOrder
+  ({ ...orderForCase(kind, place), params: { ...STEP_TEST_PARAMS[kind], ...more } }) as TypedOrder
 const tokens = (root: string): readonly string[] =>
   [K3S_LAYOUT.serverToken, K3S_LAYOUT.agentToken].map((path) => readFileSync(`${root}${path}`, 'utf8'))
 const pinnedTokens = (ca: string): readonly string[] => [
@@ -24,13 +24,13 @@ it('k3s.start adds the CA hash to the token files, and removes it again if the s
   const root = await fresh('k3s.start')
   const before = captureHostState(root)
   updateHostState(root, (state) => void (state.startFault = 'level=fatal msg="no"'))
-  expect(await executeTestOrder({ root, order: order('k3s.start', { ca: CA }, 1) })).toMatchObject({
+  expect(await executeStepOnFakeHost({ root, order: order('k3s.start', { ca: CA }, 1) })).toMatchObject({
     type: 'FAILED',
     undone: 'undone',
   })
   expect(captureHostState(root)).toEqual(before)
   updateHostState(root, (state) => void (state.startFault = null))
-  expect(await executeTestOrder({ root, order: order('k3s.start', { ca: CA }, 2) })).toMatchObject({
+  expect(await executeStepOnFakeHost({ root, order: order('k3s.start', { ca: CA }, 2) })).toMatchObject({
     type: 'DONE',
   })
   expect(tokens(root)).toEqual(pinnedTokens(CA))
@@ -45,7 +45,7 @@ it('k3s.config changes the CA hash in the token files without a restart or inval
   expect(before.snapshots.map(({ opens }) => opens)).toContain(true)
   for (const ca of [CA, OTHER]) {
     const place = ca === CA ? 1 : 2
-    expect(await executeTestOrder({ root, order: order('k3s.config', { ca }, place) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order('k3s.config', { ca }, place) })).toMatchObject({
       type: 'DONE',
     })
     expect(tokens(root)).toEqual(pinnedTokens(ca))

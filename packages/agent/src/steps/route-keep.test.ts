@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { addRoute, SYSTEM_DEFAULT_ROUTE } from '@drover/test/kit/fake-host/sim-route.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
@@ -15,9 +15,12 @@ const order = orderForCase('route.keep')
 describe('route.keep', () => {
   it('the route.keep step adds a fallback default route and enables a unit that restores it at boot', async () => {
     const root = await fresh('route.keep')
-    expect(await executeTestOrder({ root, order })).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
+    expect(await executeStepOnFakeHost({ root, order })).toMatchObject({
+      type: 'DONE',
+      result: { route: 'ours' },
+    })
     expect(readFileSync(`${root}${FALLBACK_ROUTE.unitFile}`, 'utf8')).toBe(
-      renderRouteUnit(CASE_PARAMS['route.keep']),
+      renderRouteUnit(STEP_TEST_PARAMS['route.keep']),
     )
     expect(await fakeHostAt(root).units.state(FALLBACK_ROUTE.unit)).toMatchObject({
       active: 'active',
@@ -29,7 +32,10 @@ describe('route.keep', () => {
     const root = await fresh('route.keep')
     addRoute(root, SYSTEM_DEFAULT_ROUTE)
     const before = captureHostState(root)
-    expect(await executeTestOrder({ root, order })).toMatchObject({ type: 'DONE', result: { route: 'real' } })
+    expect(await executeStepOnFakeHost({ root, order })).toMatchObject({
+      type: 'DONE',
+      result: { route: 'real' },
+    })
     expect(captureHostState(root)).toEqual(before)
   })
 
@@ -39,7 +45,7 @@ describe('route.keep', () => {
       if (name === 'units.start') addRoute(root, SYSTEM_DEFAULT_ROUTE)
       return go()
     })
-    expect(await executeTestOrder({ root, order, host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({
       type: 'DONE',
       result: { route: 'real' },
     })
@@ -49,7 +55,7 @@ describe('route.keep', () => {
   it('refuses to overwrite addresses or a unit that Drover did not create', async () => {
     const used = await fresh('route.keep')
     addRoute(used, { iface: 'eth1', dst: '007100CB', mask: '00FFFFFF', metric: 0 })
-    expect(await executeTestOrder({ root: used, order })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root: used, order })).toMatchObject({
       type: 'FAILED',
       code: 'route.taken',
       undone: 'nothing-to-undo',
@@ -57,7 +63,7 @@ describe('route.keep', () => {
     })
     const named = await fresh('route.keep')
     writeFileSync(`${named}${FALLBACK_ROUTE.unitFile}`, '[Service]\n')
-    expect(await executeTestOrder({ root: named, order })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root: named, order })).toMatchObject({
       type: 'FAILED',
       code: 'route.taken',
     })
@@ -80,7 +86,7 @@ describe('route.keep', () => {
         : {}),
     })
     const host = withHostOverrides(real, { units: { start, state } })
-    expect(await executeTestOrder({ root, order, host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({
       type: 'FAILED',
       code: 'step.tool',
       undone: 'undone',

@@ -64,7 +64,7 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
 }
 
 /** Replaces the host's snapshot schedules. The running agent picks up the new file. */
-export const scheduleSet: StepModule<'schedule.set'> = {
+export const scheduleSetStep: StepModule<'schedule.set'> = {
   kind: 'schedule.set',
   check,
   note: (host, context) => saveFiles(host, undoDirOf(context.order), [SCHEDULES_FILE, LAST_RUN_FILE]),

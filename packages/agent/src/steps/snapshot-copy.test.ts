@@ -1,15 +1,15 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
 const FOLDER = '/var/lib/drover/snapshots/older'
-const SNAPSHOT = CASE_PARAMS['snapshot.copy'].snapshot
+const SNAPSHOT = STEP_TEST_PARAMS['snapshot.copy'].snapshot
 const order = (change: Partial<StepParams<'snapshot.copy'>['snapshot']> = {}): TypedOrder =>
   ({ ...orderForCase('snapshot.copy'), params: { snapshot: { ...SNAPSHOT, ...change } } }) as TypedOrder
 const uploads = (root: string): unknown => Object.keys(readHostState(root).uploads)
@@ -17,7 +17,7 @@ const uploads = (root: string): unknown => Object.keys(readHostState(root).uploa
 describe('snapshot.copy', () => {
   it('uploads the snapshot under its cluster and name, and changes nothing on the host', async () => {
     const root = await fresh('snapshot.copy')
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(uploads(root)).toEqual(['https://10.0.0.1:8443/snapshots/copies/home/older'])
   })
@@ -27,7 +27,7 @@ describe('snapshot.copy', () => {
     const bytes = readFileSync(`${root}${FOLDER}/state.db`)
     bytes[3] = (bytes[3] ?? 0) ^ 1
     writeFileSync(`${root}${FOLDER}/state.db`, bytes)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
     })
@@ -47,7 +47,7 @@ describe('snapshot.copy', () => {
   ])('a backup upload is refused when the snapshot %s', async (...[, change, params, code]) => {
     const root = await fresh('snapshot.copy')
     change(root)
-    expect(await executeTestOrder({ root, order: order(params) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(params) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -58,7 +58,7 @@ describe('snapshot.copy', () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.unreached', '10.0.0.1:8443: no answer'))
     const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.unreached',
       message: '10.0.0.1:8443: no answer',
@@ -69,7 +69,7 @@ describe('snapshot.copy', () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.space', '3 MB are free'))
     const host = withHostOverrides(fakeHostAt(root), { net: { uploaded } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.space',
       message: '3 MB are free',
@@ -79,7 +79,7 @@ describe('snapshot.copy', () => {
   it("a backup upload fails if the coordinator doesn't have the whole file afterwards", async () => {
     const root = await fresh('snapshot.copy')
     const host = withHostOverrides(fakeHostAt(root), { net: { upload: async () => ({ sent: 1 }) } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.range',
     })

@@ -68,7 +68,7 @@ const verify: StepModule<'snapshot.copy'>['verify'] = async (host, context, rece
 }
 
 /** Uploads an encrypted backup of a snapshot to the coordinator. The host is unchanged. */
-export const snapshotCopy: StepModule<'snapshot.copy'> = {
+export const snapshotCopyStep: StepModule<'snapshot.copy'> = {
   kind: 'snapshot.copy',
   check,
   note: () => Promise.resolve(null),

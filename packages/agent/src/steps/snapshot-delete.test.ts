@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
@@ -10,13 +10,13 @@ const AT = '/var/lib/drover/snapshots'
 const order = (change: Partial<StepParams<'snapshot.delete'>> = {}): TypedOrder =>
   ({
     ...orderForCase('snapshot.delete'),
-    params: { ...CASE_PARAMS['snapshot.delete'], ...change },
+    params: { ...STEP_TEST_PARAMS['snapshot.delete'], ...change },
   }) as TypedOrder
 
 describe('snapshot.delete', () => {
   it('deletes the snapshot, reports the freed bytes and keeps the others', async () => {
     const root = await fresh('snapshot.delete')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { bytes: 17 },
     })
@@ -29,7 +29,7 @@ describe('snapshot.delete', () => {
   it('never deletes the last good snapshot', async () => {
     const root = await fresh('snapshot.delete')
     rmSync(`${root}${AT}/first`, { recursive: true })
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.last',
       undone: 'nothing-to-undo',
@@ -41,11 +41,11 @@ describe('snapshot.delete', () => {
     const root = await fresh('snapshot.delete')
     const file = `${root}${AT}/first/meta.json`
     writeFileSync(file, readFileSync(file, 'utf8').replace('"consistent"', '"degraded"'))
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.last',
     })
-    expect(await executeTestOrder({ root, order: order({ name: 'first' }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ name: 'first' }) })).toMatchObject({
       type: 'FAILED',
     })
   })
@@ -57,13 +57,13 @@ describe('snapshot.delete', () => {
   ])("keeps the last good snapshot when the other one's data file is %s", async (_what, damage) => {
     const root = await fresh('snapshot.delete')
     damage(`${root}${AT}/first/state.db`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.last',
     })
     const again = await fresh('snapshot.delete')
     damage(`${again}${AT}/first/state.db`)
-    expect(await executeTestOrder({ root: again, order: order({ name: 'first' }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root: again, order: order({ name: 'first' }) })).toMatchObject({
       type: 'DONE',
     })
   })
@@ -71,7 +71,7 @@ describe('snapshot.delete', () => {
   it("refuses to delete another cluster's snapshot", async () => {
     const root = await fresh('snapshot.delete')
     expect(
-      await executeTestOrder({ root, order: order({ cluster: ClusterNameSchema.parse('other') }) }),
+      await executeStepOnFakeHost({ root, order: order({ cluster: ClusterNameSchema.parse('other') }) }),
     ).toMatchObject({ type: 'FAILED', code: 'snapshot.cluster' })
   })
 })

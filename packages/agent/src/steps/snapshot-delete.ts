@@ -1,5 +1,5 @@
 import { DroverError, type Snapshot } from '@drover/protocol'
-import { goodSnapshotsOf } from '../core/snapshots/meta.ts'
+import { restorableSnapshotsOf } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { isSnapshotIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
 import { removeSnapshot } from './snapshots/remove-snapshot.ts'
@@ -12,7 +12,7 @@ type Context = StepContext<'snapshot.delete'>
  * checksum, and no other one does.
  */
 const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {
-  const good = goodSnapshotsOf(await readAllSnapshots(host), snapshot.cluster)
+  const good = restorableSnapshotsOf(await readAllSnapshots(host), snapshot.cluster)
   if (!good.some(({ name }) => name === snapshot.name)) return false
   for (const other of good)
     if (other.name !== snapshot.name && (await isSnapshotIntact(host, other))) return false
@@ -36,7 +36,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ bytes: nu
 })
 
 /** Deletes one snapshot, never the last good one of its cluster. */
-export const snapshotDelete: StepModule<'snapshot.delete'> = {
+export const snapshotDeleteStep: StepModule<'snapshot.delete'> = {
   kind: 'snapshot.delete',
   check,
   note: () => Promise.resolve(null),

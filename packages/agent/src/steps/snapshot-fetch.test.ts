@@ -1,19 +1,19 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import type { DownloadRequest } from '../host/net.ts'
 
 const fresh = createPreparedHostFactory()
 const FOLDER = '/var/lib/drover/snapshots/older'
-const SNAPSHOT = CASE_PARAMS['snapshot.fetch'].snapshot
+const SNAPSHOT = STEP_TEST_PARAMS['snapshot.fetch'].snapshot
 const order = (change: Partial<StepParams<'snapshot.fetch'>['snapshot']> = {}): TypedOrder =>
   ({
     ...orderForCase('snapshot.fetch'),
-    params: { ...CASE_PARAMS['snapshot.fetch'], snapshot: { ...SNAPSHOT, ...change } },
+    params: { ...STEP_TEST_PARAMS['snapshot.fetch'], snapshot: { ...SNAPSHOT, ...change } },
   }) as TypedOrder
 
 describe('snapshot.fetch', () => {
@@ -24,7 +24,7 @@ describe('snapshot.fetch', () => {
     const host = withHostOverrides(real, {
       net: { download: (wanted) => (downloads.push(wanted), real.net.download(wanted)) },
     })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'DONE',
       result: { bytes: SNAPSHOT.bytes },
     })
@@ -45,7 +45,7 @@ describe('snapshot.fetch', () => {
 
   it('a downloaded etcd snapshot is stored as etcd.db', async () => {
     const root = await fresh('snapshot.fetch')
-    expect(await executeTestOrder({ root, order: order({ datastore: 'etcd' }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ datastore: 'etcd' }) })).toMatchObject({
       type: 'DONE',
     })
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['etcd.db', 'meta.json'])
@@ -56,7 +56,7 @@ describe('snapshot.fetch', () => {
     mkdirSync(`${root}${FOLDER}`, { recursive: true })
     writeFileSync(`${root}${FOLDER}/state.db`, 'rotten')
     writeFileSync(`${root}${FOLDER}/meta.json`, JSON.stringify(SNAPSHOT))
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readFileSync(`${root}${FOLDER}/state.db`).length).toBe(SNAPSHOT.bytes)
   })
 
@@ -68,7 +68,7 @@ describe('snapshot.fetch', () => {
         download: async (wanted) => ({ ...(await real.net.download(wanted)), sha256: 'd'.repeat(64) }),
       },
     })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.damaged',
       undone: 'undone',
@@ -82,7 +82,7 @@ describe('snapshot.fetch', () => {
     ['that does not fit', { bytes: 10 ** 13 }, 'step.space'],
   ])('refuses to fetch a snapshot %s', async (_what, change, code) => {
     const root = await fresh('snapshot.fetch')
-    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -91,9 +91,9 @@ describe('snapshot.fetch', () => {
 
   it('does not overwrite a different snapshot with the same name', async () => {
     const root = await fresh('snapshot.fetch')
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     expect(
-      await executeTestOrder({
+      await executeStepOnFakeHost({
         root,
         order: { ...order({ sha256: 'e'.repeat(64) }), attempt: 2 } as TypedOrder,
       }),
@@ -105,7 +105,7 @@ describe('snapshot.fetch', () => {
     const root = await fresh('snapshot.fetch')
     const download = () => Promise.reject(new DroverError('binary.origin', 'no way'))
     const host = withHostOverrides(fakeHostAt(root), { net: { download } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'copy.unreached',
       message: 'no way',

@@ -107,7 +107,7 @@ const NotesSchema = z.strictObject({ root: z.boolean() })
  * Downloads a snapshot from its backup on the coordinator. A directory only counts as a snapshot once it has
  * a meta.json.
  */
-export const snapshotFetch: StepModule<'snapshot.fetch'> = {
+export const snapshotFetchStep: StepModule<'snapshot.fetch'> = {
   kind: 'snapshot.fetch',
   check,
   note: async (host) => ({ root: await host.files.has(HOST_PATHS.snapshots) }),

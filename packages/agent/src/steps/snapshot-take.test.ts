@@ -17,9 +17,9 @@ import {
   type StepParams,
   type TypedOrder,
 } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
@@ -31,7 +31,7 @@ const STATE_DB = '/var/lib/rancher/k3s/server/db/state.db'
 const order = (change: Partial<StepParams<'snapshot.take'>> = {}, place = 0): TypedOrder =>
   ({
     ...orderForCase('snapshot.take', place),
-    params: { ...CASE_PARAMS['snapshot.take'], ...change },
+    params: { ...STEP_TEST_PARAMS['snapshot.take'], ...change },
   }) as TypedOrder
 const withApi = (root: string, body: (url: string) => string | null): HostWriter =>
   fakeHostAt(root, ({ url }) => {
@@ -43,7 +43,7 @@ describe('snapshot.take', () => {
   it('stores a complete root-only snapshot with its metadata', async () => {
     const root = await fresh('snapshot.take')
     const host = withApi(root, (url) => (url.endsWith('/version') ? '{"gitVersion":"v1.36.1+k3s1"}' : 'ok'))
-    const end = await executeTestOrder({ root, order: order(), host })
+    const end = await executeStepOnFakeHost({ root, order: order(), host })
     const meta = SnapshotSchema.parse(JSON.parse(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')))
     expect(end).toMatchObject({ type: 'DONE', result: meta })
     expect(meta).toMatchObject({
@@ -63,7 +63,9 @@ describe('snapshot.take', () => {
 
   it('a snapshot taken while the API server is down is marked degraded, with the installed version', async () => {
     const root = await fresh('snapshot.take')
-    expect(await executeTestOrder({ root, order: order(), host: withApi(root, () => null) })).toMatchObject({
+    expect(
+      await executeStepOnFakeHost({ root, order: order(), host: withApi(root, () => null) }),
+    ).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', version: 'v1.36.2+k3s1' },
     })
@@ -75,13 +77,13 @@ describe('snapshot.take', () => {
     writeFileSync(`${root}${SNAPSHOTS}/torn/state.db`, 'half')
     mkdirSync(`${root}${SNAPSHOTS}/first`)
     writeFileSync(`${root}${SNAPSHOTS}/first/state.db`, 'half')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(readdirSync(`${root}${SNAPSHOTS}`)).toEqual(['first'])
   })
 
   it("the snapshot.take step fails before writing anything when there isn't enough disk space", async () => {
     const root = await fresh('snapshot.take')
-    const end = await executeTestOrder({
+    const end = await executeStepOnFakeHost({
       root,
       order: order(),
       host: withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 3_145_728 } }),
@@ -95,7 +97,7 @@ describe('snapshot.take', () => {
 
   it('removes the partial snapshot and keeps the others when the disk fills up', async () => {
     const root = await fresh('snapshot.take')
-    expect(await executeTestOrder({ root, order: order({ name: 'before' }, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ name: 'before' }, 1) })).toMatchObject({
       type: 'DONE',
     })
     const copy: HostWriter['sqlite']['copy'] = async ({ to }) => {
@@ -103,7 +105,7 @@ describe('snapshot.take', () => {
       throw new DroverError('step.space', 'the disk is full')
     }
     const host = withHostOverrides(fakeHostAt(root), { sqlite: { copy } })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'step.space',
       undone: 'undone',
@@ -119,7 +121,7 @@ describe('snapshot.take', () => {
         appendFileSync(`${root}${SNAPSHOTS}/first/state.db`, 'x')
       return result
     })
-    expect(await executeTestOrder({ root, order: order(), host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
@@ -132,7 +134,7 @@ describe('snapshot.take', () => {
     ['another incarnation', { incarnation: 2 }, 'order.claim'],
   ])('the snapshot.take step fails when the request is for %s', async (_, change, code) => {
     const root = await fresh('snapshot.take')
-    expect(await executeTestOrder({ root, order: order(change) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
       code,
       undone: 'nothing-to-undo',
@@ -142,7 +144,7 @@ describe('snapshot.take', () => {
   it('the snapshot.take step fails when the host has no datastore', async () => {
     const root = await fresh('snapshot.take')
     rmSync(`${root}${STATE_DB}`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.none',
     })
@@ -153,7 +155,7 @@ describe('snapshot.take', () => {
     const bytes = readFileSync(`${root}${STATE_DB}`)
     bytes.fill(0xff, 4096, 4200)
     writeFileSync(`${root}${STATE_DB}`, bytes)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.damaged',
       undone: 'undone',
@@ -163,11 +165,11 @@ describe('snapshot.take', () => {
 
   it('does not overwrite a snapshot of the same name that was taken with another token', async () => {
     const root = await fresh('snapshot.take')
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     chmodSync(`${root}/etc/rancher/k3s/drover-server-token`, 0o600)
     writeFileSync(`${root}/etc/rancher/k3s/drover-server-token`, 'another token\n')
     const before = readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')
-    expect(await executeTestOrder({ root, order: order({}, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({}, 1) })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.exists',
     })
@@ -177,7 +179,7 @@ describe('snapshot.take', () => {
   it('taking a snapshot leaves the SQLite datastore unchanged', async () => {
     const root = await fresh('snapshot.take')
     const before = readFileSync(`${root}${STATE_DB}`)
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     expect(readFileSync(`${root}${STATE_DB}`).equals(before)).toBe(true)
     const copy = new DatabaseSync(`${root}${SNAPSHOTS}/first/state.db`, { readOnly: true })
     expect(copy.prepare('SELECT count(*) AS rows FROM kine').get()).toEqual({ rows: 6 })

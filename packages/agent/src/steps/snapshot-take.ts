@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readInstalledMarker } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import {
   snapshotMetaFile,
@@ -93,7 +93,7 @@ const runningVersion = async (host: HostReader): Promise<string> => {
   const answer = await host.kube.getAsAdmin('/version')
   return (
     (answer?.status === 200 ? versionIn(answer.body) : null) ??
-    (await readInstalledMarker(host))?.version ??
+    (await readK3sInstallRecord(host))?.version ??
     ''
   )
 }
@@ -147,7 +147,7 @@ const NotesSchema = z.strictObject({ folder: z.boolean() })
  * Takes a snapshot of a server's datastore. A directory only counts as a snapshot once it has a meta.json,
  * which is written last.
  */
-export const snapshotTake: StepModule<'snapshot.take'> = {
+export const snapshotTakeStep: StepModule<'snapshot.take'> = {
   kind: 'snapshot.take',
   check,
   note: async (host) => ({ folder: await host.files.has(HOST_PATHS.snapshots) }),

@@ -1,14 +1,17 @@
 import { existsSync, readdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
 
 const fresh = createPreparedHostFactory()
 const SERVER = '/var/lib/rancher/k3s/server'
 const order = (change: Partial<StepParams<'snapshot.tidy'>> = {}): TypedOrder =>
-  ({ ...orderForCase('snapshot.tidy'), params: { ...CASE_PARAMS['snapshot.tidy'], ...change } }) as TypedOrder
+  ({
+    ...orderForCase('snapshot.tidy'),
+    params: { ...STEP_TEST_PARAMS['snapshot.tidy'], ...change },
+  }) as TypedOrder
 const snapshots = (root: string): readonly string[] => readdirSync(`${root}/var/lib/drover/snapshots`)
 const folders = (root: string): readonly string[] =>
   readdirSync(`${root}${SERVER}`).filter((name) => name.startsWith('db'))
@@ -16,7 +19,7 @@ const folders = (root: string): readonly string[] =>
 describe('snapshot.tidy', () => {
   it('removes and reports old snapshots and rollback copies, and keeps the rest', async () => {
     const root = await fresh('snapshot.tidy')
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { snapshots: ['before-v1.35.1-k3s1-1'], folders: ['db.before-2'], bytes: 28 },
     })
@@ -36,7 +39,7 @@ describe('snapshot.tidy', () => {
     for (const name of ['db', 'db.before-2']) symlinkSync(`${shared}/ssd`, `${shared}${SERVER}/${name}`)
     for (const name of readdirSync(`${shared}/ssd`)) utimesSync(`${shared}/ssd/${name}`, 1, 1)
     for (const one of [root, shared]) {
-      await executeTestOrder({ root: one, order: order({ keep: 0 }) })
+      await executeStepOnFakeHost({ root: one, order: order({ keep: 0 }) })
       expect(folders(one)).toEqual(['db'])
     }
     expect(readdirSync(`${root}/ssd`)).toEqual([])
@@ -45,7 +48,7 @@ describe('snapshot.tidy', () => {
 
   it('removes nothing when the retention count covers everything', async () => {
     const root = await fresh('snapshot.tidy')
-    expect(await executeTestOrder({ root, order: order({ keep: 2 }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ keep: 2 }) })).toMatchObject({
       type: 'DONE',
       result: { snapshots: [], folders: [] },
     })
@@ -56,7 +59,7 @@ describe('snapshot.tidy', () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(`${root}${SERVER}/db.before-2/state.db-wal`, '')
     utimesSync(`${root}${SERVER}/db.before-2`, 1, 1)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { folders: ['db.before-3'] },
     })
@@ -68,14 +71,17 @@ describe('snapshot.tidy', () => {
       `${root}/var/lib/drover/claim.json`,
       JSON.stringify({ cluster: 'home', incarnation: 2, seed: orderForCase('snapshot.tidy').audience }),
     )
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { folders: [] },
     })
     expect(existsSync(`${root}${SERVER}/db.before-3`)).toBe(true)
     const other = await fresh('snapshot.tidy')
     expect(
-      await executeTestOrder({ root: other, order: order({ cluster: ClusterNameSchema.parse('other') }) }),
+      await executeStepOnFakeHost({
+        root: other,
+        order: order({ cluster: ClusterNameSchema.parse('other') }),
+      }),
     ).toMatchObject({ type: 'FAILED', code: 'order.claim' })
   })
 })

@@ -95,7 +95,7 @@ const apply = async (host: HostWriter, _context: Context, notes: unknown): Promi
  * Removes Drover's automatic snapshots and rollback copies once they are old and newer ones exist. Never
  * removes the last good snapshot.
  */
-export const snapshotTidy: StepModule<'snapshot.tidy'> = {
+export const snapshotTidyStep: StepModule<'snapshot.tidy'> = {
   kind: 'snapshot.tidy',
   check,
   note,

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { DROVER_LAYOUT, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -19,7 +19,7 @@ describe('sysctl.set', () => {
   it('the sysctl.set step sets the sysctls that differ, persists them, and records the originals', async () => {
     const root = await fresh('sysctl.set')
     setValue(root, 'kernel/panic', 60)
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({
       type: 'DONE',
       result: { changed: ['vm.overcommit_memory', 'kernel.panic', 'kernel.panic_on_oops'] },
@@ -41,9 +41,9 @@ describe('sysctl.set', () => {
   it('a second sysctl.set keeps the original values that it first recorded, despite a manual change', async () => {
     const root = await fresh('sysctl.set')
     setValue(root, 'kernel/panic', 60)
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     setValue(root, 'kernel/panic', 5)
-    expect(await executeTestOrder({ root, order: order(1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(1) })).toMatchObject({
       type: 'DONE',
       result: { changed: ['kernel.panic'] },
     })
@@ -53,7 +53,7 @@ describe('sysctl.set', () => {
   it('changes nothing when the kernel lacks one of the sysctls', async () => {
     const root = await fresh('sysctl.set')
     rmSync(`${root}/proc/sys/vm/panic_on_oom`)
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'sysctl.refused',
       message: 'the kernel has no vm.panic_on_oom',
@@ -70,7 +70,7 @@ describe('sysctl.set', () => {
           name === 'kernel.panic_on_oops' ? Promise.resolve() : host.kernel.setSysctl(name, value),
       },
     })
-    const end = await executeTestOrder({ root, order: order(), host: refusing })
+    const end = await executeStepOnFakeHost({ root, order: order(), host: refusing })
     expect(end).toMatchObject({
       type: 'FAILED',
       code: 'sysctl.refused',
@@ -98,7 +98,7 @@ describe('sysctls on k3s.uninstall', () => {
   it('uninstalling k3s restores the original sysctls, except those changed manually since', async () => {
     const root = await fresh('k3s.uninstall')
     setValue(root, 'kernel/panic', 60)
-    expect(await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('k3s.uninstall') })).toMatchObject({
       type: 'DONE',
     })
     expect(
@@ -111,8 +111,8 @@ describe('sysctls on k3s.uninstall', () => {
 
   it('the k3s.uninstall step restores the original sysctls even if k3s was never installed', async () => {
     const root = await fresh('sysctl.set')
-    await executeTestOrder({ root, order: order() })
-    const end = await executeTestOrder({ root, order: orderForCase('k3s.uninstall') })
+    await executeStepOnFakeHost({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: orderForCase('k3s.uninstall') })
     expect(end).toMatchObject({
       type: 'DONE',
       result: {

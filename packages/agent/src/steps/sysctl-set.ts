@@ -54,7 +54,7 @@ const verify: StepModule<'sysctl.set'>['verify'] = async (host, context, receipt
 }
 
 /** Sets sysctls now and at every boot, and records their original values. */
-export const sysctlSet: StepModule<'sysctl.set'> = {
+export const sysctlSetStep: StepModule<'sysctl.set'> = {
   kind: 'sysctl.set',
   check,
   note: async (host, context) => ({

@@ -1,4 +1,4 @@
-import { DroverError, K3S_LAYOUT, tokensSealContextOf, k3sUnitOf } from '@drover/protocol'
+import { DroverError, K3S_LAYOUT, clusterTokensSealContext, k3sUnitOf } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader } from '../host/host.ts'
@@ -24,10 +24,8 @@ const workingTokens = async (host: HostReader): Promise<{ server: string; agent:
   return { server, agent: toShortToken((await host.files.text(HOST_PATHS.agentToken)) ?? '').trim() }
 }
 
-/**
- * Returns the tokens that this k3s server runs with, encrypted with the public key that the coordinator sent.
- */
-export const tokensRead: StepModule<'tokens.read'> = {
+/** Returns the tokens that this k3s server runs with, encrypted with the public key that the coordinator sent. */
+export const tokensReadStep: StepModule<'tokens.read'> = {
   kind: 'tokens.read',
   check: async (host, { params }) => {
     const claim = await matchClaim(host, params)
@@ -43,7 +41,7 @@ export const tokensRead: StepModule<'tokens.read'> = {
       throw new DroverError('step.secret', 'the order has no key to encrypt the tokens with')
     const text = utf8(JSON.stringify(await workingTokens(host)))
     const { held } = await readCredentialsMarker(host)
-    return { sealed: toBase64Url(await sealSecret(text, tokensSealContextOf(order), key)), held }
+    return { sealed: toBase64Url(await sealSecret(text, clusterTokensSealContext(order), key)), held }
   },
   undo: 'nothing-to-undo',
 }

@@ -7,15 +7,15 @@ import {
   VIP_SETTINGS,
   serializeVipConfig,
 } from '@drover/protocol'
-import { executeTestOrder, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { readVip } from '../host/read/vip.ts'
 
 const fresh = createPreparedHostFactory()
-const P = CASE_PARAMS['vip.set']
+const P = STEP_TEST_PARAMS['vip.set']
 const PART = P.vip
 const order = (vip: StepParams<'vip.set'>['vip'] = PART, place = 0): TypedOrder =>
   ({ ...orderForCase('vip.set', place), params: { ...P, vip } }) as TypedOrder
@@ -24,7 +24,7 @@ describe('vip.set', () => {
   it('installs a keepalived config and service, and reports them in the facts', async () => {
     const root = await fresh('vip.set')
     expect(await readVip(fakeHostAt(root))).toEqual({ text: null, holds: false, lacks: null })
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { address: '10.0.0.50' },
     })
@@ -42,7 +42,7 @@ describe('vip.set', () => {
 
   it('reloads a running keepalived instead of restarting it when the peers change', async () => {
     const root = await fresh('vip.set')
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     const calls: string[] = []
     const real = fakeHostAt(root)
     const host = withHostOverrides(real, {
@@ -58,7 +58,9 @@ describe('vip.set', () => {
       },
     })
     const other = PART === null ? null : { ...PART, peers: ['10.0.0.14'] }
-    expect(await executeTestOrder({ root, order: order(other, 1), host })).toMatchObject({ type: 'DONE' })
+    expect(await executeStepOnFakeHost({ root, order: order(other, 1), host })).toMatchObject({
+      type: 'DONE',
+    })
     expect(calls).toEqual([`systemctl reload ${VIP_SETTINGS.unit}`])
     expect(readFileSync(`${root}${VIP_SETTINGS.config}`, 'utf8')).toContain('        10.0.0.14\n')
   })
@@ -66,8 +68,8 @@ describe('vip.set', () => {
   it('removes all files when the host no longer shares the virtual IP', async () => {
     const root = await fresh('vip.set')
     const before = captureHostState(root)
-    await executeTestOrder({ root, order: order() })
-    expect(await executeTestOrder({ root, order: order(null, 1) })).toMatchObject({
+    await executeStepOnFakeHost({ root, order: order() })
+    expect(await executeStepOnFakeHost({ root, order: order(null, 1) })).toMatchObject({
       type: 'DONE',
       result: { address: null },
     })
@@ -77,7 +79,7 @@ describe('vip.set', () => {
 
   it('reports the virtual IP as unconfigured when keepalived is stopped or its config was changed', async () => {
     const root = await fresh('vip.set')
-    await executeTestOrder({ root, order: order() })
+    await executeStepOnFakeHost({ root, order: order() })
     await fakeHostAt(root).units.stop(VIP_SETTINGS.unit)
     expect(await readVip(fakeHostAt(root))).toMatchObject({ text: null })
     await fakeHostAt(root).units.start(VIP_SETTINGS.unit)
@@ -109,13 +111,13 @@ describe('vip.set', () => {
     const root = await fresh('vip.set')
     rmSync(`${root}/usr/sbin/keepalived`)
     expect(await readVip(fakeHostAt(root))).toMatchObject({ lacks: 'keepalived' })
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'vip.tools',
       message: expect.stringContaining('keepalived') as string,
     })
     writeFileSync(`${root}${VIP_SETTINGS.unitFile}`, '[Service]\n')
-    expect(await executeTestOrder({ root, order: order(PART, 1) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order(PART, 1) })).toMatchObject({
       type: 'FAILED',
       code: 'vip.taken',
     })

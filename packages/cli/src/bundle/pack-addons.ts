@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { type AddonSpec, cachedChartHash, knownChart, VIP_SETTINGS } from '@drover/protocol'
+import { type AddonSpec, cachedChartHash, builtInAddonChart, VIP_SETTINGS } from '@drover/protocol'
 import type { Io } from '../io.ts'
 import { sha256OfFile } from './download-file.ts'
 import { findImages } from './find-images.ts'
@@ -13,7 +13,7 @@ import { MissingToolError } from './run-tool.ts'
  * The target folder, host architectures and k3s version. `manifests` holds the contents of the add-ons'
  * manifest files.
  */
-export type PackOptions = {
+export type PackAddonsOptions = {
   readonly folder: string
   readonly archs: readonly Arch[]
   readonly k3s: string
@@ -21,9 +21,9 @@ export type PackOptions = {
 }
 
 /** The files written to the bundle, and one explanation for each item that was skipped. */
-export type PackResult = { readonly files: ReleaseFile[]; readonly skipped: string[] }
+export type PackAddonsResult = { readonly files: ReleaseFile[]; readonly skipped: string[] }
 
-type AddonArtifacts = Partial<PackResult> & { readonly images?: readonly string[] }
+type AddonArtifacts = Partial<PackAddonsResult> & { readonly images?: readonly string[] }
 
 /**
  * If helm or skopeo isn't installed, reports the charts or images as skipped instead of failing. The bundle
@@ -41,10 +41,10 @@ const skipIfToolMissing = (
 const collectArtifacts = async (
   io: Io,
   addon: AddonSpec,
-  { folder, k3s, manifests: beside }: PackOptions,
+  { folder, k3s, manifests: beside }: PackAddonsOptions,
 ): Promise<AddonArtifacts> => {
   const { manifest = '' } = addon
-  const known = knownChart(addon)
+  const known = builtInAddonChart(addon)
   if (known === undefined) {
     const text = beside[manifest] ?? manifest
     const left = /\bHelmChart\b/.test(text)
@@ -68,7 +68,7 @@ const collectArtifacts = async (
 const packImageArchives = async (
   io: Io,
   images: readonly string[],
-  { folder, archs }: PackOptions,
+  { folder, archs }: PackAddonsOptions,
 ): Promise<AddonArtifacts> => {
   const files: ReleaseFile[] = []
   for (const arch of images.length === 0 ? [] : archs)
@@ -77,7 +77,11 @@ const packImageArchives = async (
 }
 
 /** Writes the charts, and the images of add-ons and kube-vip, that a spec needs into the bundle folder. */
-export const packAddons = async (io: Io, spec: string, options: PackOptions): Promise<PackResult> => {
+export const packAddons = async (
+  io: Io,
+  spec: string,
+  options: PackAddonsOptions,
+): Promise<PackAddonsResult> => {
   const needs = new Map<string, AddonArtifacts>(
     hasKubeVip(spec) ? [['vip', { images: [VIP_SETTINGS.image] }]] : [],
   )

@@ -244,15 +244,18 @@ describe('API client', () => {
       { what: 'is not told how long', after: null, remedy: 'Wait.', waits: 0 },
       { what: 'is told something else', after: 'Wed, 21 Oct 2026 07:28:00 GMT', remedy: 'Wait.', waits: 0 },
       { what: 'is told so again and again', after: '60', remedy: 'Try again in 60 s.', waits: 3 },
-    ])('on HTTP 429 the client gives up and suggests a next step when it $what', async ({ after, remedy, waits }) => {
-      waited.length = 0
-      const error = await callExpectingError(refuse(99, after))
-      expect([error.exitCode, error.message, error.remedy]).toEqual([
-        1,
-        'the limit is 30 plans a minute (request.rate)',
-        remedy,
-      ])
-      expect(waited.length / 2).toBe(waits)
-    })
+    ])(
+      'on HTTP 429 the client gives up and suggests a next step when it $what',
+      async ({ after, remedy, waits }) => {
+        waited.length = 0
+        const error = await callExpectingError(refuse(99, after))
+        expect([error.exitCode, error.message, error.remedy]).toEqual([
+          1,
+          'the limit is 30 plans a minute (request.rate)',
+          remedy,
+        ])
+        expect(waited.length / 2).toBe(waits)
+      },
+    )
   })
 })

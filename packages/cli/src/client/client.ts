@@ -7,7 +7,7 @@ import {
   API_LEVEL,
   API_LEVEL_HEADER,
   ERRORS,
-  type FileRoute,
+  type FileUploadRoute,
   type JsonRoute,
   ProblemSchema,
   proxySettingsFromEnv,
@@ -38,11 +38,11 @@ export type RouteArgs<K extends RouteName> =
 /** A typed client for the coordinator's API. Routes are called by name. */
 export type Client = {
   /** Calls a JSON route and validates the response against the route's schema. */
-  readonly call: <K extends Exclude<JsonRoute, FileRoute>>(
+  readonly call: <K extends Exclude<JsonRoute, FileUploadRoute>>(
     name: K,
     ...given: RouteArgs<K>
   ) => Promise<RouteResponse<K>>
-  readonly upload: <K extends FileRoute>(
+  readonly upload: <K extends FileUploadRoute>(
     name: K,
     ask: RouteInput<K>,
     file: FileBody,

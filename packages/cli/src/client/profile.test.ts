@@ -48,11 +48,14 @@ describe('profile', () => {
     expect(readProfile(fixture.path)).toEqual({ ...PROFILE, epoch: 7 })
   })
 
-  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('readProfile prefers %j written by an older CLI over the separate epoch file', (change) => {
-    writeProfile({ ...PROFILE, epoch: 7 }, fixture.path)
-    writeFileSync(fixture.path, JSON.stringify({ ...PROFILE, ...change }))
-    expect(readProfile(fixture.path)).toEqual({ ...PROFILE, ...change })
-  })
+  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])(
+    'readProfile prefers %j written by an older CLI over the separate epoch file',
+    (change) => {
+      writeProfile({ ...PROFILE, epoch: 7 }, fixture.path)
+      writeFileSync(fixture.path, JSON.stringify({ ...PROFILE, ...change }))
+      expect(readProfile(fixture.path)).toEqual({ ...PROFILE, ...change })
+    },
+  )
 
   it('the profile is written with owner-only permissions and can be read back', () => {
     writeProfile(PROFILE, fixture.path)
@@ -88,13 +91,16 @@ describe('profile', () => {
     ['of plain http', JSON.stringify({ ...PROFILE, url: 'http://10.0.0.1' })],
     ['with a join token', JSON.stringify({ ...PROFILE, token: 'drvj1_a' })],
     ['empty', ''],
-  ])('an invalid profile (%s) is rejected with a hint to log in, without printing the token', (_what, text) => {
-    mkdirSync(join(fixture.folder, 'drover'), { mode: 0o700 })
-    writeFileSync(fixture.path, text, { mode: 0o600 })
-    const read = (): unknown => readProfile(fixture.path)
-    expect(read).toThrow('drover login')
-    expect(read).not.toThrow('drvp1_a')
-  })
+  ])(
+    'an invalid profile (%s) is rejected with a hint to log in, without printing the token',
+    (_what, text) => {
+      mkdirSync(join(fixture.folder, 'drover'), { mode: 0o700 })
+      writeFileSync(fixture.path, text, { mode: 0o600 })
+      const read = (): unknown => readProfile(fixture.path)
+      expect(read).toThrow('drover login')
+      expect(read).not.toThrow('drvp1_a')
+    },
+  )
 
   it('a missing or unwritable profile gives an error that names the problem', () => {
     expect(() => readProfile(fixture.path)).toThrow(`no profile at ${fixture.path}`)

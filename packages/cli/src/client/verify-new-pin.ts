@@ -1,5 +1,10 @@
 import { proxySettingsFromEnv } from '@drover/protocol'
-import { fetchSuccession, followSuccession, parsePublicKey, toVerifyKey } from '@drover/protocol/node'
+import {
+  fetchKeyRotationRecords,
+  latestCoordinatorIdentity,
+  parsePublicKey,
+  toVerifyKey,
+} from '@drover/protocol/node'
 import type { Profile } from './profile.ts'
 
 const TIMEOUT_MS = 30_000
@@ -12,10 +17,13 @@ export const verifyNewPin = async (profile: Profile, presentedPin: string): Prom
   const raw = parsePublicKey(profile.key)
   const key = raw === null ? null : toVerifyKey(raw)
   if (key === null) return null
-  const succession = await fetchSuccession(new URL(profile.url), {
+  const succession = await fetchKeyRotationRecords(new URL(profile.url), {
     proxies: proxySettingsFromEnv(process.env),
     signal: AbortSignal.timeout(TIMEOUT_MS),
   })
-  const { pin, serial } = followSuccession({ key, pin: profile.pin, serial: profile.epoch ?? 0 }, succession)
+  const { pin, serial } = latestCoordinatorIdentity(
+    { key, pin: profile.pin, serial: profile.epoch ?? 0 },
+    succession,
+  )
   return pin === presentedPin ? { ...profile, pin, epoch: serial } : null
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type FakeIoOptions, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import { type FakeIoOptions, responsesInSequence } from '@drover/test/kit/cli/fake-io.ts'
 import {
   RUN_NEEDING_ATTENTION,
   FINISHED_RUN,
@@ -147,7 +147,7 @@ describe('plan and apply', () => {
     ).toMatchObject({ code: 0, sent: [PLAN, APPROVE] })
   })
 
-  it("`drover plan` doesn't print \"Nothing to do\" when errors prevented planning", async () => {
+  it('`drover plan` doesn\'t print "Nothing to do" when errors prevented planning', async () => {
     const fatal = {
       ...SAMPLE_PLAN,
       quiet: true,
@@ -180,7 +180,7 @@ describe('plan and apply', () => {
 describe('following a run', () => {
   const follow = (runs: readonly unknown[], options: FakeIoOptions = {}): ReturnType<typeof runCliCommand> =>
     runCliCommand(['apply', '-f', file('spec.yaml'), '--yes', '--wait'], {
-      answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN, [READ]: inSequence(...runs) },
+      answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN, [READ]: responsesInSequence(...runs) },
       ...options,
     })
 

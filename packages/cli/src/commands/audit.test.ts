@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { auditDigest, type AuditEntry, type HostAuditHeads } from '@drover/protocol'
-import { createFakeIo, NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { hashAuditEntry, type AuditEntry, type HostAuditCheckpoints } from '@drover/protocol'
+import { createFakeIo, FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { runCli } from '../program.ts'
 
 const LINE = {
-  at: NOW,
+  at: FAKE_CLOCK_START,
   who: 'ben',
   token: 't',
   via: 'api',
@@ -24,15 +24,15 @@ const chain = (who = 'ben'): AuditEntry[] =>
     const end =
       seq % 2 === 0 ? ({ outcome: 'done', of: seq - 1 } as const) : ({ outcome: 'asked', of: null } as const)
     const entry = { ...LINE, ...end, who, seq, before: all.at(-1)?.digest ?? '' }
-    return [...all, { ...entry, digest: auditDigest(entry) }]
+    return [...all, { ...entry, digest: hashAuditEntry(entry) }]
   }, [])
 const HEAD = ['--head', `4:${String(chain()[3]?.digest)}`]
 
-const site = { witnesses: [] as HostAuditHeads[] }
+const site = { witnesses: [] as HostAuditCheckpoints[] }
 beforeEach(() => void (site.witnesses = []))
 
 const run = async (lines: readonly AuditEntry[], ...args: readonly string[]): Promise<string> => {
-  const pages = [0, NOW - 7 * 86_400_000].map(
+  const pages = [0, FAKE_CLOCK_START - 7 * 86_400_000].map(
     (since) => [`GET /api/v1/audit?since=${String(since)}`, lines] as const,
   )
   const io = createFakeIo({
@@ -58,7 +58,7 @@ it.each<[AuditEntry[], RegExp]>([
 )
 
 it('`drover audit verify` checks the log against the hashes that hosts recorded, back to --since', async () => {
-  const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: NOW - 2 * 86_400_000 }))
+  const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: FAKE_CLOCK_START - 2 * 86_400_000 }))
   site.witnesses = [
     { host: 'node-1', heads },
     { host: 'node-2', heads: null },

@@ -4,7 +4,7 @@ import {
   AUDIT_RETENTION_DAYS,
   type AuditEntry,
   AuditEntrySchema,
-  type AuditHead,
+  type AuditCheckpoint,
   findAuditChainBreak,
 } from '@drover/protocol'
 import { CliError, fileErrorText } from '../cli-error.ts'
@@ -34,7 +34,8 @@ async function* readExport(path: string): AsyncGenerator<AuditEntry> {
   }
 }
 
-const formatHead = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
+const formatHead = ({ seq, digest }: Pick<AuditCheckpoint, 'seq' | 'digest'>): string =>
+  `${String(seq)}:${digest}`
 
 /**
  * Verifies the audit log's hash chain. Returns its first and last entries, and which of the expected
@@ -77,7 +78,7 @@ const NO_RECORDED_HEADS = { recorded: [], note: '' }
  * are ignored, because old entries are pruned.
  */
 const throwIfHeadMissing = (
-  missingHeads: readonly (AuditHead & { readonly host: string })[],
+  missingHeads: readonly (AuditCheckpoint & { readonly host: string })[],
   first: AuditEntry | null,
 ): void => {
   const lost = missingHeads.findLast(({ seq }) => seq >= (first?.seq ?? 0))

@@ -1,6 +1,6 @@
 import type { HostChecks } from '@drover/protocol'
 import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
-import { NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
@@ -11,7 +11,7 @@ const CHECKED: HostChecks = {
   role: 'server',
   cluster: null,
   started: false,
-  seenAt: NOW - 2_000,
+  seenAt: FAKE_CLOCK_START - 2_000,
   checks: [
     {
       code: 'finding.controllers',

@@ -2,7 +2,7 @@ import { Argument } from 'commander'
 import { sanitizeLine } from '../sanitize-text.ts'
 import type { Client } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
-import { completeCommandLine, type NameSource } from '../completion/complete.ts'
+import { completeCommandLine, type ResourceNameLookup } from '../completion/complete.ts'
 import { COMPLETION_SCRIPTS } from '../completion/scripts.ts'
 import type { Io } from '../io.ts'
 
@@ -60,7 +60,7 @@ const SECOND_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>
  * schemas ensure that names contain no shell metacharacters.
  */
 const nameSource =
-  (io: Io): NameSource =>
+  (io: Io): ResourceNameLookup =>
   async (command, position, before) => {
     const kind = position === 0 ? FIRST_ARGUMENT_KINDS[command] : SECOND_ARGUMENT_KINDS[before[0] ?? '']
     if (kind === undefined) return []

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { type ComponentLogs, createMessage } from '@drover/protocol'
-import { createFakeIo, inSequence, NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { createFakeIo, responsesInSequence, FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { CliError } from '../cli-error.ts'
 import { runCli } from '../program.ts'
 
 const line = (ago: number, host = 'one', text = `at ${String(ago)}`) => ({
-  at: NOW - ago * 1000,
+  at: FAKE_CLOCK_START - ago * 1000,
   host,
   text,
   sure: true,
@@ -29,7 +29,7 @@ const unreachableHost = { host: 'two', said: createMessage('log.silent') }
 describe('logs --component', () => {
   it('`drover logs --component` prints the lines of all hosts in time order and marks gaps', async () => {
     const gap = {
-      at: NOW - 7000,
+      at: FAKE_CLOCK_START - 7000,
       host: 'server-2',
       said: createMessage('log.begins.boot', { host: 'server-2' }),
     }
@@ -70,16 +70,21 @@ describe('logs --component', () => {
     ['an old coordinator', [unknown, unknown, SAMPLE_CLUSTER], [1, 'too old']],
     ['no lines', [logsResponse([])], [0, 'no lines from etcd']],
     ['no host', [logsResponse([], { missing: [unreachableHost] })], [1, 'no host has sent']],
-  ])('`drover logs --component` explains why there is no output (case: %s)', async (_what, [cluster, host, existing], [exitCode, words]) => {
-    const answers = {
-      [`${PATH}?lines=200`]: cluster,
-      'GET /api/v1/hosts/home/logs/etcd?lines=200': host,
-      'GET /api/v1/clusters/home': existing,
-      'GET /api/v1/hosts/home': unknown,
-    }
-    const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], { answers })
-    expect([code, message.err]).toEqual([exitCode, expect.stringContaining(String(words))])
-  })
+  ])(
+    '`drover logs --component` explains why there is no output (case: %s)',
+    async (_what, [cluster, host, existing], [exitCode, words]) => {
+      const answers = {
+        [`${PATH}?lines=200`]: cluster,
+        'GET /api/v1/hosts/home/logs/etcd?lines=200': host,
+        'GET /api/v1/clusters/home': existing,
+        'GET /api/v1/hosts/home': unknown,
+      }
+      const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], {
+        answers,
+      })
+      expect([code, message.err]).toEqual([exitCode, expect.stringContaining(String(words))])
+    },
+  )
 
   it.each([
     [['--since', '1h']],
@@ -112,7 +117,7 @@ describe('logs --follow', () => {
       {
         [`${PATH}?since=10&lines=9999`]: logsResponse([line(5), line(4)]),
         [`${PATH}?lines=1`]: logsResponse([line(4)]),
-        [`${PATH}?since=12&lines=9999`]: inSequence(
+        [`${PATH}?since=12&lines=9999`]: responsesInSequence(
           logsResponse([line(5), line(4), ...twice]),
           logsResponse([line(4), ...twice, line(3)]),
           logsResponse([...twice, line(3), line(2)]),
@@ -129,7 +134,7 @@ describe('logs --follow', () => {
     const message = await follow({
       [`${PATH}?since=10&lines=9999`]: logsResponse([]),
       [`${PATH}?lines=200`]: logsResponse([]),
-      [`${PATH}?since=12&lines=9999`]: inSequence(
+      [`${PATH}?since=12&lines=9999`]: responsesInSequence(
         logsResponse([line(9)], { missing: [unreachableHost] }),
         logsResponse([line(9), line(8)], { missing: [unreachableHost] }),
         logsResponse([line(9), line(8), line(1, 'two')]),
@@ -147,7 +152,7 @@ describe('logs --follow', () => {
       {
         [`${PATH}?since=10&lines=9999`]: logsResponse([]),
         [`${PATH}?lines=200`]: logsResponse([]),
-        [`${PATH}?since=12&lines=9999`]: inSequence(unreachable, END),
+        [`${PATH}?since=12&lines=9999`]: responsesInSequence(unreachable, END),
         [`${PATH}?since=14&lines=9999`]: unreachable,
         [`${PATH}?since=16&lines=9999`]: logsResponse([line(1)]),
       },

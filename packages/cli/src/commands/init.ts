@@ -7,7 +7,7 @@ import { createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { parsePastedJson } from '../client/parse-pasted-json.ts'
-import { fetchCurrentAccess, formatWhoAmI } from '../queries/current-token.ts'
+import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { type Profile, profilePath, writeProfile } from '../client/profile.ts'
 
 const COORDINATOR_BINARY = '/usr/local/bin/drover-coordinator'
@@ -111,7 +111,7 @@ const PASTE_PROMPT = 'To log in as someone else, paste the line that you were gi
 /** Prints the identity of the existing profile. Returns false if that profile doesn't work. */
 const printWhoAmI = async (io: Io): Promise<boolean> => {
   try {
-    const access = await fetchCurrentAccess(io.client())
+    const access = await fetchCurrentTokenInfo(io.client())
     io.out(
       `${access === null ? 'You are logged in' : formatWhoAmI(access, io.now())} at ${io.profile().url}.\n`,
     )
@@ -132,7 +132,7 @@ const saveProfile = async (io: Io, credentials: z.infer<typeof CredentialsSchema
     token: credentials.token,
   }
   const profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
-  const access = await fetchCurrentAccess(createClient(profile, io))
+  const access = await fetchCurrentTokenInfo(createClient(profile, io))
   writeProfile(profile)
   io.out(
     `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n${nextStepHint(access)}\n`,

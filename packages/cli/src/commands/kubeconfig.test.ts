@@ -1,5 +1,5 @@
 import {
-  responseSealContextOf,
+  userSecretSealContext,
   type ClusterResponse,
   type ClusterName,
   type RequestId,
@@ -40,7 +40,7 @@ const fakeCoordinator = (cluster: ClusterResponse, text: string | null): FakeIo 
     return toBase64Url(
       await sealSecret(
         new TextEncoder().encode(text),
-        responseSealContextOf('home' as ClusterName, REQUEST as RequestId),
+        userSecretSealContext('home' as ClusterName, REQUEST as RequestId),
         key,
       ),
     )

@@ -1,6 +1,12 @@
-import { responseSealContextOf, type ClusterName, type RequestId } from '@drover/protocol'
+import { userSecretSealContext, type ClusterName, type RequestId } from '@drover/protocol'
 import { isApiEndpoint } from '@drover/protocol/summary'
-import { fromBase64Url, fromUtf8, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import {
+  fromBase64Url,
+  fromUtf8,
+  generateEncryptionKeyPair,
+  openSealed,
+  toBase64Url,
+} from '@drover/protocol/node'
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -68,7 +74,7 @@ export const kubeconfig: CliCommand = (program, io) => {
     )
     .action(async (name: string, options: Options) => {
       const client = io.client()
-      const pair = generateSealPair()
+      const pair = generateEncryptionKeyPair()
       const created = await client.call('cluster.kubeconfig', {
         params: { name },
         body: { sealTo: toBase64Url(pair.publicKey), ...options },
@@ -115,7 +121,7 @@ const decryptKubeconfig = async (
   const opened =
     sealed === null
       ? null
-      : await openSealed(sealed, responseSealContextOf(cluster, options.id), options.secret)
+      : await openSealed(sealed, userSecretSealContext(cluster, options.id), options.secret)
   const text = opened?.ok === true ? fromUtf8(opened.secret) : null
   if (text === null)
     throw new CliError(1, "the kubeconfig can't be decrypted with the key that this request used", {

@@ -28,17 +28,20 @@ describe('logs', () => {
       new CliError(1, 'there is no cluster called home (resource.unknown)', { code: 'resource.unknown' }),
       'no host called home',
     ],
-  ])("`drover logs NAME` explains the error when NAME isn't a host and refers to %s", async (_what, cluster, next) => {
-    const { code, said: message } = await runCliCommand(['logs', 'home'], {
-      answers: {
-        'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(
-          1,
-          'there is no host called home (resource.unknown)',
-          { code: 'resource.unknown' },
-        ),
-        'GET /api/v1/clusters/home': cluster,
-      },
-    })
-    expect([code, message.err]).toEqual([1, expect.stringContaining(next)])
-  })
+  ])(
+    "`drover logs NAME` explains the error when NAME isn't a host and refers to %s",
+    async (_what, cluster, next) => {
+      const { code, said: message } = await runCliCommand(['logs', 'home'], {
+        answers: {
+          'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(
+            1,
+            'there is no host called home (resource.unknown)',
+            { code: 'resource.unknown' },
+          ),
+          'GET /api/v1/clusters/home': cluster,
+        },
+      })
+      expect([code, message.err]).toEqual([1, expect.stringContaining(next)])
+    },
+  )
 })

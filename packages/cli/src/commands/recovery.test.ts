@@ -1,9 +1,9 @@
-import type { Recovery } from '@drover/protocol'
+import type { CoordinatorRecovery } from '@drover/protocol'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const [READ, CONFIRM] = ['GET /api/v1/recovery', 'POST /api/v1/recovery/confirmation']
-const UNCONFIRMED: Recovery = {
+const UNCONFIRMED: CoordinatorRecovery = {
   held: true,
   since: 0,
   detectedBy: null,
@@ -15,7 +15,7 @@ const UNCONFIRMED: Recovery = {
   needsPromotion: false,
   digest: 'a'.repeat(64),
 }
-const CONFIRMED: Recovery = {
+const CONFIRMED: CoordinatorRecovery = {
   ...UNCONFIRMED,
   held: false,
   confirmed: { by: 'anna', at: 1 },

@@ -1,5 +1,5 @@
 import { Argument } from 'commander'
-import type { Recovery } from '@drover/protocol'
+import type { CoordinatorRecovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -9,7 +9,11 @@ import { outputOption } from '../input/arguments.ts'
 
 type Options = { readonly yes?: boolean; readonly output: string }
 
-const confirm = async (io: Io, report: Recovery, { yes, output }: Options): Promise<Recovery> => {
+const confirm = async (
+  io: Io,
+  report: CoordinatorRecovery,
+  { yes, output }: Options,
+): Promise<CoordinatorRecovery> => {
   // With -o json, standard output must contain only the result document.
   const print = output === 'json' ? io.err : io.out
   print(`${renderRecoveryReport(report)}\n`)

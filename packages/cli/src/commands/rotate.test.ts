@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { OWN_ACCESS } from '@drover/test/kit/cli/fake-io.ts'
+import { FAKE_ADMIN_TOKEN } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { CliError } from '../cli-error.ts'
@@ -22,13 +22,13 @@ const LOGIN = {
   key: 'k',
   fingerprint: 'f',
   token: 'drvp1_new',
-  access: OWN_ACCESS,
+  access: FAKE_ADMIN_TOKEN,
 }
 const [ROTATE, REVOKE] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
 const written = (): unknown => JSON.parse(readFileSync(join(fixture.folder, 'profile.json'), 'utf8'))
 
 it('`drover rotate token` saves the new token before revoking the old one', async () => {
-  const answers = { [ROTATE]: LOGIN, [REVOKE]: OWN_ACCESS }
+  const answers = { [ROTATE]: LOGIN, [REVOKE]: FAKE_ADMIN_TOKEN }
   const { code, said: message, sent } = await runCliCommand(['rotate', 'token'], { answers })
   expect([code, sent]).toEqual([0, [ROTATE, REVOKE]])
   expect(message.out).toContain('role admin, for the next 365 d')

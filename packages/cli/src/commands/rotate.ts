@@ -1,11 +1,11 @@
 import { Argument } from 'commander'
-import { type Rotation, ROTATIONS } from '@drover/protocol'
+import { type Rotation, ROTATABLE_CREDENTIALS } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { profilePath, writeProfile } from '../client/profile.ts'
-import { formatAccess } from '../queries/current-token.ts'
+import { formatTokenPermissions } from '../queries/current-token.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
 
@@ -15,7 +15,10 @@ export const rotate: CliCommand = (program, io) => {
     .command('rotate')
     .description("rotate a cluster's certificates, CAs, tokens or encryption keys, or your own API token")
     .addArgument(
-      new Argument('<what>', 'what to rotate; token is your own API token').choices(['token', ...ROTATIONS]),
+      new Argument('<what>', 'what to rotate; token is your own API token').choices([
+        'token',
+        ...ROTATABLE_CREDENTIALS,
+      ]),
     )
     .argument('[cluster]', 'name of the cluster; not for token', nameArgument)
     .option(...STEPS_OPTION)
@@ -41,7 +44,7 @@ const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void
   writeProfile({ ...io.profile(), token })
   await oldClient.call('access.end')
   io.out(
-    `Your profile in ${profilePath()} has a new token (${formatAccess(access, io.now())}); the old one no longer works.\n`,
+    `Your profile in ${profilePath()} has a new token (${formatTokenPermissions(access, io.now())}); the old one no longer works.\n`,
   )
 }
 

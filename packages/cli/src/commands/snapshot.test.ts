@@ -6,8 +6,8 @@ import {
   createFakeIo,
   type FakeIo,
   type FakeIoOptions,
-  inSequence,
-  NOW,
+  responsesInSequence,
+  FAKE_CLOCK_START,
 } from '@drover/test/kit/cli/fake-io.ts'
 import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
@@ -28,7 +28,7 @@ const SNAPSHOT = {
   cluster: 'home',
   incarnation: 1,
   datastore: 'sqlite',
-  at: NOW - 3_600_000,
+  at: FAKE_CLOCK_START - 3_600_000,
   bytes: 5_120_000,
   sha256: 'c'.repeat(64),
   grade: 'consistent',
@@ -37,7 +37,7 @@ const SNAPSHOT = {
   token: '0123456789ab',
   opens: true,
   host: 'node-1',
-  copied: NOW,
+  copied: FAKE_CLOCK_START,
 }
 const snapshotRequest = (state: string, message: string | null = null): unknown => ({
   id: REQUEST,
@@ -45,7 +45,7 @@ const snapshotRequest = (state: string, message: string | null = null): unknown 
   cluster: 'home',
   state,
   askedBy: 'admin',
-  askedAt: NOW,
+  askedAt: FAKE_CLOCK_START,
   message,
   answer: null,
 })
@@ -55,8 +55,11 @@ describe('snapshot now', () => {
   it('`drover snapshot now` waits for the snapshot and prints its size and object count', async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
-      [`GET /api/v1/requests/${REQUEST}`]: inSequence(snapshotRequest('open'), snapshotRequest('done')),
-      'GET /api/v1/snapshots': inSequence([], [SNAPSHOT]),
+      [`GET /api/v1/requests/${REQUEST}`]: responsesInSequence(
+        snapshotRequest('open'),
+        snapshotRequest('done'),
+      ),
+      'GET /api/v1/snapshots': responsesInSequence([], [SNAPSHOT]),
     }
     const { code, said: message } = await run(['snapshot', 'now', 'home'], { answers })
     expect([code, message.out]).toEqual([

@@ -4,7 +4,7 @@ import { nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
-import { summaryOf, fetchOverview } from '../queries/overview.ts'
+import { healthSummaryOf, fetchOverview } from '../queries/overview.ts'
 import { fetchClusterRun } from '../queries/run.ts'
 import { alignColumns } from '../render/text/columns.ts'
 import { findingRows } from '../render/runs/findings.ts'
@@ -35,7 +35,7 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
   return [
     ...(overview === null
       ? []
-      : [`${wrapLines([sanitizeLine(summaryOf(overview, name).sentence)], io.columns).join('\n')}\n`]),
+      : [`${wrapLines([sanitizeLine(healthSummaryOf(overview, name).sentence)], io.columns).join('\n')}\n`]),
     ...statuses.map(({ cluster, run }) =>
       renderClusterStatus(cluster, run, { now: io.now(), columns: io.columns }),
     ),
@@ -47,7 +47,7 @@ const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promi
   const [clusters, overview] = [await fetchClusters(io, name), await fetchOverview(io)]
   return clusters.map((cluster) => ({
     ...cluster,
-    ...(overview && { answer: summaryOf(overview, cluster.name) }),
+    ...(overview && { answer: healthSummaryOf(overview, cluster.name) }),
   }))
 }
 

@@ -1,17 +1,17 @@
-import { inSequence, NOW, OWN_ACCESS } from '@drover/test/kit/cli/fake-io.ts'
+import { responsesInSequence, FAKE_CLOCK_START, FAKE_ADMIN_TOKEN } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 const DAY = 86_400_000
-const ANNA = { ...OWN_ACCESS, id: 'b'.repeat(10), name: 'anna', role: 'viewer', createdBy: 'admin' }
+const ANNA = { ...FAKE_ADMIN_TOKEN, id: 'b'.repeat(10), name: 'anna', role: 'viewer', createdBy: 'admin' }
 const LOGIN = {
   url: 'https://10.0.0.1:8443',
   pin: `sha256//${'A'.repeat(43)}=`,
   key: 'drvk1_a',
   fingerprint: 'SHA256:abc',
   token: 'drvp1_a',
-  access: { ...ANNA, cluster: 'home', expiresAt: NOW + 30 * DAY },
+  access: { ...ANNA, cluster: 'home', expiresAt: FAKE_CLOCK_START + 30 * DAY },
 }
 const answers = { 'POST /api/v1/access': LOGIN }
 
@@ -53,7 +53,9 @@ describe('drover token create', () => {
 
 describe('token identity', () => {
   it("drover token show prints the token's owner and creates nothing", async () => {
-    const options = { answers: { 'GET /api/v1/access/own': { ...ANNA, expiresAt: NOW + 10 * DAY } } }
+    const options = {
+      answers: { 'GET /api/v1/access/own': { ...ANNA, expiresAt: FAKE_CLOCK_START + 10 * DAY } },
+    }
     expect((await runCliCommand(['token', 'show'], options)).said.out).toBe(
       'You are anna (role viewer, for the next 10 d).\n',
     )
@@ -67,7 +69,7 @@ describe('token identity', () => {
 
   it("drover get tokens lists each token's owner", async () => {
     const token = { id: ANNA.id, kind: 'api', role: 'viewer', usesLeft: null, labels: {}, createdBy: 'anna' }
-    const times = { createdAt: NOW, expiresAt: NOW + DAY, revokedAt: null }
+    const times = { createdAt: FAKE_CLOCK_START, expiresAt: FAKE_CLOCK_START + DAY, revokedAt: null }
     const lists = {
       'GET /api/v1/tokens': [{ ...token, ...times }],
       'GET /api/v1/access': [{ ...ANNA, cluster: 'home' }],
@@ -90,24 +92,30 @@ describe('token identity', () => {
 
 describe('drover status', () => {
   const options = (expiresAt: number, more = {}): object => ({
-    answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': { ...OWN_ACCESS, expiresAt, ...more } },
+    answers: {
+      'GET /api/v1/clusters': [],
+      'GET /api/v1/access/own': { ...FAKE_ADMIN_TOKEN, expiresAt, ...more },
+    },
   })
   it('`drover status` warns and says how to get a new token when the token expires within a week', async () => {
-    expect((await runCliCommand(['status'], options(NOW + 8 * DAY))).said.err).toBe('')
-    const { said: message } = await runCliCommand(['status', '-o', 'json'], options(NOW + 3 * DAY))
+    expect((await runCliCommand(['status'], options(FAKE_CLOCK_START + 8 * DAY))).said.err).toBe('')
+    const { said: message } = await runCliCommand(
+      ['status', '-o', 'json'],
+      options(FAKE_CLOCK_START + 3 * DAY),
+    )
     expect([JSON.parse(message.out), message.err]).toEqual([
       [],
       'Your token expires in 3 d. For a new one: ssh root@10.0.0.1 drover-coordinator recover --owner admin | drover login\n',
     ])
     const viewer = await runCliCommand(
       ['status'],
-      options(NOW + DAY, { role: 'viewer', name: 'anna', cluster: 'home' }),
+      options(FAKE_CLOCK_START + DAY, { role: 'viewer', name: 'anna', cluster: 'home' }),
     )
     expect(viewer.said.err).toContain('drover token create --name anna --role viewer --cluster home')
   })
 
   it('`drover status` prints no token expiry warning when the coordinator is too old to report it', async () => {
-    const old = inSequence(
+    const old = responsesInSequence(
       new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' }),
     )
     const { code, said: message } = await runCliCommand(['status'], {

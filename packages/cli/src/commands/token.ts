@@ -9,7 +9,7 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { formatAccess, fetchCurrentAccess, formatWhoAmI } from '../queries/current-token.ts'
+import { formatTokenPermissions, fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { nameArgument, parseDurationMinutes, outputOption } from '../input/arguments.ts'
 
@@ -44,7 +44,7 @@ export const token: CliCommand = (program, io) => {
 const printOwnToken = async (io: Io, requested: TokenOptions, output: Options['output']): Promise<void> => {
   const [flag] = Object.keys(requested)
   if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
-  const access = await fetchCurrentAccess(io.client())
+  const access = await fetchCurrentTokenInfo(io.client())
   if (access === null)
     throw new CliError(1, "the coordinator is too old to report a token's owner: upgrade it")
   io.out(output === 'json' ? jsonText(access) : `${formatWhoAmI(access, io.now())}.\n`)
@@ -56,7 +56,7 @@ const createToken = async (io: Io, requested: TokenOptions, output: Options['out
   const { id, name } = login.access
   io.out(`${loginLine(login)}\n`)
   io.err(
-    `\nRun this line on the machine of ${name}: it logs in with ${formatAccess(login.access, io.now())}.\nThe token in it isn't shown again. To revoke it: drover remove token ${id}\n`,
+    `\nRun this line on the machine of ${name}: it logs in with ${formatTokenPermissions(login.access, io.now())}.\nThe token in it isn't shown again. To revoke it: drover remove token ${id}\n`,
   )
 }
 

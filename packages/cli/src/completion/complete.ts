@@ -7,7 +7,7 @@ export type CompletionCandidate = { readonly word: string; readonly description:
  * Looks up resource names for a positional argument, given the command, the position and the preceding
  * arguments.
  */
-export type NameSource = (
+export type ResourceNameLookup = (
   command: string,
   position: number,
   before: readonly string[],
@@ -20,7 +20,7 @@ export type NameSource = (
 export const completeCommandLine = async (
   program: Command,
   words: readonly string[],
-  names: NameSource,
+  names: ResourceNameLookup,
 ): Promise<readonly CompletionCandidate[]> => {
   const typed = joinEquals(words)
   const [first = '', ...rest] = typed
@@ -41,7 +41,7 @@ const joinEquals = (words: readonly string[]): readonly string[] =>
 const completeInCommand = async (
   command: Command,
   words: readonly string[],
-  names: NameSource,
+  names: ResourceNameLookup,
 ): Promise<readonly CompletionCandidate[]> => {
   const last = words.at(-1) ?? ''
   const before = words.slice(0, -1)

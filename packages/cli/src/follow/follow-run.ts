@@ -5,15 +5,15 @@ import {
   formatMessage,
   type RunResponse,
 } from '@drover/protocol'
-import { informativeWaits } from '@drover/protocol/summary'
+import { withoutRunningStepWaits } from '@drover/protocol/summary'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
-import { createProber } from './prober.ts'
+import { createPortProber } from './prober.ts'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/run.ts'
-import { continueCommand, renderRun, isRunActive, runStateLabel } from '../render/runs/run.ts'
-import { mergeTexts, withoutNumbers } from '../render/text/merge-texts.ts'
+import { continueRunCommand, renderRun, isRunActive, runStateLabel } from '../render/runs/run.ts'
+import { mergeNumbersIntoRanges, withoutNumbers } from '../render/text/merge-texts.ts'
 import { waitLines } from '../render/runs/waits.ts'
 
 const POLL_INTERVAL_MS = 1000
@@ -25,7 +25,7 @@ const MAX_OUTAGE_MS = 120_000
  */
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
   const screen = io.isTerminal ? createLiveDisplay(io, plan) : createLineDisplay(io)
-  const runProbes = createProber(io)
+  const runProbes = createPortProber(io)
   let lastResponseAt = io.now()
   for (;;) {
     const run = await fetchRun(io.client(), id).catch((error: unknown) => {
@@ -60,7 +60,7 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
     exitCode,
     `run ${run.id} ${run.state === 'asking' ? 'needs attention' : `is ${run.state}`}${reason}`,
     {
-      remedy: `See why with drover status ${run.cluster}, then continue with ${continueCommand(run)}${run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`}`,
+      remedy: `See why with drover status ${run.cluster}, then continue with ${continueRunCommand(run)}${run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`}`,
     },
   )
 }
@@ -80,7 +80,7 @@ const changeLines = (changed: readonly OrderResponse[]): readonly string[] => {
   return [...groups.values()].flatMap(([first, ...rest]) => {
     if (first === undefined) return []
     const hosts = [first, ...rest].map(({ host }) => host).toSorted(compareNames)
-    const progress = mergeTexts([progressOf(first), ...rest.map(progressOf)])
+    const progress = mergeNumbersIntoRanges([progressOf(first), ...rest.map(progressOf)])
     return [sanitizeLine(`${hosts.join(', ')}  ${formatMessage(first.does)}  ${progress}`)]
   })
 }
@@ -99,7 +99,7 @@ const createLineDisplay = (io: Io): RunDisplay => {
     const lines = [
       ...changeLines(run.orders.filter(({ id }) => isNew(id))),
       ...waitLines(
-        informativeWaits(run.waits).filter(({ key }) => isNew(key)),
+        withoutRunningStepWaits(run.waits).filter(({ key }) => isNew(key)),
         { now: io.now(), listsAllHosts: true },
       ),
       ...(isNew('run') ? [`run ${run.id} ${runStateLabel(run)}`] : []),

@@ -1,8 +1,8 @@
-import { createFakeIo, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import { createFakeIo, responsesInSequence } from '@drover/test/kit/cli/fake-io.ts'
 import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import type { RunResponse } from '@drover/protocol'
 import { expect, test } from 'vitest'
-import { createProber } from './prober.ts'
+import { createPortProber } from './prober.ts'
 import { followRun } from './follow-run.ts'
 
 const HOST = 'h-aaaaaaaaaaaaaaaa' as RunResponse['dials'][number]['host']
@@ -18,7 +18,7 @@ test('the CLI performs each port probe that the coordinator requests once, and r
     dial: async ({ port }) =>
       port === 22 ? { outcome: 'open', connectUs: 9 } : { outcome: 'timeout', connectUs: null },
   })
-  const runProbes = createProber(io)
+  const runProbes = createPortProber(io)
   await runProbes(runWithProbes)
   await runProbes(runWithProbes)
   expect(io.sent).toEqual([REPORT_ROUTE])
@@ -38,7 +38,7 @@ test('the CLI performs each port probe that the coordinator requests once, and r
 test('followRun keeps showing progress when reporting port probe results fails', async () => {
   const read = `GET /api/v1/runs/${SAMPLE_RUN.id}`
   const io = createFakeIo({
-    answers: { [REPORT_ROUTE]: new Error('away'), [read]: inSequence(runWithProbes, FINISHED_RUN) },
+    answers: { [REPORT_ROUTE]: new Error('away'), [read]: responsesInSequence(runWithProbes, FINISHED_RUN) },
   })
   expect(await followRun(io, SAMPLE_RUN.id, SAMPLE_PLAN)).toMatchObject({ state: 'done' })
   expect(io.sent).toEqual([read, REPORT_ROUTE, read])

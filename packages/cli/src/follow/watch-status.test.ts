@@ -1,9 +1,9 @@
 import type { ClusterResponse, RunResponse } from '@drover/protocol'
-import { createFakeIo, type FakeIoOptions, inSequence } from '@drover/test/kit/cli/fake-io.ts'
+import { createFakeIo, type FakeIoOptions, responsesInSequence } from '@drover/test/kit/cli/fake-io.ts'
 import {
   SAMPLE_CLUSTER,
   FINISHED_RUN,
-  SAMPLE_ETCD,
+  SAMPLE_ETCD_STATUS,
   SAMPLE_IDS,
   SAMPLE_RUN,
 } from '@drover/test/kit/cli/fixtures.ts'
@@ -16,15 +16,15 @@ const [member] = SAMPLE_CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
 const TWO: ClusterResponse = {
   ...SAMPLE_CLUSTER,
-  etcd: SAMPLE_ETCD,
+  etcd: SAMPLE_ETCD_STATUS,
   members: [member, { ...member, host: 'node-2', ip: '10.0.0.12', node: 'notReady' }],
 }
 const END = new Error('the end of this test')
 const unreachable = new CliError(1, "can't reach the coordinator")
 const answers = (clusters: readonly unknown[], runs: readonly unknown[]): FakeIoOptions => ({
   answers: {
-    'GET /api/v1/clusters/home': inSequence(...clusters, END),
-    [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: inSequence(...runs),
+    'GET /api/v1/clusters/home': responsesInSequence(...clusters, END),
+    [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: responsesInSequence(...runs),
   },
 })
 

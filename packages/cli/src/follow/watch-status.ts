@@ -11,7 +11,7 @@ import {
   type ClusterStatus,
   NO_CLUSTERS_TEXT,
 } from '../render/resources/live-status.ts'
-import { summaryOf, subscribeToOverview } from '../queries/overview.ts'
+import { healthSummaryOf, subscribeToOverview } from '../queries/overview.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 
 const POLL_INTERVAL_MS = 1000
@@ -167,7 +167,10 @@ export const watchStatus = async (
   let subscription = await subscribeToOverview(io)
   const redraw = (): void => {
     const seen = subscription.now()
-    display.update(read.statuses, seen && summaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence)
+    display.update(
+      read.statuses,
+      seen && healthSummaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence,
+    )
   }
   const refresh = async (): Promise<void> => {
     if (

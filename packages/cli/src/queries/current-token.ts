@@ -9,11 +9,11 @@ const WEEK_MS = 604_800_000
  * Fetches the permissions of the profile's token. Returns null if the coordinator is too old to have that
  * route.
  */
-export const fetchCurrentAccess = (client: ReturnType<Io['client']>): Promise<ApiTokenResponse | null> =>
+export const fetchCurrentTokenInfo = (client: ReturnType<Io['client']>): Promise<ApiTokenResponse | null> =>
   client.call('access.own').catch(nullIfNotFound)
 
 /** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
-export const formatAccess = ({ role, cluster, expiresAt }: ApiTokenResponse, now: number): string =>
+export const formatTokenPermissions = ({ role, cluster, expiresAt }: ApiTokenResponse, now: number): string =>
   [
     `role ${role}`,
     ...(cluster === null ? [] : [`only for cluster ${cluster}`]),
@@ -22,14 +22,14 @@ export const formatAccess = ({ role, cluster, expiresAt }: ApiTokenResponse, now
 
 /** Formats a token's owner and permissions. */
 export const formatWhoAmI = (access: ApiTokenResponse, now: number): string =>
-  `You are ${access.name} (${formatAccess(access, now)})`
+  `You are ${access.name} (${formatTokenPermissions(access, now)})`
 
 /**
  * Prints a one-line warning with renewal instructions if the profile's token expires within a week. Prints
  * nothing if the token's id was already reported.
  */
 export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unknown[] = []): Promise<void> => {
-  const access = await fetchCurrentAccess(io.client()).catch(nullOnCliError)
+  const access = await fetchCurrentTokenInfo(io.client()).catch(nullOnCliError)
   if (access === null || access.expiresAt - io.now() > WEEK_MS || reportedIds.includes(access.id)) return
   io.err(
     `Your token expires in ${formatDuration(access.expiresAt - io.now())}. ${renewalHint(access, io.profile().url)}\n`,

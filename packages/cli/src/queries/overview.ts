@@ -14,7 +14,7 @@ export const fetchOverview = (io: Io): Promise<Overview | null> =>
   io.client().call('live.read').catch(nullOnCliError)
 
 /** Returns the health summary of one cluster, or of all, as of `ageMs` after the overview was built. */
-export const summaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>
+export const healthSummaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>
   buildSummaries(live, { cluster, clock: utcTimeFormatter(live.at), remedy: remedyFor }, live.at + ageMs)[0]
 
 /**

@@ -3,14 +3,14 @@ import { expect, it } from 'vitest'
 import { createConverterCompiler } from './converter.ts'
 import { LEVEL_1 } from './level-1.ts'
 import { LEVEL_2 } from './level-2.ts'
-import type { Shape } from './shape.ts'
+import type { ResponseShape } from './shape.ts'
 import { withMessageTexts } from './message-texts.ts'
 
-const STATE: Shape = { kind: 'enum', values: ['done', 'failed'] }
-const NAME: Shape = { kind: 'text', pattern: '^[a-z]+$' }
-const object = (more: object = {}): Shape => ({ kind: 'object', fields: { a: NAME }, ...more })
+const STATE: ResponseShape = { kind: 'enum', values: ['done', 'failed'] }
+const NAME: ResponseShape = { kind: 'text', pattern: '^[a-z]+$' }
+const object = (more: object = {}): ResponseShape => ({ kind: 'object', fields: { a: NAME }, ...more })
 
-it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
+it.each<[what: string, shape: ResponseShape, value: unknown, converted: unknown]>([
   ['drops an unknown field', object(), { a: 'x', b: 1 }, { a: 'x' }],
   ['maps a new state', STATE, 'abandoned', 'failed'],
   [
@@ -54,16 +54,19 @@ it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
 const FINDING = createMessage('finding.agent-too-old', { host: 'one', what: 'it' })
 const TEXT = 'the Drover agent on one is too old for it'
 
-it.each([LEVEL_1, LEVEL_2])('a message with a code unknown to API level $level is sent under an old code, with its text and fix', (level) => {
-  const convert = createConverterCompiler(level)('message')
-  const older = convert(FINDING) as Message
-  expect(level.codes).toContain(older.code)
-  expect(older.args['code']).toBe(FINDING.code)
-  expect(formatMessage(older)).toContain(`${TEXT}; next: to update it, run drover join-command`)
-  expect(convert(createMessage('host.online', { host: 'one' }))).toEqual(
-    createMessage('host.online', { host: 'one' }),
-  )
-})
+it.each([LEVEL_1, LEVEL_2])(
+  'a message with a code unknown to API level $level is sent under an old code, with its text and fix',
+  (level) => {
+    const convert = createConverterCompiler(level)('message')
+    const older = convert(FINDING) as Message
+    expect(level.codes).toContain(older.code)
+    expect(older.args['code']).toBe(FINDING.code)
+    expect(formatMessage(older)).toContain(`${TEXT}; next: to update it, run drover join-command`)
+    expect(convert(createMessage('host.online', { host: 'one' }))).toEqual(
+      createMessage('host.online', { host: 'one' }),
+    )
+  },
+)
 
 it('an informational message converted for an older client gets no "next:" advice appended', () => {
   const note = createMessage('finding.restore-stale-nodes')

@@ -1,6 +1,6 @@
 import { once, type Message } from '@drover/protocol'
-import { asOldMessage, nearestOlderValue } from './nearest.ts'
-import type { ClosedLevel, ObjectShape, Shape } from './shape.ts'
+import { toMessageForOldClient, nearestOlderValue } from './nearest.ts'
+import type { FrozenApiLevel, ObjectShape, ResponseShape } from './shape.ts'
 
 /** Converts a value of the current API to what a client of an older level accepts. */
 export type LevelConverter = (value: unknown) => unknown
@@ -12,8 +12,8 @@ export type LevelConverter = (value: unknown) => unknown
 const UNCONVERTIBLE = Symbol('misfit')
 
 type Fields = Readonly<Record<string, unknown>>
-type Compile = (shape: Shape) => LevelConverter
-type ShapeOf<K> = Extract<Shape, { readonly kind: K }>
+type Compile = (shape: ResponseShape) => LevelConverter
+type ShapeOf<K> = Extract<ResponseShape, { readonly kind: K }>
 
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -23,12 +23,12 @@ const primitiveConverter =
   (value) =>
     typeof value === type ? value : UNCONVERTIBLE
 
-const messageConverter = ({ codes, level }: ClosedLevel): LevelConverter => {
+const messageConverter = ({ codes, level }: FrozenApiLevel): LevelConverter => {
   const known = new Set<unknown>(codes)
   return (value) => {
     if (!isObject(value)) return UNCONVERTIBLE
     const { code, args } = value
-    return known.has(code) ? { code, args } : asOldMessage(value as Message, level)
+    return known.has(code) ? { code, args } : toMessageForOldClient(value as Message, level)
   }
 }
 
@@ -120,7 +120,7 @@ const objectConverter = (
 }
 
 const COMPOUND_CONVERTERS: {
-  readonly [K in Exclude<Extract<Shape, object>['kind'], 'ref'>]: (
+  readonly [K in Exclude<Extract<ResponseShape, object>['kind'], 'ref'>]: (
     shape: ShapeOf<K>,
     compile: Compile,
   ) => LevelConverter
@@ -137,8 +137,8 @@ const COMPOUND_CONVERTERS: {
  * Returns a function that builds a converter from a response shape of an older API level. If the whole
  * response can't be converted, the converter returns it unchanged.
  */
-export const createConverterCompiler = (level: ClosedLevel): Compile => {
-  const simple: Readonly<Record<Extract<Shape, string>, LevelConverter>> = {
+export const createConverterCompiler = (level: FrozenApiLevel): Compile => {
+  const simple: Readonly<Record<Extract<ResponseShape, string>, LevelConverter>> = {
     any: (value) => value,
     null: (value) => (value === null ? null : UNCONVERTIBLE),
     boolean: primitiveConverter('boolean'),

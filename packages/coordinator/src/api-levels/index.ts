@@ -4,11 +4,11 @@ import { memoizeByIdentity } from '../system/memoize.ts'
 import { type LevelConverter, createConverterCompiler } from './converter.ts'
 import { LEVEL_1 } from './level-1.ts'
 import { LEVEL_2 } from './level-2.ts'
-import { type ClosedLevel, routeKey, type Shape } from './shape.ts'
+import { type FrozenApiLevel, routeKey, type ResponseShape } from './shape.ts'
 import { withMessageTexts } from './message-texts.ts'
 
 /** The API levels whose clients reject unknown fields and values, oldest first. */
-export const CLOSED_LEVELS: readonly ClosedLevel[] = [LEVEL_1, LEVEL_2]
+export const FROZEN_API_LEVELS: readonly FrozenApiLevel[] = [LEVEL_1, LEVEL_2]
 
 /** Converts a route's responses for one API level. */
 export type ResponseFormat = {
@@ -27,7 +27,7 @@ const CURRENT_FORMAT: ResponseFormat = {
 
 const compilerOf = memoizeByIdentity(createConverterCompiler)
 
-const closedFormat = (level: ClosedLevel, shape: Shape): ResponseFormat => {
+const closedFormat = (level: FrozenApiLevel, shape: ResponseShape): ResponseFormat => {
   const compile = compilerOf(level)
   const item = typeof shape === 'object' && shape.kind === 'list' ? shape.of : 'any'
   return { isCurrent: false, convert: compile(shape), convertItem: compile(item) }
@@ -39,9 +39,9 @@ const closedFormat = (level: ClosedLevel, shape: Shape): ResponseFormat => {
  * gets the installation's older default.
  */
 const formatsOf = (
-  shapeIn: (level: ClosedLevel) => Shape | undefined,
+  shapeIn: (level: FrozenApiLevel) => ResponseShape | undefined,
 ): ((level: number) => ResponseFormat) => {
-  const closed = CLOSED_LEVELS.flatMap((level) => {
+  const closed = FROZEN_API_LEVELS.flatMap((level) => {
     const shape = shapeIn(level)
     return shape === undefined ? [] : { level: level.level, form: once(() => closedFormat(level, shape)) }
   })

@@ -1,9 +1,9 @@
 import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
-import { CLOSED_LEVELS } from './index.ts'
+import { FROZEN_API_LEVELS } from './index.ts'
 import { nearestOlderValue } from './nearest.ts'
-import { type ClosedLevel, type ObjectShape, routeKey, type Shape } from './shape.ts'
+import { type FrozenApiLevel, type ObjectShape, routeKey, type ResponseShape } from './shape.ts'
 
 // These tests compare the current response schemas with those of each older API level. They work on schemas,
 // so a new value is caught without an example response.
@@ -20,14 +20,14 @@ type Schema = {
   readonly additionalProperties?: Schema | boolean
   readonly $defs?: Readonly<Record<string, Schema>>
 }
-type Location = { readonly level: ClosedLevel; readonly root: Schema; readonly path: string }
+type Location = { readonly level: FrozenApiLevel; readonly root: Schema; readonly path: string }
 
 const currentVariants = (schema: Schema, root: Schema): readonly Schema[] =>
   schema.$ref === undefined
     ? ((schema.anyOf ?? schema.oneOf)?.flatMap((member) => currentVariants(member, root)) ?? [schema])
     : currentVariants(root.$defs?.[schema.$ref.replace('#/$defs/', '')] ?? {}, root)
 
-const oldVariants = (shape: Shape, level: ClosedLevel): readonly Shape[] => {
+const oldVariants = (shape: ResponseShape, level: FrozenApiLevel): readonly ResponseShape[] => {
   if (typeof shape === 'string') return [shape]
   if (shape.kind === 'ref') return oldVariants(level.schemas[shape.name] ?? 'any', level)
   return shape.kind === 'union' ? shape.of.flatMap((member) => oldVariants(member, level)) : [shape]
@@ -52,7 +52,7 @@ const inEnum = (
       (value) => `${path}: add "${value}" to NEAREST in nearest.ts, with one of ${[...accepted].join(', ')}`,
     )
 
-const inMember = (now: Schema, old: Shape, at: Location): string[] => {
+const inMember = (now: Schema, old: ResponseShape, at: Location): string[] => {
   if (typeof old === 'string') return []
   if (old.kind === 'object') return now.properties === undefined ? [] : inObject(now, old, at)
   if (old.kind !== 'list' && old.kind !== 'record') return []
@@ -64,7 +64,7 @@ const inMember = (now: Schema, old: Shape, at: Location): string[] => {
  * Lists the values that the current schema allows at a path but that can't be converted to the older API
  * level.
  */
-const findGaps = (schema: Schema, shape: Shape, at: Location): string[] => {
+const findGaps = (schema: Schema, shape: ResponseShape, at: Location): string[] => {
   const old = oldVariants(shape, at.level)
   const accepted = new Set(
     old.flatMap((one) => (typeof one === 'object' && one.kind === 'enum' ? one.values : [])),
@@ -79,12 +79,16 @@ const findGaps = (schema: Schema, shape: Shape, at: Location): string[] => {
   })
 }
 
-const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Location, 'root'>): string[] => {
+const gapsOf = (
+  answer: z.ZodType,
+  shape: ResponseShape,
+  { level, path }: Omit<Location, 'root'>,
+): string[] => {
   const root = z.toJSONSchema(answer, { unrepresentable: 'any' }) as Schema
   return findGaps(root, shape, { level, root, path })
 }
 
-describe.each(CLOSED_LEVELS)('API level $level', (level) => {
+describe.each(FROZEN_API_LEVELS)('API level $level', (level) => {
   it('every state, code and required field of every response can be converted to the older API level', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
       const route: Route = ROUTES[name]

@@ -43,7 +43,7 @@ export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>)
  * messages from their own table. That is `near.state` ("{state}"), or at level 1, which lacks it, the least
  * misleading template, "{kind} sent to {host}". Programs find the real code and plain text in the arguments.
  */
-export const asOldMessage = (message: Message, level: number): Message => {
+export const toMessageForOldClient = (message: Message, level: number): Message => {
   const next = remedyFor(message)
   const text =
     next === null || isInformational(message)

@@ -1,4 +1,4 @@
-import { accessHandlers } from './routes/access.ts'
+import { apiTokenHandlers } from './routes/access.ts'
 import { coordinatorHandlers } from './routes/coordinator.ts'
 import { artifactHandlers } from './routes/artifacts.ts'
 import { auditHandlers } from './routes/audit.ts'
@@ -27,7 +27,7 @@ export const HANDLERS: Handlers<string> = {
   ...planHandlers,
   ...runHandlers,
   ...tokenHandlers,
-  ...accessHandlers,
+  ...apiTokenHandlers,
   ...apiLevelHandlers,
   ...artifactHandlers,
   ...snapshotHandlers,

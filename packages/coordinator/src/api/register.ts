@@ -13,7 +13,7 @@ import type { Context } from '../context/context.ts'
 import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
 import { createQueryCheck, applyListLimit } from './middleware/query.ts'
-import { adaptRemedies } from './responses/remedy.ts'
+import { adaptRemediesToClient } from './responses/remedy.ts'
 import type { Api } from './types.ts'
 import { filterToClusterScope } from './middleware/cluster-scope.ts'
 
@@ -53,7 +53,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
       if (route.gives !== undefined) return reply
       if (route.response === PlanSchema) request.plan = result as PlanResponse
       const body =
-        route.isCompressed === true ? result : adaptRemedies(request, applyListLimit(request, result))
+        route.isCompressed === true ? result : adaptRemediesToClient(request, applyListLimit(request, result))
       return send(reply.status(status), body)
     },
   })

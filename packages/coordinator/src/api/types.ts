@@ -7,7 +7,7 @@ import type {
   ErrorCode,
   JsonRoute,
   PlanResponse,
-  RateClass,
+  RateLimitClass,
   Route,
   RouteResponse,
   ParsedRouteInput,
@@ -27,10 +27,8 @@ declare module 'fastify' {
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
     /** Set if the response is a plan, so that the audit log can name it. */
     plan: Pick<PlanResponse, 'id' | 'hash'> | null
-    /**
-     * The route-specific rate limit that the request was counted against, so that the count can be undone.
-     */
-    spent: { readonly rate: RateClass; readonly who: string } | null
+    /** The route-specific rate limit that the request was counted against, so that the count can be undone. */
+    spent: { readonly rate: RateLimitClass; readonly who: string } | null
   }
   interface FastifyContextConfig {
     /** The route's entry in the route table. Startup fails for a route without one. */

@@ -25,18 +25,19 @@ const isFolder = async (path: string): Promise<boolean> =>
   (await orIfMissing(stat(path), null))?.isDirectory() === true
 
 /** Returns the folder named after a cluster. Throws for an invalid name, which could escape the root. */
-export const folderByName = (root: string, cluster: string): string => join(root, NameSchema.parse(cluster))
+export const backupFolderByName = (root: string, cluster: string): string =>
+  join(root, NameSchema.parse(cluster))
 
 /** Returns the folder named after a cluster's UID. */
-export const folderByUid = (root: string, uid: string): string => {
+export const backupFolderByUid = (root: string, uid: string): string => {
   if (!UID.test(uid)) throw new Error(`${uid} isn't the UID of a cluster`)
   return join(root, uid)
 }
 
-const ownerFile = (root: string, cluster: string): string => `${folderByName(root, cluster)}.owner`
+const ownerFile = (root: string, cluster: string): string => `${backupFolderByName(root, cluster)}.owner`
 
 /** Returns the UID of the cluster that owns the folder with this name, or null if it is unclaimed. */
-export const readFolderOwner = async (root: string, cluster: string): Promise<string | null> => {
+export const readBackupFolderOwner = async (root: string, cluster: string): Promise<string | null> => {
   const uid = (await orIfMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
   return UID.exec(uid)?.[1] === cluster ? uid : null
 }
@@ -51,18 +52,20 @@ export const backupFolderOf = async (
   cluster: string,
   uid: string | undefined,
 ): Promise<string> => {
-  if (uid === undefined) return folderByName(root, cluster)
+  if (uid === undefined) return backupFolderByName(root, cluster)
   const isLater =
-    (await isFolder(folderByUid(root, uid))) || ((await readFolderOwner(root, cluster)) ?? uid) !== uid
-  return isLater ? folderByUid(root, uid) : folderByName(root, cluster)
+    (await isFolder(backupFolderByUid(root, uid))) ||
+    ((await readBackupFolderOwner(root, cluster)) ?? uid) !== uid
+  return isLater ? backupFolderByUid(root, uid) : backupFolderByName(root, cluster)
 }
 
 /**
  * Records a cluster as the owner of the backup folder `NAME`. Does nothing if that folder has an owner, or if
  * the cluster already has a folder named after its UID.
  */
-export const claimFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
-  if ((await readFolderOwner(root, cluster)) !== null || (await isFolder(folderByUid(root, uid)))) return
+export const claimBackupFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
+  if ((await readBackupFolderOwner(root, cluster)) !== null || (await isFolder(backupFolderByUid(root, uid))))
+    return
   const partial = join(root, `.${randomUUID()}`)
   await writeFile(partial, `${uid}\n`, { mode: 0o600, flush: true })
   await rename(partial, ownerFile(root, cluster))
@@ -73,7 +76,7 @@ const describeFolder = async (root: string, name: string): Promise<BackupFolder[
   const [path, later] = [join(root, name), UID.exec(name)?.[1]]
   if ((later === undefined && !NameSchema.safeParse(name).success) || !(await isFolder(path))) return []
   if (later !== undefined) return [{ path, cluster: later, uid: name }]
-  const uid = await readFolderOwner(root, name)
+  const uid = await readBackupFolderOwner(root, name)
   return [{ path, cluster: name, ...(uid === null ? {} : { uid }) }]
 }
 

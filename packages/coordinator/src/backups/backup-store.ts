@@ -2,7 +2,7 @@ import type { Snapshot, Time } from '@drover/protocol'
 import type { BackupFile } from '../store/backups.ts'
 
 /** A backup is `begun` while it is being uploaded and `whole` once it has been finalized. */
-export type BackupStage = 'begun' | 'whole'
+export type BackupUploadStage = 'begun' | 'whole'
 
 /** A snapshot and the UID of its cluster. Clusters that had the same name never share a backup. */
 export type BackupRef = Snapshot & { readonly uid?: string | undefined }
@@ -32,11 +32,11 @@ export type BackupStore = {
    */
   readonly append: (snapshot: BackupRef, from: number, body: AsyncIterable<Uint8Array>) => Promise<number>
   /** Throws if the backup doesn't exist. */
-  readonly read: (snapshot: BackupRef, stage: BackupStage) => Promise<EncryptedBackup>
+  readonly read: (snapshot: BackupRef, stage: BackupUploadStage) => Promise<EncryptedBackup>
   /** Durably turns the partial upload into the complete backup, replacing any earlier one with the same name. */
   readonly keep: (snapshot: BackupRef) => Promise<void>
   /** Removes a backup. Does nothing if it doesn't exist. */
-  readonly remove: (snapshot: BackupRef, stage: BackupStage) => Promise<void>
+  readonly remove: (snapshot: BackupRef, stage: BackupUploadStage) => Promise<void>
   /** Removes partial uploads that haven't grown for a week, and returns how many. */
   readonly removeStaleUploads: (now: Time) => Promise<number>
   /**

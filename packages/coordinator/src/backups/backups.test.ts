@@ -5,13 +5,13 @@ import { scheduledJobId } from '@drover/protocol'
 import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { sealBackup, snapshotOfBytes } from '@drover/test/kit/coordinator/backup-order.ts'
+import { encryptBackupFile, snapshotMetadataFor } from '@drover/test/kit/coordinator/backup-order.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import {
   disconnectHost,
   enrolHost,
   makeScriptedHost,
-  SNAPSHOT_BYTES,
+  FAKE_SNAPSHOT_CONTENT,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -182,19 +182,22 @@ describe('a damaged backup', () => {
     ['missing', (file) => rmSync(file), 0],
     ['truncated', (file) => truncateSync(file, 2000), 0],
     ['corrupted', flipBit, 24 * HOUR_MS],
-  ])('verification detects a backup that is %s, and the server uploads it again', async (_what, damage, afterMs) => {
-    const at = await backUp('a')
-    const intact = readFileSync(fileOf('a'))
-    damage(fileOf('a'))
-    fixture.coordinator.clock.advance(afterMs)
-    await check()
-    expect(await live()).toMatchObject({ backupAt: null })
-    expect(await findings()).toContain('asks finding.backup-damaged')
-    await pass(3)
-    expect(readFileSync(fileOf('a')).equals(intact)).toBe(true)
-    expect(await live()).toMatchObject({ backupAt: at })
-    expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
-  })
+  ])(
+    'verification detects a backup that is %s, and the server uploads it again',
+    async (_what, damage, afterMs) => {
+      const at = await backUp('a')
+      const intact = readFileSync(fileOf('a'))
+      damage(fileOf('a'))
+      fixture.coordinator.clock.advance(afterMs)
+      await check()
+      expect(await live()).toMatchObject({ backupAt: null })
+      expect(await findings()).toContain('asks finding.backup-damaged')
+      await pass(3)
+      expect(readFileSync(fileOf('a')).equals(intact)).toBe(true)
+      expect(await live()).toMatchObject({ backupAt: at })
+      expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
+    },
+  )
 
   it("downloading a truncated backup fails with copy.damaged and doesn't advise deleting the snapshot", async () => {
     await backUp('a')
@@ -265,7 +268,7 @@ it('logs each backup download', async () => {
     url: '/api/v1/clusters/home/snapshots/a/copy',
     headers,
   })
-  expect(answer.rawPayload.equals(SNAPSHOT_BYTES)).toBe(true)
+  expect(answer.rawPayload.equals(FAKE_SNAPSHOT_CONTENT)).toBe(true)
   expect(fixture.coordinator.lines.map(({ sentence }) => sentence)).toContain(
     'the backup of snapshot a is being downloaded',
   )
@@ -273,10 +276,10 @@ it('logs each backup download', async () => {
 
 it('a fully received backup upload survives a transient read error and is finalized on retry', async () => {
   const { context } = fixture.coordinator
-  const snapshot = snapshotOfBytes(SNAPSHOT_BYTES)
-  const sealed = sealBackup(
+  const snapshot = snapshotMetadataFor(FAKE_SNAPSHOT_CONTENT)
+  const sealed = encryptBackupFile(
     createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
-    SNAPSHOT_BYTES,
+    FAKE_SNAPSHOT_CONTENT,
   )
   await context.backups.append(snapshot, 0, Readable.from([sealed]))
   vi.spyOn(context.backups, 'read').mockRejectedValueOnce(new Error('EMFILE'))

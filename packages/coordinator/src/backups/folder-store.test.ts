@@ -11,7 +11,7 @@ import { STEPS } from '@drover/protocol'
 import { encodeBackupHeader } from '@drover/protocol/node'
 import type { BackupStore } from './backup-store.ts'
 import { STORAGE_TIMEOUT_MS } from './storage-errors.ts'
-import { backupFilePath, createFolderStore } from './folder-store.ts'
+import { backupFilePath, createFolderBackupStore } from './folder-store.ts'
 
 // Behaviour common to all backup stores is tested in test/contracts/copies.
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
@@ -32,16 +32,16 @@ it('lists backups by their headers and ignores other files', async () => {
   mkdirSync(join(fixture.folder, 'other'))
   writeFileSync(join(fixture.folder, 'other', `${SNAPSHOT.name}.copy`), encodeBackupHeader(SNAPSHOT))
   writeFileSync(join(fixture.folder, 'a-file'), 'of somebody')
-  const store = createFolderStore(fixture.folder, async () => 0)
+  const store = createFolderBackupStore(fixture.folder, async () => 0)
   expect(await store.list()).toEqual([{ snapshot: SNAPSHOT, since: 5000 }])
 })
 
 it("lists no backups when the folder doesn't exist", async () => {
-  expect(await createFolderStore(join(fixture.folder, 'none'), async () => 0).list()).toEqual([])
+  expect(await createFolderBackupStore(join(fixture.folder, 'none'), async () => 0).list()).toEqual([])
 })
 
 describe('an unreadable backup folder', () => {
-  const store = (): BackupStore => createFolderStore(fixture.folder, async () => 0)
+  const store = (): BackupStore => createFolderBackupStore(fixture.folder, async () => 0)
 
   it('an unreadable backup folder throws an error with its path instead of appearing empty', async () => {
     symlinkSync('other', join(fixture.folder, 'other'))
@@ -56,7 +56,7 @@ describe('an unreadable backup folder', () => {
   it('throws when the root backup folder is unreadable', async () => {
     const file = join(fixture.folder, 'file')
     writeFileSync(file, '')
-    await expect(createFolderStore(file, async () => 0).list()).rejects.toThrow(`${file} can't be used`)
+    await expect(createFolderBackupStore(file, async () => 0).list()).rejects.toThrow(`${file} can't be used`)
   })
 
   it("ignores an unreadable entry whose name isn't a cluster name", async () => {
@@ -82,7 +82,7 @@ it('rejects a snapshot name that would escape the backup folder', () => {
 })
 
 it('accepts an upload only if the space reserved for the database stays free', async () => {
-  const withFree = (bytes: number) => createFolderStore(fixture.folder, async () => bytes)
+  const withFree = (bytes: number) => createFolderBackupStore(fixture.folder, async () => bytes)
   await withFree(400_000_000).requireSpace(100_000_000)
   await expect(withFree(300_000_000).requireSpace(100_000_000)).rejects.toThrow(
     'the coordinator has 286 MB free for copies and needs 352 MB',
@@ -91,11 +91,13 @@ it('accepts an upload only if the space reserved for the database stays free', a
 
 it('checks free space before the backup folder exists', async () => {
   const free = async (path: string): Promise<number> => (await statfs(path)).bavail * 10 ** 12
-  await expect(createFolderStore(join(fixture.folder, 'new'), free).requireSpace(1)).resolves.toBeUndefined()
+  await expect(
+    createFolderBackupStore(join(fixture.folder, 'new'), free).requireSpace(1),
+  ).resolves.toBeUndefined()
 })
 
 it('creates backup folders and files that only the owner can read', async () => {
-  const store = createFolderStore(fixture.folder, async () => 0)
+  const store = createFolderBackupStore(fixture.folder, async () => 0)
   const other = { ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster }
   await store.append(other, 0, (async function* () {})())
   const modes = [join(fixture.folder, 'other'), backupFilePath(fixture.folder, other, 'begun')]

@@ -7,16 +7,16 @@ import { PARTIAL_UPLOAD_SUFFIX } from '../releases/partial-uploads.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../system/free-space.ts'
 import type { BackupFile } from '../store/backups.ts'
 import {
-  claimFolder,
+  claimBackupFolder,
   type BackupFolder,
   backupFolderOf,
   listBackupFolders,
   makePrivateFolder,
-  folderByName,
-  folderByUid,
+  backupFolderByName,
+  backupFolderByUid,
   orIfMissing,
 } from './backup-folders.ts'
-import type { BackupRef, BackupStage, BackupStore } from './backup-store.ts'
+import type { BackupRef, BackupUploadStage, BackupStore } from './backup-store.ts'
 import { withStorageErrorHints } from './storage-errors.ts'
 
 const BACKUP_SUFFIX = '.copy'
@@ -24,7 +24,7 @@ const BACKUP_SUFFIX = '.copy'
 const PARTIAL_UPLOAD_TTL_MS = 7 * 86_400_000
 const MIB = 1_048_576
 
-const fileIn = (folder: string, { name, sha256 }: Snapshot, stage: BackupStage): string => {
+const fileIn = (folder: string, { name, sha256 }: Snapshot, stage: BackupUploadStage): string => {
   const base = join(folder, SnapshotNameSchema.parse(name))
   return stage === 'whole'
     ? `${base}${BACKUP_SUFFIX}`
@@ -35,20 +35,20 @@ const fileIn = (folder: string, { name, sha256 }: Snapshot, stage: BackupStage):
  * Returns a backup's path in the folder named after its cluster. Throws for an invalid name, which could
  * escape the root.
  */
-export const backupFilePath = (root: string, snapshot: Snapshot, stage: BackupStage): string =>
-  fileIn(folderByName(root, snapshot.cluster), snapshot, stage)
+export const backupFilePath = (root: string, snapshot: Snapshot, stage: BackupUploadStage): string =>
+  fileIn(backupFolderByName(root, snapshot.cluster), snapshot, stage)
 
 /**
  * Creates a store that keeps backups as files, in one folder per cluster. `freeBytes` returns the free disk
  * space at a path.
  */
-export const createFolderStore = (
+export const createFolderBackupStore = (
   root: string,
   freeBytes: (path: string) => Promise<number>,
 ): BackupStore => {
   /** The last known folder of each cluster UID, for use in messages. */
   const folderByOwner = new Map<string | undefined, string>()
-  const pathOf = async (backup: BackupRef, stage: BackupStage): Promise<string> => {
+  const pathOf = async (backup: BackupRef, stage: BackupUploadStage): Promise<string> => {
     const folder = await backupFolderOf(root, backup.cluster, backup.uid)
     if (backup.uid !== undefined) folderByOwner.set(backup.uid, folder)
     return fileIn(folder, backup, stage)
@@ -76,7 +76,7 @@ export const createFolderStore = (
     append: async (backup, from, body) => {
       const path = await pathOf(backup, 'begun')
       await makePrivateFolder(dirname(path))
-      if (backup.uid !== undefined) await claimFolder(root, backup.cluster, backup.uid)
+      if (backup.uid !== undefined) await claimBackupFolder(root, backup.cluster, backup.uid)
       return append(path, from, body)
     },
     read: async (backup, stage) => {
@@ -121,14 +121,14 @@ const exists = async (path: string): Promise<boolean> => (await orIfMissing(stat
 const assign = async (root: string, ...[owner, copies]: Parameters<BackupStore['assign']>): Promise<void> => {
   const ownFolder = await backupFolderOf(root, owner.cluster, owner.uid)
   for (const backup of copies) {
-    const folder = backup.uid === owner.uid ? ownFolder : folderByUid(root, backup.uid)
+    const folder = backup.uid === owner.uid ? ownFolder : backupFolderByUid(root, backup.uid)
     const [from, to] = [backupFilePath(root, backup, 'whole'), fileIn(folder, backup, 'whole')]
     if ((await exists(to)) || !(await exists(from))) continue
     await makePrivateFolder(folder)
     await rename(from, to)
     for (const changed of [folder, dirname(from), root]) await syncPath(changed)
   }
-  await claimFolder(root, owner.cluster, owner.uid)
+  await claimBackupFolder(root, owner.cluster, owner.uid)
 }
 
 const readBackupHeader = async (

@@ -5,7 +5,7 @@ import type { Snapshot } from '@drover/protocol'
 import { createBackupEncryptor, toBase64Url, utf8 } from '@drover/protocol/node'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { sealBackup, snapshotOfBytes } from '@drover/test/kit/coordinator/backup-order.ts'
+import { encryptBackupFile, snapshotMetadataFor } from '@drover/test/kit/coordinator/backup-order.ts'
 import { createMemoryBackupStore } from '@drover/test/kit/coordinator/memory-backup-store.ts'
 import { commit } from '../context/commit.ts'
 import { encryptSecret, secretId, LEGACY_BACKUP_KEY_NAME } from '../store/secrets.ts'
@@ -18,7 +18,7 @@ import { removeBackup } from './remove-backup.ts'
 const PLAIN = randomBytes(2 * 1_048_576 + 500)
 const SHARED = new Uint8Array(randomBytes(32))
 const [OLD, NEW] = ['manual-aaaaaaaaaaaaaaaa', 'manual-bbbbbbbbbbbbbbbb'].map((name) =>
-  snapshotOfBytes(PLAIN, { name }),
+  snapshotMetadataFor(PLAIN, { name }),
 ) as [Snapshot, Snapshot]
 const fixture = {} as { coordinator: TestCoordinator }
 const never = new AbortController().signal
@@ -26,7 +26,11 @@ const never = new AbortController().signal
 const put = async (snapshot: Snapshot, key: Uint8Array): Promise<void> => {
   const { context } = fixture.coordinator
   const { backups: copies } = context
-  await copies.append(snapshot, 0, Readable.from([sealBackup(createBackupEncryptor(snapshot, key), PLAIN)]))
+  await copies.append(
+    snapshot,
+    0,
+    Readable.from([encryptBackupFile(createBackupEncryptor(snapshot, key), PLAIN)]),
+  )
   await copies.keep(snapshot)
   await context.withLock(() =>
     commit(context, { backups: [{ snapshot, since: 1, from: null, word: 'alone' }] }),
@@ -98,8 +102,8 @@ it('leaves the backup unchanged when re-encryption is aborted, and starts over n
 
 it("re-encryption continues past a damaged backup, and doesn't recreate one deleted meanwhile", async () => {
   const { context } = fixture.coordinator
-  const damaged = snapshotOfBytes(PLAIN, { name: 'manual-cccccccccccccccc', at: 1 })
-  const deleted = snapshotOfBytes(PLAIN, { name: 'manual-dddddddddddddddd', at: 2 })
+  const damaged = snapshotMetadataFor(PLAIN, { name: 'manual-cccccccccccccccc', at: 1 })
+  const deleted = snapshotMetadataFor(PLAIN, { name: 'manual-dddddddddddddddd', at: 2 })
   await put(damaged, new Uint8Array(randomBytes(32)))
   await put(deleted, SHARED)
   const { read } = context.backups

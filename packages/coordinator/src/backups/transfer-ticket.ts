@@ -19,7 +19,7 @@ export const createTransferTicket = (kek: Uint8Array, order: string): string =>
 const SCHEME = /^Ticket (ord-[a-z2-7]{16})\.([A-Za-z0-9_-]{43})$/
 
 /** The step kinds that need a transfer ticket: uploading a backup and downloading one. */
-export type TicketKind = 'snapshot.copy' | 'snapshot.fetch'
+export type TransferStepKind = 'snapshot.copy' | 'snapshot.fetch'
 
 /** Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order. */
 const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {

@@ -7,7 +7,7 @@ type Parsed<O extends Options> = ReturnType<
 >
 
 /** Ends a command with a message for the user. */
-export const refuse = (text: string): never => {
+export const refuseCommand = (text: string): never => {
   throw new DroverError('request.invalid', text)
 }
 
@@ -25,11 +25,11 @@ const parseCommandArguments = <const O extends Options>(
   for (const token of parsed.tokens) {
     if (token.kind !== 'option' || options[token.name]?.multiple === true) continue
     if (seen.has(token.name) && seen.get(token.name) !== token.value)
-      refuse(`${token.rawName} was given twice, with different values`)
+      refuseCommand(`${token.rawName} was given twice, with different values`)
     seen.set(token.name, token.value)
   }
   const extra = parsed.positionals[maxPositionals]
-  if (extra !== undefined) refuse(`unexpected argument ${JSON.stringify(extra)}`)
+  if (extra !== undefined) refuseCommand(`unexpected argument ${JSON.stringify(extra)}`)
   return parsed
 }
 
@@ -50,7 +50,7 @@ export const ARGUMENT_PARSERS = {
       listen: { type: 'string' },
       owner: OWNER_OPTION,
     }).values
-    return { advertise: advertise ?? refuse(ADVERTISE_HINT), listen, owner }
+    return { advertise: advertise ?? refuseCommand(ADVERTISE_HINT), listen, owner }
   },
   recover: (args: Args) => {
     const { owner, role } = parseCommandArguments(args, {
@@ -59,18 +59,24 @@ export const ARGUMENT_PARSERS = {
     }).values
     return {
       owner,
-      role: API_ROLES.find((one) => one === role) ?? refuse(`--role must be one of ${API_ROLES.join(', ')}`),
+      role:
+        API_ROLES.find((one) => one === role) ??
+        refuseCommand(`--role must be one of ${API_ROLES.join(', ')}`),
     }
   },
   backup: (args: Args): string =>
-    parseCommandArguments(args, {}, 1).positionals[0] || refuse('which file? drover-coordinator backup FILE'),
+    parseCommandArguments(args, {}, 1).positionals[0] ||
+    refuseCommand('which file? drover-coordinator backup FILE'),
   restore: (args: Args) => {
     const { values, positionals } = parseCommandArguments(
       args,
       { yes: { type: 'boolean', default: false } },
       1,
     )
-    return { yes: values.yes, file: positionals[0] ?? refuse('which file? drover-coordinator restore FILE') }
+    return {
+      yes: values.yes,
+      file: positionals[0] ?? refuseCommand('which file? drover-coordinator restore FILE'),
+    }
   },
   rotate: (args: Args) => {
     const { values, positionals } = parseCommandArguments(
@@ -81,7 +87,7 @@ export const ARGUMENT_PARSERS = {
     const key = (['tls', 'signing'] as const).find((one) => one === positionals[0])
     return {
       without: values.without,
-      key: key ?? refuse('which key? drover-coordinator rotate tls, or rotate signing'),
+      key: key ?? refuseCommand('which key? drover-coordinator rotate tls, or rotate signing'),
     }
   },
 } as const

@@ -2,10 +2,10 @@ import { dirname, resolve } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import { openDatabase } from '../startup/open-database.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
-import type { CommandTarget } from './init.ts'
+import type { DatabaseCommandContext } from './init.ts'
 
 /** `backup FILE`: writes a verified database backup and returns the text to print. */
-export const runBackupCommand = async (file: string, target: CommandTarget): Promise<string> => {
+export const runBackupCommand = async (file: string, target: DatabaseCommandContext): Promise<string> => {
   const { backup, close } = await openDatabase(target.dataDir, target)
   try {
     await backup(file)

@@ -14,7 +14,7 @@ import {
 import { openDatabase } from '../startup/open-database.ts'
 import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
-import { ADVERTISE_HINT, ARGUMENT_PARSERS, refuse } from './arguments.ts'
+import { ADVERTISE_HINT, ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 
 const DAY_MS = 86_400_000
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
@@ -29,14 +29,17 @@ export type InitOutput = {
 }
 
 /** The data directory, SQLite binding and current time, for commands that open the database. */
-export type CommandTarget = {
+export type DatabaseCommandContext = {
   readonly dataDir: DataDir
   readonly nativeBinding?: string
   readonly now: number
 }
 
 /** Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. */
-export const runInitCommand = async (argv: readonly string[], target: CommandTarget): Promise<InitOutput> => {
+export const runInitCommand = async (
+  argv: readonly string[],
+  target: DatabaseCommandContext,
+): Promise<InitOutput> => {
   const { advertise, listen, owner } = ARGUMENT_PARSERS.init(argv)
   const settings = settingsFrom(advertise, listen)
   await initDataDir(target.dataDir, settings)
@@ -58,7 +61,7 @@ const settingsFrom = (advertise: readonly string[], listen = defaultListenAddres
     advertise: advertise.map((url) => url.replace(/\/$/, '')),
   })
   if (parsed.success) return parsed.data
-  return refuse(`${ADVERTISE_HINT} (${parsed.error.issues[0]?.message ?? ''})`)
+  return refuseCommand(`${ADVERTISE_HINT} (${parsed.error.issues[0]?.message ?? ''})`)
 }
 
 /**
@@ -67,7 +70,7 @@ const settingsFrom = (advertise: readonly string[], listen = defaultListenAddres
  */
 export const runRecoverCommand = async (
   argv: readonly string[],
-  target: CommandTarget,
+  target: DatabaseCommandContext,
 ): Promise<InitOutput> => {
   const output = await newApiToken(target, ARGUMENT_PARSERS.recover(argv))
   chownToDataDirOwner(target.dataDir.root)
@@ -76,7 +79,7 @@ export const runRecoverCommand = async (
 
 /** Stores a new API token and returns the login details for the CLI. */
 const newApiToken = async (
-  target: CommandTarget,
+  target: DatabaseCommandContext,
   options: { readonly owner: string; readonly role: ApiRole },
 ): Promise<InitOutput> => {
   const settings = readSettings(target.dataDir)

@@ -2,14 +2,14 @@ import { closeSync, openSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
 import { lockFileOf, tryLock } from '../store/sqlite/open-lock.ts'
 import { runAsOwnerOf } from './as-owner.ts'
-import type { CommandTarget } from './init.ts'
+import type { DatabaseCommandContext } from './init.ts'
 import { findProcessUsing } from './service.ts'
 
 /**
  * Locks the data directory, once per process, and returns the release function. Throws if it is already in
  * use.
  */
-export const lockDataDir = (target: CommandTarget): (() => void) => {
+export const lockDataDir = (target: DatabaseCommandContext): (() => void) => {
   const { root, database } = target.dataDir
   const release = runAsOwnerOf(root, () => {
     // Create the lock file here to set its mode, and so that an error names the path.

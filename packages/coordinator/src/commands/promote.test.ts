@@ -1,6 +1,6 @@
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readSetting } from '../store/settings.ts'
@@ -18,7 +18,7 @@ afterEach(() => fixture.coordinator.remove())
 
 const resume = (host: TestHost) =>
   fixture.coordinator.decide.resume({
-    ...greetingOf(host),
+    ...buildAuthenticatedHello(host),
     claimed: { nodeId: host.nodeId, serial: 2, at: 5 } as never,
   })
 const connect = async (maxEpochSeen: number): Promise<void> => {

@@ -1,16 +1,16 @@
-import { raiseEpochToSeen } from '../store/settings.ts'
+import { raiseEpochToHighestSeen } from '../store/settings.ts'
 import { openDatabase } from '../startup/open-database.ts'
-import type { CommandTarget } from './init.ts'
+import type { DatabaseCommandContext } from './init.ts'
 
 /**
  * `promote`: raises the stored epoch (the coordinator's start counter) to the highest that any host has
  * reported, because hosts refuse a coordinator with a lower one. It takes effect at the next startup. Returns
  * the text to print.
  */
-export const runPromoteCommand = async (target: CommandTarget): Promise<string> => {
+export const runPromoteCommand = async (target: DatabaseCommandContext): Promise<string> => {
   const { db, close } = await openDatabase(target.dataDir, target)
   try {
-    const { epoch, seen } = await raiseEpochToSeen(db)
+    const { epoch, seen } = await raiseEpochToHighestSeen(db)
     if (seen <= epoch)
       return 'nothing to do: no connected host has seen a newer coordinator. If hosts still refuse orders, restart the service: systemctl restart drover-coordinator'
     return 'hosts will accept orders from this coordinator after its next start; restart the service now: systemctl restart drover-coordinator'

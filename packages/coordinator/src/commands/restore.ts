@@ -2,17 +2,17 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync, writeSync
 import { DroverError } from '@drover/protocol'
 import { decryptAtRest } from '@drover/protocol/node'
 import { freeDiskBytes, describeSpaceShortage } from '../system/free-space.ts'
-import { readKek } from '../system/data-dir.ts'
+import { readKeyEncryptionKey } from '../system/data-dir.ts'
 import {
   type DatabaseBackupSummary,
   swapInDatabaseBackup,
   inspectDatabaseBackup,
 } from '../store/sqlite/restore-database.ts'
-import { ARGUMENT_PARSERS, refuse } from './arguments.ts'
+import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 import { runAsOwnerOf } from './as-owner.ts'
-import type { CommandTarget } from './init.ts'
+import type { DatabaseCommandContext } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
-import { findProcessUsing, serviceState, controlService } from './service.ts'
+import { findProcessUsing, coordinatorServiceState, startOrStopService } from './service.ts'
 
 /** Terminal output and prompting. `ask` resolves with null if there is no user to answer. */
 export type Terminal = {
@@ -26,16 +26,18 @@ export type Terminal = {
  */
 export const runRestoreCommand = async (
   argv: readonly string[],
-  target: CommandTarget,
+  target: DatabaseCommandContext,
   terminal: Terminal,
 ): Promise<number> => {
   const { file, yes } = ARGUMENT_PARSERS.restore(argv)
   const { root, database, kek } = target.dataDir
   if (!existsSync(kek))
-    refuse(`${kek} is missing: restore the keys folder first, because the database can't be read without it`)
-  const service = serviceState(root)
+    refuseCommand(
+      `${kek} is missing: restore the keys folder first, because the database can't be read without it`,
+    )
+  const service = coordinatorServiceState(root)
   if (service === 'running' && process.getuid?.() !== 0)
-    refuse(`this needs root, to stop the service: sudo drover-coordinator restore ${file}`)
+    refuseCommand(`this needs root, to stop the service: sudo drover-coordinator restore ${file}`)
   if (service !== 'running') assertNotInUse(database)
   const staged = `${database}.restoring`
   try {
@@ -53,7 +55,9 @@ export const runRestoreCommand = async (
 const assertNotInUse = (database: string): void => {
   const holder = findProcessUsing(database)
   if (holder !== null)
-    refuse(`process ${String(holder)} is using ${database}: stop the coordinator first, then run this again`)
+    refuseCommand(
+      `process ${String(holder)} is using ${database}: stop the coordinator first, then run this again`,
+    )
 }
 
 const removeAll = (file: string): void => {
@@ -88,7 +92,7 @@ const openToRead = (file: string): number => {
     return openSync(file, 'r')
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown'
-    return refuse(code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${code})`)
+    return refuseCommand(code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${code})`)
   }
 }
 
@@ -102,7 +106,7 @@ const copyAll = (from: number, path: string): void => {
 const validateBackup = async (
   staged: string,
   file: string,
-  { dataDir, nativeBinding }: CommandTarget,
+  { dataDir, nativeBinding }: DatabaseCommandContext,
 ): Promise<DatabaseBackupSummary> => {
   const contents = runAsOwnerOf(dataDir.root, () =>
     inspectDatabaseBackup(staged, { name: file, nativeBinding }),
@@ -110,9 +114,9 @@ const validateBackup = async (
   const { secret } = contents
   if (
     secret !== null &&
-    (await decryptAtRest(new Uint8Array(secret.boxed), secret.id, readKek(dataDir))) === null
+    (await decryptAtRest(new Uint8Array(secret.boxed), secret.id, readKeyEncryptionKey(dataDir))) === null
   )
-    refuse(
+    refuseCommand(
       `${file} belongs to another coordinator: ${dataDir.kek} can't decrypt its secrets. Nothing was changed. If the keys folder was lost, restore it first.`,
     )
   return contents
@@ -134,7 +138,8 @@ const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBa
 
 const confirmRestore = async ({ ask, out }: Terminal): Promise<boolean> => {
   const answer = await ask('Replace the current database with it? The current one is kept. [y/N] ')
-  if (answer === null) refuse('there is no terminal to confirm this on: add --yes. Nothing was changed.')
+  if (answer === null)
+    refuseCommand('there is no terminal to confirm this on: add --yes. Nothing was changed.')
   const isYes = /^y(es)?$/i.test(answer?.trim() ?? '')
   if (!isYes) out('Nothing was changed.\n')
   return isYes
@@ -146,14 +151,17 @@ When the hosts have reconnected, see how they differ from the backup: drover rec
 
 const replaceDatabase = (
   staged: string,
-  target: CommandTarget,
-  { terminal, service }: { readonly terminal: Terminal; readonly service: ReturnType<typeof serviceState> },
+  target: DatabaseCommandContext,
+  {
+    terminal,
+    service,
+  }: { readonly terminal: Terminal; readonly service: ReturnType<typeof coordinatorServiceState> },
 ): void => {
   const { dataDir, now, nativeBinding } = target
   const { root, database } = dataDir
   const rollbackCopy = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
   const wasThere = existsSync(database)
-  if (service === 'running') controlService('stop')
+  if (service === 'running') startOrStopService('stop')
   let unlock = (): void => undefined
   try {
     assertNotInUse(database)
@@ -167,7 +175,7 @@ const replaceDatabase = (
     if (!hasEpoch) terminal.out('If hosts refuse orders, run: drover-coordinator promote\n')
   } finally {
     unlock()
-    if (service === 'running') controlService('start')
+    if (service === 'running') startOrStopService('start')
   }
   terminal.out(
     service === 'running'

@@ -9,8 +9,8 @@ import {
 import { openDatabase } from '../startup/open-database.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
-import { ARGUMENT_PARSERS, refuse } from './arguments.ts'
-import type { CommandTarget } from './init.ts'
+import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
+import type { DatabaseCommandContext } from './init.ts'
 
 const isTooOld = ({ capability, state }: HostRow): boolean =>
   state !== 'revoked' && capability < Capability.rotation
@@ -18,7 +18,7 @@ const isTooOld = ({ capability, state }: HostRow): boolean =>
 /** The names of the hosts whose agent is too old to accept a new key, and the epoch of the next startup. */
 type RotationImpact = { readonly lost: readonly string[]; readonly epoch: number }
 
-const readRotationImpact = async (target: CommandTarget): Promise<RotationImpact> => {
+const readRotationImpact = async (target: DatabaseCommandContext): Promise<RotationImpact> => {
   const { db, close } = await openDatabase(target.dataDir, target)
   try {
     const hosts = (await readHosts(db)).filter(isTooOld)
@@ -30,7 +30,7 @@ const readRotationImpact = async (target: CommandTarget): Promise<RotationImpact
 }
 
 /** Replaces a key on disk and returns a note for the operator. */
-type RotateKey = (target: CommandTarget, epoch: number) => Promise<string>
+type RotateKey = (target: DatabaseCommandContext, epoch: number) => Promise<string>
 
 const KEY_ROTATIONS: Readonly<Record<'tls' | 'signing', RotateKey>> = {
   tls: async ({ dataDir }) => {
@@ -49,12 +49,15 @@ const KEY_ROTATIONS: Readonly<Record<'tls' | 'signing', RotateKey>> = {
  * CLI accept it automatically, because the coordinator proves its identity with its signing key. Returns the
  * text to print.
  */
-export const runRotateCommand = async (argv: readonly string[], target: CommandTarget): Promise<string> => {
+export const runRotateCommand = async (
+  argv: readonly string[],
+  target: DatabaseCommandContext,
+): Promise<string> => {
   const { key, without } = ARGUMENT_PARSERS.rotate(argv)
   const { lost, epoch } = await readRotationImpact(target)
   const left = lost.filter((name) => !without.includes(name))
   if (left.length > 0)
-    refuse(
+    refuseCommand(
       `these hosts have a Drover agent that is too old to accept a new key: ${left.join(', ')}. Nothing was changed. Run a new join command there (drover join-command), then run this again; leave out permanently lost hosts with --without HOST.`,
     )
   const note = await KEY_ROTATIONS[key](target, epoch)

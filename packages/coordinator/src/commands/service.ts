@@ -9,7 +9,7 @@ const UNIT = 'drover-coordinator.service'
  * Returns the state of the systemd service for a data directory. `running` includes starting up, and `none`
  * means that the service doesn't manage this directory.
  */
-export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
+export const coordinatorServiceState = (root: string): 'running' | 'stopped' | 'none' => {
   const args = ['show', UNIT, '--property=LoadState,ActiveState,Environment']
   const { status, stdout } = spawnSync('systemctl', args, { encoding: 'utf8' })
   const lines = (status === 0 ? stdout : '').split('\n')
@@ -23,7 +23,7 @@ export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
 }
 
 /** Starts or stops the service and waits for it. Throws with systemd's error text. */
-export const controlService = (action: 'start' | 'stop'): void => {
+export const startOrStopService = (action: 'start' | 'stop'): void => {
   const { status, stderr, error } = spawnSync('systemctl', [action, UNIT], { encoding: 'utf8' })
   if (status === 0) return
   const reason = error?.message ?? stderr.trim()

@@ -5,7 +5,7 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import { type AdmissionDecision, type EnrolHello, parseToken } from '@drover/protocol/node'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
 
 const MINUTE = 60_000
@@ -35,7 +35,7 @@ const createJoinToken = async (body: Partial<JoinTokenBody> = {}): Promise<strin
 }
 
 const greeting = (host: TestHost, tokenId: string, from?: string): EnrolHello => ({
-  ...greetingOf(host, from === undefined ? {} : { from }),
+  ...buildAuthenticatedHello(host, from === undefined ? {} : { from }),
   tokenId,
 })
 const enrol = (host: TestHost, tokenId: string, from?: string): Promise<AdmissionDecision> =>
@@ -236,22 +236,25 @@ describe('detecting cloned and reinstalled machines', () => {
   it.each<[string, Partial<HelloFacts>]>([
     ['boots', { bootCount: 4 }],
     ['orders', { journalHead: { count: 2, hash: null } }],
-  ])('a host that reports fewer %s than before is flagged as rolled back until it is approved', async (_, older) => {
-    const host = createTestHost({ hostname: 'one', bootCount: 5, journalHead: { count: 3, hash: null } })
-    await enrol(host, await createJoinToken())
-    await resume(host)
-    expect(findings('one')).toEqual([])
-    const back = { ...host, facts: { ...host.facts, ...older } }
-    await resume(back)
-    await resume(back)
-    expect(findings('one')).toEqual(['host.rolled-back'])
-    expect(
-      (await callApi(fixture.coordinator, 'POST /api/v1/hosts/one/approve', { token: fixture.operator }))
-        .json,
-    ).toMatchObject({ state: 'active', findings: [] })
-    await resume(back)
-    expect(findings('one')).toEqual([])
-  })
+  ])(
+    'a host that reports fewer %s than before is flagged as rolled back until it is approved',
+    async (_, older) => {
+      const host = createTestHost({ hostname: 'one', bootCount: 5, journalHead: { count: 3, hash: null } })
+      await enrol(host, await createJoinToken())
+      await resume(host)
+      expect(findings('one')).toEqual([])
+      const back = { ...host, facts: { ...host.facts, ...older } }
+      await resume(back)
+      await resume(back)
+      expect(findings('one')).toEqual(['host.rolled-back'])
+      expect(
+        (await callApi(fixture.coordinator, 'POST /api/v1/hosts/one/approve', { token: fixture.operator }))
+          .json,
+      ).toMatchObject({ state: 'active', findings: [] })
+      await resume(back)
+      expect(findings('one')).toEqual([])
+    },
+  )
 })
 
 describe('a reconnecting host', () => {

@@ -1,7 +1,7 @@
 import type { HelloBody } from '@drover/protocol/wire'
 import { commitHostReport } from '../context/commit.ts'
 import type { CommitDeps, Context } from '../context/context.ts'
-import { beginRestoreHold, saveRestoreRecord } from '../operations/database-restore-hold.ts'
+import { pauseAfterDatabaseRestore, saveDatabaseRestoreRecord } from '../operations/database-restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
 
@@ -29,15 +29,15 @@ const holdOnEvidence = async (context: Deps, { host, hello, hasUnknownOrders }: 
   // Record a new database restore, unless the host has been offline since before the last known one. In that
   // case the known restore explains why the host is ahead.
   if (restore === null || lastSeen >= restore.since)
-    await beginRestoreHold(context, { detectedBy: host.name, epochSeen })
-  else if (epochSeen > restore.epochSeen) await saveRestoreRecord(context, { ...restore, epochSeen })
+    await pauseAfterDatabaseRestore(context, { detectedBy: host.name, epochSeen })
+  else if (epochSeen > restore.epochSeen) await saveDatabaseRestoreRecord(context, { ...restore, epochSeen })
 }
 
 /**
  * Returns the initial counter of steps sent to a new host (its fence). It starts at the number of steps that
  * the host has already accepted, so that those aren't mistaken for steps missing from the database.
  */
-export const firstFence = ({ id, journalCount }: HostRow): readonly Fence[] =>
+export const initialOrderCounter = ({ id, journalCount }: HostRow): readonly Fence[] =>
   isAhead(journalCount, 0) ? [{ resource: `host/${id}`, value: journalCount }] : []
 
 /**

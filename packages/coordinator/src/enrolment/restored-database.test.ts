@@ -6,7 +6,7 @@ import { type JoinTokenBody } from '@drover/protocol'
 import { type AdmissionDecision, parseToken, toBase64Url } from '@drover/protocol/node'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
 import { writeSqliteBackup } from '../store/sqlite/backup.ts'
 
@@ -28,13 +28,13 @@ const makeToken = async (body: Partial<JoinTokenBody> = {}): Promise<string> => 
   return parsed.token.id
 }
 const enrol = async (host: TestHost, body: Partial<JoinTokenBody> = {}): Promise<AdmissionDecision> =>
-  fixture.coordinator.decide.enrol({ ...greetingOf(host), tokenId: await makeToken(body) })
+  fixture.coordinator.decide.enrol({ ...buildAuthenticatedHello(host), tokenId: await makeToken(body) })
 /** Reconnects a host with the enrolment record from its last ACCEPT message. */
 const reconnect = (host: TestHost, last: AdmissionDecision): Promise<AdmissionDecision> => {
   if (!last.ok) throw new Error('was never let in')
   const { nodeId, serial, enrolledAt: at } = last
   const claimed = { nodeId, serial, at, nodePub: toBase64Url(host.node.publicKey) }
-  return fixture.coordinator.decide.resume({ ...greetingOf(host), claimed })
+  return fixture.coordinator.decide.resume({ ...buildAuthenticatedHello(host), claimed })
 }
 const backUpDatabase = async (): Promise<void> => {
   const { root } = fixture.coordinator
@@ -89,7 +89,7 @@ it('removed hosts and revoked tokens stay invalid after restoring a database tha
   expect((await request('GET /api/v1/hosts')).json).toEqual([])
   expect(await reconnect(host, last)).toMatchObject({ ok: false, code: 'revoked' })
   expect(
-    await fixture.coordinator.decide.enrol({ ...greetingOf(createTestHost()), tokenId: join }),
+    await fixture.coordinator.decide.enrol({ ...buildAuthenticatedHello(createTestHost()), tokenId: join }),
   ).toMatchObject({
     ok: false,
   })

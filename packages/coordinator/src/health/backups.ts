@@ -1,6 +1,6 @@
 import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
-import { isMisdated } from '../core/backups/misdated.ts'
+import { isSnapshotFutureDated } from '../core/backups/misdated.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../state/backups.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -67,7 +67,7 @@ const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): 
 
 const findFutureSnapshots = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
   const future = reportedSnapshotsOf(state, cluster).filter(
-    ({ snapshot }) => snapshot.cluster === cluster.name && isMisdated(snapshot, now),
+    ({ snapshot }) => snapshot.cluster === cluster.name && isSnapshotFutureDated(snapshot, now),
   )
   return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) => ({
     level: 'asks',

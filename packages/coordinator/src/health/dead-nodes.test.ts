@@ -2,7 +2,7 @@ import type { HostId, ObservedNode } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { hostlessServers } from '../state/hostless-nodes.ts'
+import { serverNodesWithoutHost } from '../state/hostless-nodes.ts'
 import { emptyFleetState, type FleetState } from '../state/fleet-state.ts'
 import { findDeadNodes } from './dead-nodes.ts'
 
@@ -36,8 +36,7 @@ it("k3s servers are identified among the Nodes that Drover doesn't manage", () =
     { name: 'old-1', ready: false, etcdIsVoter: false },
     { name: 'by-hand', ready: true, etcdIsVoter: true },
   ]
-  expect(hostlessServers(stateWithNodes(OWN, { name: 'laptop', ready: true }, ...others), cluster)).toEqual([
-    'by-hand',
-    'old-1',
-  ])
+  expect(
+    serverNodesWithoutHost(stateWithNodes(OWN, { name: 'laptop', ready: true }, ...others), cluster),
+  ).toEqual(['by-hand', 'old-1'])
 })

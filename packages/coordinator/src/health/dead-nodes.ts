@@ -1,6 +1,6 @@
 import { type Finding, createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { hostlessNodes } from '../state/hostless-nodes.ts'
+import { nodesWithoutHost } from '../state/hostless-nodes.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
 /** The finding lists at most this many Nodes. The rest appear once those are deleted. */
@@ -11,7 +11,7 @@ const MAX_LISTED_NODES = 10
  * operator deletes them.
  */
 export const findDeadNodes = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
-  const dead = hostlessNodes(state, cluster).filter(({ ready }) => !ready)
+  const dead = nodesWithoutHost(state, cluster).filter(({ ready }) => !ready)
   if (dead.length === 0) return []
   const nodes = dead.slice(0, MAX_LISTED_NODES).map(({ name }) => name)
   return [

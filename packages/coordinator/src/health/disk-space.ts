@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { FreeSpaceSample } from '../state/free-space.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 import { formatUtcDate } from '../system/format-date.ts'
-import { largestReclaimable } from './reclaimable-data.ts'
+import { largestReclaimableData } from './reclaimable-data.ts'
 
 const DAY_MS = 86_400_000
 const NOTICE_MS = 30 * DAY_MS
@@ -47,7 +47,7 @@ export const findFillingDisks = (
           free: data.freeMb,
           date: formatUtcDate(Math.max(at, now)),
         }
-        const old = largestReclaimable(inventory.sections.state?.traits?.oldData)
+        const old = largestReclaimableData(inventory.sections.state?.traits?.oldData)
         const message =
           old === null
             ? createMessage('finding.disk-fills', args)

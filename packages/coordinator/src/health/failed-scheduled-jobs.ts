@@ -7,7 +7,7 @@ import {
   parseScheduledJobId,
 } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { isJobOfCluster, type ScheduledJob, jobIdOf } from '../store/scheduled-job.ts'
+import { isJobOfCluster, type ScheduledJob, scheduledJobIdOf } from '../store/scheduled-job.ts'
 import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -41,7 +41,7 @@ const latestJobIfFailed = (
     .get(id)
     ?.find((one) => one.id.startsWith(prefix) && one.id.lastIndexOf('/') === slashIndex)
   if (row === undefined || row.state === 'done' || !isJobOfCluster(cluster, row)) return null
-  const job = parseScheduledJobId(jobIdOf(row))
+  const job = parseScheduledJobId(scheduledJobIdOf(row))
   return job === null ? null : { ...row, at: job.at }
 }
 

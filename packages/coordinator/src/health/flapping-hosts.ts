@@ -1,6 +1,6 @@
 import { type Finding, createMessage, type Time } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { flapTimesOf } from '../state/flapping.ts'
+import { flappingDisconnectTimes } from '../state/flapping.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
@@ -14,7 +14,7 @@ export const findFlappingHosts = (
   state.disconnectTimes.size === 0
     ? []
     : memberHostsOf(state, roles).flatMap(({ id, name }) => {
-        const times = flapTimesOf(state, id, now)
+        const times = flappingDisconnectTimes(state, id, now)
         if (times.length === 0) return []
         const message = createMessage('finding.flapping', {
           host: name,

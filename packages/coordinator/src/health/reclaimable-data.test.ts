@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { largestReclaimable } from './reclaimable-data.ts'
+import { largestReclaimableData } from './reclaimable-data.ts'
 
 const OLD = { releases: { mb: 0, folders: [] }, etcdMb: 0, certificatesMb: 0, imagesMb: 0 }
 const release = 'a'.repeat(64)
@@ -24,5 +24,5 @@ it.each([
     "sudo sh -c 'rm -rf /var/lib/rancher/k3s/server/tls-* /var/lib/rancher/k3s/agent/tls-*'",
   ],
 ])('the command that frees the most disk space, or none, is suggested when %s', (_what, old, command) =>
-  expect(largestReclaimable(old)?.command).toBe(command),
+  expect(largestReclaimableData(old)?.command).toBe(command),
 )

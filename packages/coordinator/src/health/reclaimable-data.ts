@@ -33,7 +33,7 @@ const listReclaimable = ({
  * Returns the largest kind of obsolete k3s data on a disk, to suggest deleting it. Returns null if the host
  * hasn't reported, or if container images take more space, since only some of those can be removed.
  */
-export const largestReclaimable = (old: HostTraits['oldData']): ReclaimableData | null => {
+export const largestReclaimableData = (old: HostTraits['oldData']): ReclaimableData | null => {
   if (old === undefined) return null
   const [largest] = listReclaimable(old).toSorted((a, b) => b.size - a.size)
   return largest === undefined || largest.size <= old.imagesMb ? null : largest

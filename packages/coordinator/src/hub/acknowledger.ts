@@ -4,10 +4,10 @@ import { WIRE_LIMITS } from '@drover/protocol/wire'
  * Collects the IDs of durably stored messages and acknowledges them in batches at the end of the event loop
  * iteration.
  */
-export type Acknowledger = { add: (id: string) => void }
+export type AckBatcher = { add: (id: string) => void }
 
 /** Creates a batcher of message acknowledgements. `flush` receives 1 to 256 IDs per call. */
-export const createAcknowledger = (flush: (ids: string[]) => void): Acknowledger => {
+export const createAckBatcher = (flush: (ids: string[]) => void): AckBatcher => {
   let pending: string[] = []
   const flushAll = (): void => {
     while (pending.length > 0) {

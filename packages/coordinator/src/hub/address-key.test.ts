@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { addressKey } from './address-key.ts'
+import { rateLimitKeyOfIp } from './address-key.ts'
 
 it.each([
   ['10.0.0.5', '10.0.0.5'],
@@ -13,5 +13,5 @@ it.each([
   ['not an address', 'unknown'],
   [undefined, 'unknown'],
 ])('per-address limits count the IP address %s under the key %s', (address, key) => {
-  expect(addressKey(address)).toBe(key)
+  expect(rateLimitKeyOfIp(address)).toBe(key)
 })

@@ -4,7 +4,7 @@ import { isIPv4, isIPv6 } from 'node:net'
  * Returns the key for per-address limits: an IPv4 address itself, the /64 of an IPv6 address, and one shared
  * key for anything else.
  */
-export const addressKey = (address: string | undefined): string => {
+export const rateLimitKeyOfIp = (address: string | undefined): string => {
   const bare = (address ?? '').replace(/%.*$/, '').toLowerCase()
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/.exec(bare)?.[1]
   if (mapped !== undefined) return mapped

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { createAdmission } from './admission.ts'
-import { HUB_POLICY } from './policy.ts'
+import { createHandshakeLimiter } from './admission.ts'
+import { DEFAULT_HUB_LIMITS } from './policy.ts'
 
 const admission = (known: readonly string[] = []) =>
-  createAdmission({ ...HUB_POLICY, isKnownAddress: (key) => known.includes(key) })
+  createHandshakeLimiter({ ...DEFAULT_HUB_LIMITS, isKnownAddress: (key) => known.includes(key) })
 
 describe('slots for unauthenticated sockets', () => {
   it('an unknown address may open eight unauthenticated sockets, and releasing one twice frees only one', () => {

@@ -1,8 +1,8 @@
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
-import type { HubPolicy } from './policy.ts'
+import type { HubLimits } from './policy.ts'
 
 /** Limits unauthenticated sockets and signature checks, per address and in total. */
-export type Admission = {
+export type HandshakeLimiter = {
   /**
    * Counts a new unauthenticated socket against the limits, or returns null if a limit is reached. `leave`
    * stops counting it and may be called more than once.
@@ -24,7 +24,7 @@ const MAX_ADDRESSES = 10_000
  * Creates the limiter for unauthenticated connections. Half of the total socket limit is reserved for
  * addresses with enrolled hosts.
  */
-export const createAdmission = (policy: HubPolicy): Admission => {
+export const createHandshakeLimiter = (policy: HubLimits): HandshakeLimiter => {
   const waiting = new Map<string, number>()
   const sessions = new Map<string, number>()
   const budgets = new Map<string, TokenBucket>()

@@ -3,15 +3,15 @@ import type { Duplex } from 'node:stream'
 import { BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
 import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
-import { addressKey } from './address-key.ts'
-import { createAdmission, type Admission } from './admission.ts'
+import { rateLimitKeyOfIp } from './address-key.ts'
+import { createHandshakeLimiter, type HandshakeLimiter } from './admission.ts'
 import { serveConnection, type ConnectionContext } from './connection.ts'
-import { HUB_POLICY, type HubPolicy } from './policy.ts'
+import { DEFAULT_HUB_LIMITS, type HubLimits } from './policy.ts'
 import { createSessionRegistry, type SessionRegistry } from './session-registry.ts'
 import { createBatcher, type Batcher } from './batcher.ts'
 import { limitUnauthenticatedBytes } from './limit-unauthenticated-bytes.ts'
 import { unmapIpv4 } from '../system/unmap-ipv4.ts'
-import type { HubHandler, HubMessages, HubOptions, HubSession } from './types.ts'
+import type { HubHandler, HubMessageSchemas, HubOptions, HubSession } from './types.ts'
 import { validateUpgrade, upgradeRefusalResponse, type UpgradeRefusal } from './upgrade.ts'
 
 /** Manages the WebSocket sessions with hosts: at most one per host, and only for authenticated hosts. */
@@ -28,10 +28,10 @@ export type Hub = {
 }
 
 /** Creates a hub. Attach it to a server that accepts only TLS 1.3 and uses `HTTP_SERVER_LIMITS`. */
-export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub => {
-  const policy: HubPolicy = { ...HUB_POLICY, ...options.policy }
+export const createHub = <M extends HubMessageSchemas>(options: HubOptions<M>): Hub => {
+  const policy: HubLimits = { ...DEFAULT_HUB_LIMITS, ...options.policy }
   const events = options.events ?? {}
-  const admission = createAdmission(policy)
+  const admission = createHandshakeLimiter(policy)
   const roster = createSessionRegistry(events, admission)
   const sockets = new Set<WebSocket>()
   const internals: HubInternals = { policy, admission, roster, batcher: createBatcher(policy.times.batch) }
@@ -47,7 +47,7 @@ export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub =>
     const address = unmapIpv4(request.socket.remoteAddress ?? '')
     const status = isStopped ? 503 : validateUpgrade(request, head)
     if (status !== null) return rejectUpgrade(socket, address, status)
-    const slot = admission.enter(addressKey(address))
+    const slot = admission.enter(rateLimitKeyOfIp(address))
     if (slot === null) return rejectUpgrade(socket, address, 429)
     socket.once('close', slot.leave)
     web.handleUpgrade(request, socket, head, (ws) => {
@@ -84,10 +84,15 @@ export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub =>
   }
 }
 
-type HubInternals = { policy: HubPolicy; admission: Admission; roster: SessionRegistry; batcher: Batcher }
+type HubInternals = {
+  policy: HubLimits
+  admission: HandshakeLimiter
+  roster: SessionRegistry
+  batcher: Batcher
+}
 type Origin = { address: string; onAuthenticated: () => void; leave: () => void }
 
-const webSocketServer = (policy: HubPolicy): WebSocketServer => {
+const webSocketServer = (policy: HubLimits): WebSocketServer => {
   const limits = {
     maxPayload: WIRE_LIMITS.message,
     maxFragments: WIRE_LIMITS.fragments,
@@ -103,7 +108,7 @@ const webSocketServer = (policy: HubPolicy): WebSocketServer => {
   })
 }
 
-const connectionContext = <M extends HubMessages>(
+const connectionContext = <M extends HubMessageSchemas>(
   options: HubOptions<M>,
   internals: HubInternals,
   origin: Origin,
@@ -116,7 +121,7 @@ const connectionContext = <M extends HubMessages>(
     bootId: identity.bootId,
     remoteAddress: origin.address,
     offer: () => ({ ...options.offer(), limits: offeredLimits(policy) }),
-    budget: () => admission.spendSignature(addressKey(origin.address), monotonic()),
+    budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),
     decide: withSessionLimit(options.decide, internals),
   }
   // The cast is safe, because each handler receives only bodies validated by its own message's schema.
@@ -135,7 +140,7 @@ const connectionContext = <M extends HubMessages>(
   }
 }
 
-const offeredLimits = (policy: HubPolicy) => ({
+const offeredLimits = (policy: HubLimits) => ({
   heartbeatMs: policy.times.heartbeat,
   deadMs: policy.times.dead,
   controlBody: BODY_LIMITS.control,

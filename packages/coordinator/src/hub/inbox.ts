@@ -1,5 +1,5 @@
 /** A queue that runs a session's message handlers one at a time, in order of arrival. */
-export type Inbox = { add: (work: () => Promise<void>) => void }
+export type SessionInbox = { add: (work: () => Promise<void>) => void }
 
 /** Reading from the socket pauses when the queue reaches `PAUSE_AT` entries, and resumes at `RESUME_AT`. */
 const PAUSE_AT = 64
@@ -9,10 +9,10 @@ const RESUME_AT = 16
  * Creates an inbox. `flow` applies backpressure to the socket. `onFailure` is called for the first handler
  * that rejects, after which nothing else runs.
  */
-export const createInbox = (
+export const createSessionInbox = (
   flow: { pause: () => void; resume: () => void },
   onFailure: (error: unknown) => void,
-): Inbox => {
+): SessionInbox => {
   let tail = Promise.resolve()
   let waiting = 0
   let hasFailed = false

@@ -5,14 +5,14 @@ export {
   type CertificateRequest,
 } from '../system/tls-certificate.ts'
 export { createHub, type Hub } from './hub.ts'
-export { HTTP_SERVER_LIMITS, HUB_POLICY, MAX_HEADERS, type HubPolicy } from './policy.ts'
+export { HTTP_SERVER_LIMITS, DEFAULT_HUB_LIMITS, MAX_HEADERS, type HubLimits } from './policy.ts'
 export type {
   DuplicateSession,
   HubEvents,
   MessageArrival,
   HubHandler,
   HubHandlers,
-  HubMessages,
+  HubMessageSchemas,
   HubOptions,
   HubSession,
   RejectedConnection,

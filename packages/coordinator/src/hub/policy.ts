@@ -1,10 +1,10 @@
-import { BODY_LIMITS, SESSION_TIMEOUTS_MS, type MessageClass, type Rate } from '@drover/protocol/wire'
+import { BODY_LIMITS, SESSION_TIMEOUTS_MS, type MessageLimitCategory, type Rate } from '@drover/protocol/wire'
 
 /**
  * Limits that stop a single host, address or unauthenticated peer from exhausting the coordinator. Times are
  * in ms.
  */
-export type HubPolicy = {
+export type HubLimits = {
   times: {
     hello: number
     firstFrame: number
@@ -21,7 +21,7 @@ export type HubPolicy = {
   sendQueueBytes: number
   maxSessions: number
   /** The category of each message type, which sets its size and rate limits. Unlisted types are `control`. */
-  classes: Readonly<Partial<Record<string, MessageClass>>>
+  classes: Readonly<Partial<Record<string, MessageLimitCategory>>>
   /**
    * Message types that request one inventory from a host. The reply doesn't count against the host's
    * inventory rate limit.
@@ -35,7 +35,7 @@ export type HubPolicy = {
 }
 
 /** The default policy. Each limit may be lowered. */
-export const HUB_POLICY: HubPolicy = {
+export const DEFAULT_HUB_LIMITS: HubLimits = {
   times: {
     hello: SESSION_TIMEOUTS_MS.hello,
     firstFrame: SESSION_TIMEOUTS_MS.firstFrame,
@@ -62,7 +62,7 @@ export const HUB_POLICY: HubPolicy = {
 }
 
 /** Returns the maximum body size of a message type, in bytes. */
-export const bodyLimitOf = (policy: HubPolicy, type: string): number =>
+export const bodyLimitOf = (policy: HubLimits, type: string): number =>
   BODY_LIMITS[policy.classes[type] ?? 'control']
 
 /**

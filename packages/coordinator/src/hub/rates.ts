@@ -1,5 +1,5 @@
 import { createTokenBucket } from '@drover/protocol/wire'
-import type { HubPolicy } from './policy.ts'
+import type { HubLimits } from './policy.ts'
 
 /** The rate limits of one host's session. Times are in ms on a monotonic clock. */
 export type HostRateLimits = {
@@ -14,7 +14,7 @@ export type HostRateLimits = {
   droppedLogs: () => number
 }
 
-export const createHostRateLimits = (policy: HubPolicy): HostRateLimits => {
+export const createHostRateLimits = (policy: HubLimits): HostRateLimits => {
   const frames = createTokenBucket(policy.perNode.frames)
   const logBytes = createTokenBucket(policy.perNode.logBytes)
   const inventory = createTokenBucket(policy.perNode.inventory)

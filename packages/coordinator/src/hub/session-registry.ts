@@ -1,6 +1,6 @@
 import { CLOSE_CODES } from '@drover/protocol/wire'
-import { addressKey } from './address-key.ts'
-import type { Admission } from './admission.ts'
+import { rateLimitKeyOfIp } from './address-key.ts'
+import type { HandshakeLimiter } from './admission.ts'
 import type { OpenSession } from './session.ts'
 import type { HubEvents } from './types.ts'
 
@@ -14,7 +14,7 @@ export type SessionRegistry = {
   all: () => OpenSession[]
 }
 
-export const createSessionRegistry = (events: HubEvents, admission: Admission): SessionRegistry => {
+export const createSessionRegistry = (events: HubEvents, admission: HandshakeLimiter): SessionRegistry => {
   const byNode = new Map<string, OpenSession>()
   const added = new Set<OpenSession>()
   return {
@@ -23,7 +23,7 @@ export const createSessionRegistry = (events: HubEvents, admission: Admission): 
       const older = byNode.get(session.nodeId)
       byNode.set(session.nodeId, open)
       added.add(open)
-      admission.noteSession(addressKey(session.address), 1)
+      admission.noteSession(rateLimitKeyOfIp(session.address), 1)
       if (older !== undefined) {
         events.onDuplicate?.({ older: older.session, newer: session })
         older.session.close(CLOSE_CODES.superseded)
@@ -34,7 +34,7 @@ export const createSessionRegistry = (events: HubEvents, admission: Admission): 
       if (!added.delete(open)) return
       const { session } = open
       if (byNode.get(session.nodeId) === open) byNode.delete(session.nodeId)
-      admission.noteSession(addressKey(session.address), -1)
+      admission.noteSession(rateLimitKeyOfIp(session.address), -1)
       events.onClose?.(session, code)
     },
     get: (nodeId) => byNode.get(nodeId),

@@ -7,14 +7,14 @@ import {
   type SigningKey,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
-import { createAcknowledger } from './acknowledger.ts'
-import { createInbox } from './inbox.ts'
+import { createAckBatcher } from './acknowledger.ts'
+import { createSessionInbox } from './inbox.ts'
 import { createFrameQueue } from './frame-queue.ts'
 import { createFrameWriter } from './outgoing.ts'
-import { bodyLimitOf, type HubPolicy } from './policy.ts'
+import { bodyLimitOf, type HubLimits } from './policy.ts'
 import { createHostRateLimits, type HostRateLimits } from './rates.ts'
 import type { Batcher } from './batcher.ts'
-import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
+import type { HubEvents, HubHandler, HubMessageSchemas, HubSession } from './types.ts'
 
 /**
  * The dependencies of a session. `onFirstFrame` is called once, when the host's first valid frame proves that
@@ -22,9 +22,9 @@ import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
  */
 export type SessionContext = {
   key: SigningKey
-  messages: HubMessages
+  messages: HubMessageSchemas
   handlers: Readonly<Record<string, HubHandler<never>>>
-  policy: HubPolicy
+  policy: HubLimits
   batcher: Batcher
   events: HubEvents
   monotonic: () => number
@@ -47,8 +47,8 @@ type SessionState = {
   session: HubSession
   context: SessionContext
   rates: HostRateLimits
-  inbox: ReturnType<typeof createInbox>
-  acks: ReturnType<typeof createAcknowledger>
+  inbox: ReturnType<typeof createSessionInbox>
+  acks: ReturnType<typeof createAckBatcher>
 }
 
 /** Creates the session of a host admitted on this socket. It counts as open from its first frame. */
@@ -85,9 +85,9 @@ export const createSession = (
     send,
     close,
   }
-  const acks = createAcknowledger(outgoing.acknowledge)
+  const acks = createAckBatcher(outgoing.acknowledge)
   const flow = { pause: () => socket.pause(), resume: () => socket.resume() }
-  const inbox = createInbox(flow, () => close(CLOSE_CODES.internal))
+  const inbox = createSessionInbox(flow, () => close(CLOSE_CODES.internal))
   const current: SessionState = { socket, session, context, rates, inbox, acks }
   let isOpen = false
   const processFrame = (data: Buffer, at: number): void => {

@@ -1,15 +1,15 @@
-import type { CloseCode, HelloBody, NodeState, RefuseCode } from '@drover/protocol/wire'
+import type { CloseCode, HelloBody, HostAdmissionState, RefuseCode } from '@drover/protocol/wire'
 import type { AdmissionPolicy, ServerIdentity, SessionOffer } from '@drover/protocol/node'
 import type * as z from 'zod'
-import type { HubPolicy } from './policy.ts'
+import type { HubLimits } from './policy.ts'
 
 /** Maps each message type to the schema of its body. */
-export type HubMessages = Readonly<Record<string, z.ZodType>>
+export type HubMessageSchemas = Readonly<Record<string, z.ZodType>>
 
 /** An open session with one host. Always take the host's ID from here, never from a message body. */
 export type HubSession = {
   readonly nodeId: string
-  readonly state: NodeState
+  readonly state: HostAdmissionState
   readonly address: string
   /** The raw X25519 key that secrets for the host are encrypted to. */
   readonly sealPub: Uint8Array
@@ -32,7 +32,7 @@ export type MessageArrival = { readonly id: string; readonly waitedMs: number }
 export type HubHandler<Body> = (session: HubSession, body: Body, arrival: MessageArrival) => Promise<void>
 
 /** One handler for each message type. */
-export type HubHandlers<M extends HubMessages> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
+export type HubHandlers<M extends HubMessageSchemas> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
 
 /**
  * Two live connections with the same key: a cloned host, or one that reconnected before its old connection
@@ -57,13 +57,13 @@ export type HubEvents = {
 }
 
 /** Options for `createHub`. `monotonic` is a clock in ms that never jumps. */
-export type HubOptions<M extends HubMessages> = {
+export type HubOptions<M extends HubMessageSchemas> = {
   identity: ServerIdentity & { bootId: string }
   monotonic: () => number
   decide: AdmissionPolicy
   offer: () => Omit<SessionOffer, 'limits'>
   messages: M
   handlers: HubHandlers<M>
-  policy?: Partial<HubPolicy>
+  policy?: Partial<HubLimits>
   events?: HubEvents
 }

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { connectSite, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { connectAllHosts, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -34,7 +34,7 @@ const listen = async (statuses: number[]) => {
 const pass = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 10) {
     fixture.coordinator.clock.advance(9_000)
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await sendDueAlerts(fixture.coordinator.context)
   }
 }
@@ -51,7 +51,7 @@ it('a webhook gets one alert for an unreachable host and one on recovery, despit
   fixture.coordinator = await startTestCoordinator({ root, clock })
   await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
   await pass(180)
-  await connectSite(fixture.coordinator, fixture.site)
+  await connectAllHosts(fixture.coordinator, fixture.site)
   await pass(120)
   const messages = got.map(({ body }) => JSON.parse(body) as Record<string, string>)
   expect(messages.map(({ type }) => type)).toEqual(['begun', 'begun', 'over'])

@@ -1,6 +1,6 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { connectSite, runStateOf, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { connectAllHosts, runStateOf, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
@@ -11,7 +11,7 @@ const controlRun = (run: string, verb: string): Promise<TestResponse> =>
   callApi(fixture.coordinator, `POST /api/v1/runs/${run}/${verb}`, { token: fixture.admin, body: {} })
 
 const seconds = async (count: number): Promise<void> => {
-  for (let second = 0; second < count; second += 1) await tickSite(fixture.coordinator, fixture.site)
+  for (let second = 0; second < count; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 
 it('a paused run sends nothing new until it is resumed, even after a coordinator restart', async () => {
@@ -29,7 +29,7 @@ it('a paused run sends nothing new until it is resumed, even after a coordinator
   const { root, clock } = fixture.coordinator
   await fixture.coordinator.stop()
   fixture.coordinator = await startTestCoordinator({ root, clock })
-  await connectSite(fixture.coordinator, fixture.site)
+  await connectAllHosts(fixture.coordinator, fixture.site)
   await seconds(10)
   expect([runStateOf(fixture.coordinator), ledger()]).toEqual(['paused', done])
 

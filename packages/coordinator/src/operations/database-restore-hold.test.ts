@@ -1,17 +1,22 @@
 import { join } from 'node:path'
-import type { Recovery } from '@drover/protocol'
+import type { CoordinatorRecovery } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { connectSite, runStateOf, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  connectAllHosts,
+  runStateOf,
+  SMALL_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
 import {
   replaceDatabaseManually,
-  copyDatabaseUnmarked,
-  restartWith,
+  copyDatabaseManually,
+  restartCoordinatorWith,
   restoreDatabaseBackup,
 } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { connectHost, disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { commit } from '../context/commit.ts'
 import { openSqlite } from '../store/sqlite/open.ts'
@@ -20,12 +25,14 @@ import { runTask } from '../tasks/runner.ts'
 const fixture = useSite()
 const api = (line: Parameters<typeof callApi>[1], body?: object, token = fixture.admin) =>
   callApi(fixture.coordinator, line, { token, ...(body && { body }) })
-const report = async (): Promise<Recovery> => (await api('GET /api/v1/recovery')).json as Recovery
+const report = async (): Promise<CoordinatorRecovery> =>
+  (await api('GET /api/v1/recovery')).json as CoordinatorRecovery
 const confirm = (digest: string, token?: string) =>
   api('POST /api/v1/recovery/confirmation', { digest }, token)
 const create = () => fixture.startRun().then(() => fixture.until('done'))
 const advanceSeconds = async (seconds: number): Promise<void> => {
-  for (let second = 0; second < seconds; second += 1) await tickSite(fixture.coordinator, fixture.site)
+  for (let second = 0; second < seconds; second += 1)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 
 /** Approves a cluster deletion whose steps reach no host, takes a database backup, then cancels the run. */
@@ -38,7 +45,7 @@ const cancelledDeletion = async () => {
   expect(
     [...fixture.coordinator.context.state.orders.values()].filter(({ endedAt }) => endedAt === null),
   ).not.toEqual([])
-  const [id, file] = [String(run.json['id']), await copyDatabaseUnmarked(fixture)]
+  const [id, file] = [String(run.json['id']), await copyDatabaseManually(fixture)]
   await api(`POST /api/v1/runs/${id}/cancel`)
   return { id, file, before: fixture.ledger() }
 }
@@ -49,7 +56,7 @@ describe('a run that was open in the restored database backup', () => {
     expect(await restoreDatabaseBackup(fixture, file)).toContain(
       `${id} on home, approved by admin-person: will be paused`,
     )
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await advanceSeconds(3)
     expect((await confirm((await report()).digest)).json).toMatchObject({ held: false, pausedRuns: [{ id }] })
     await advanceSeconds(3)
@@ -73,7 +80,7 @@ describe('an older data directory that was copied back by hand', () => {
   const greet = async (facts: Partial<HelloFacts>, index = 0): Promise<void> => {
     const { keys } = fixture.site.hosts[index] ?? fixture.site.hosts[0]
     await fixture.coordinator.decide.resume({
-      ...greetingOf(keys, { facts: { ...keys.facts, ...facts } }),
+      ...buildAuthenticatedHello(keys, { facts: { ...keys.facts, ...facts } }),
       claimed: null,
     })
   }
@@ -87,7 +94,7 @@ describe('an older data directory that was copied back by hand', () => {
     const { file, before } = await cancelledDeletion()
     await replaceDatabaseManually(fixture, file)
     await greet(facts)
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await advanceSeconds(3)
     expect(await report()).toMatchObject({ held: true, detectedBy: 'node-1', needsPromotion })
     expect([runStateOf(fixture.coordinator), fixture.ledger()]).toEqual(['paused', before])
@@ -95,7 +102,7 @@ describe('an older data directory that was copied back by hand', () => {
 
   it("a plain restart, a reconnect or a recounted host journal isn't mistaken for a database restore", async () => {
     await create()
-    await restartWith(fixture)
+    await restartCoordinatorWith(fixture)
     await greet({ maxEpochSeen: 1, ...journal(fixture.site.hosts[0].ledger.length) })
     await greet({ maxEpochSeen: 2, ...journal(fixture.site.hosts[0].ledger.length) })
     await greet({ maxEpochSeen: 1, ...journal(1_790_000_000) }, 1)
@@ -104,11 +111,11 @@ describe('an older data directory that was copied back by hand', () => {
 
   it('a host that returns after a confirmed restore raises no alarm, but a second restore is detected', async () => {
     await create()
-    await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
+    await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
     await confirm((await report()).digest)
     await greet(journal(99))
     expect(await report()).toMatchObject({ held: false })
-    await replaceDatabaseManually(fixture, await copyDatabaseUnmarked(fixture))
+    await replaceDatabaseManually(fixture, await copyDatabaseManually(fixture))
     await greet(journal(100))
     expect(await report()).toMatchObject({ held: true, detectedBy: 'node-1' })
   })
@@ -117,9 +124,9 @@ describe('an older data directory that was copied back by hand', () => {
 describe('the hold after a database restore', () => {
   it('after a database restore, tasks such as pruning stay off across restarts until an admin confirms', async () => {
     await create()
-    await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
-    await restartWith(fixture)
-    await connectSite(fixture.coordinator, fixture.site)
+    await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
+    await restartCoordinatorWith(fixture)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     const run = vi.fn<() => Promise<void>>(async () => undefined)
     const state = async () => {
       await runTask(fixture.coordinator.context, {
@@ -138,7 +145,7 @@ describe('the hold after a database restore', () => {
     expect(await state()).toEqual([0, true, true])
     expect((await confirm(digest)).json).toMatchObject({ held: false, confirmed: { by: 'admin-person' } })
     expect(await state()).toEqual([1, false, false])
-    await restartWith(fixture)
+    await restartCoordinatorWith(fixture)
     expect((await report()).held).toBe(false)
   })
 
@@ -146,13 +153,13 @@ describe('the hold after a database restore', () => {
     await create()
     const { context } = fixture.coordinator
     await commit(context, { hosts: [...context.state.hosts.values()] })
-    const file = await copyDatabaseUnmarked(fixture)
+    const file = await copyDatabaseManually(fixture)
     await fixture.approve(await fixture.forecast(`${SMALL_SPEC}options: { disable: [traefik] }\n`))
     await fixture.until('done')
     await restoreDatabaseBackup(fixture, file)
     const early = await report()
     expect(early).toMatchObject({ differences: [], unreported: ['node-1', 'node-2'] })
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     expect(await report()).toMatchObject({
       differences: [{ host: 'node-1', what: 'k3s settings' }],
       unreported: [],
@@ -175,7 +182,7 @@ describe('the hold after a database restore', () => {
     }))
     await commit(context, { clusters })
     const before = fixture.ledger()
-    await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
+    await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
     await connectHost(fixture.coordinator, worker, fixture.site.nodes)
     await connectHost(fixture.coordinator, server, fixture.site.nodes)
     await reportFacts(fixture.coordinator, server, fixture.site.nodes)

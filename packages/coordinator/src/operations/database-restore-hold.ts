@@ -8,17 +8,17 @@ import type { OrderRow } from '../store/orders.ts'
 import { readSetting } from '../store/settings.ts'
 import { IS_BACKUP_SETTING } from '../store/sqlite/backup.ts'
 import { summarizeHost } from '../state/host-summary.ts'
-import { RESTORE_SETTING, type RestoreRecord } from '../state/recovery.ts'
+import { DB_RESTORE_SETTING_KEY, type DatabaseRestoreRecord } from '../state/recovery.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
 
 /** Commits the database restore record together with other changes. Call it while holding the lock. */
-export const saveRestoreRecord = async (
+export const saveDatabaseRestoreRecord = async (
   context: HoldContext,
-  record: RestoreRecord,
+  record: DatabaseRestoreRecord,
   otherChanges: Changes = {},
 ): Promise<void> => {
-  const settings = [{ key: RESTORE_SETTING, value: record }, ...(otherChanges.settings ?? [])]
+  const settings = [{ key: DB_RESTORE_SETTING_KEY, value: record }, ...(otherChanges.settings ?? [])]
   await commit(context, { ...otherChanges, settings })
   context.state.recovery.restore = record
 }
@@ -61,9 +61,9 @@ const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs
  * Pauses open runs and automatic changes after a database restore, until an admin confirms it. Also records
  * the database's view of each host, to compare with what the hosts report.
  */
-export const beginRestoreHold = async (
+export const pauseAfterDatabaseRestore = async (
   context: HoldContext,
-  cause: Pick<RestoreRecord, 'detectedBy' | 'epochSeen'>,
+  cause: Pick<DatabaseRestoreRecord, 'detectedBy' | 'epochSeen'>,
 ): Promise<void> => {
   const { detectedBy: host } = cause
   const since = context.now()
@@ -71,7 +71,7 @@ export const beginRestoreHold = async (
   const message =
     host === null ? createMessage('recovery.restored') : createMessage('recovery.detected', { host })
   const { events, ...work } = stopOpenWork(context)
-  await saveRestoreRecord(
+  await saveDatabaseRestoreRecord(
     context,
     { ...cause, since, hosts, confirmed: null },
     {
@@ -90,8 +90,11 @@ export const beginRestoreHold = async (
  * Loads the record of the last database restore at startup, before any host connects. If the database file is
  * marked as a backup, pauses open runs and automatic changes.
  */
-export const loadRestoreHold = async (context: HoldContext): Promise<void> => {
-  context.state.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
+export const loadDatabaseRestoreState = async (context: HoldContext): Promise<void> => {
+  context.state.recovery.restore = await readSetting<DatabaseRestoreRecord>(
+    context.db,
+    DB_RESTORE_SETTING_KEY,
+  )
   if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
-    await beginRestoreHold(context, { detectedBy: null, epochSeen: 0 })
+    await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })
 }

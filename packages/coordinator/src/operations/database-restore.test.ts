@@ -1,10 +1,10 @@
 import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { connectSite, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { connectAllHosts, SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import {
-  copyDatabaseUnmarked,
-  restartWith,
+  copyDatabaseManually,
+  restartCoordinatorWith,
   restoreDatabaseBackup,
 } from '@drover/test/kit/coordinator/restore-backup.ts'
 import {
@@ -13,11 +13,11 @@ import {
   disconnectHost,
   enrolHost,
   makeScriptedHost,
-  newOrders,
+  unstartedOrdersOf,
   type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { commit } from '../context/commit.ts'
 import { readOrder } from '../store/orders.ts'
@@ -25,11 +25,11 @@ import { readSecret } from '../store/secrets.ts'
 import { readFence } from '../store/settings.ts'
 import { runTask } from '../tasks/runner.ts'
 import { patchState } from '../state/patch-state.ts'
-import { isHeldAfterRestore } from '../state/recovery.ts'
+import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
 import { openOrders } from '../state/fleet-state.ts'
 import { planAndAutoApprove } from './policies/auto-approve.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
-import { beginRestoreHold } from './database-restore-hold.ts'
+import { pauseAfterDatabaseRestore } from './database-restore-hold.ts'
 import { planRotation } from './plan-rotation.ts'
 
 const CHANGED = `${SMALL_SPEC}options: { disable: [traefik] }\n`
@@ -39,7 +39,7 @@ const post = (path: string, body: object) =>
 const approveAndRun = async (plan: ReturnType<typeof post>): Promise<void> => {
   expect(await fixture.approve(await plan)).toMatchObject({ status: 201 })
   await fixture.until('done')
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 const create = async (): Promise<void> => {
   await approveAndRun(fixture.forecast())
@@ -50,20 +50,23 @@ const create = async (): Promise<void> => {
 }
 /** Takes a database backup, runs `later`, then restores the backup, so that the database lacks those changes. */
 const loseChangesByRestore = async (later: () => Promise<void>): Promise<void> => {
-  const file = await copyDatabaseUnmarked(fixture)
+  const file = await copyDatabaseManually(fixture)
   await later()
   await restoreDatabaseBackup(fixture, file)
-  await connectSite(fixture.coordinator, fixture.site)
+  await connectAllHosts(fixture.coordinator, fixture.site)
 }
-const isHeld = (): boolean => isHeldAfterRestore(fixture.coordinator.context.state)
+const isHeld = (): boolean => isDbRestoreUnconfirmed(fixture.coordinator.context.state)
 
 describe('when the restored database predates a certificate rotation', () => {
-  it.each(['certificates', 'ca'])("`rotate %s` renews every host's certificates even if the restored database missed a rotation", async (what) => {
-    await create()
-    await loseChangesByRestore(() => approveAndRun(post('rotation', { what: 'certificates' })))
-    await approveAndRun(post('rotation', { what }))
-    expect(fixture.site.hosts.map(({ facts }) => facts.k3s?.certificates)).toEqual([2, 2])
-  })
+  it.each(['certificates', 'ca'])(
+    "`rotate %s` renews every host's certificates even if the restored database missed a rotation",
+    async (what) => {
+      await create()
+      await loseChangesByRestore(() => approveAndRun(post('rotation', { what: 'certificates' })))
+      await approveAndRun(post('rotation', { what }))
+      expect(fixture.site.hosts.map(({ facts }) => facts.k3s?.certificates)).toEqual([2, 2])
+    },
+  )
 })
 
 describe('when the restored database predates a snapshot restore', () => {
@@ -74,7 +77,7 @@ describe('when the restored database predates a snapshot restore', () => {
     await create()
     const [server] = fixture.site.hosts
     server.facts = { ...server.facts, snapshots: { first: { cluster: 'home', incarnation: 1 } } }
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
   }
   const incarnationsOf = async (work: () => Promise<void>): Promise<number[]> => {
     const before = fixture.site.hosts.map(({ ledger }) => ledger.length)
@@ -115,9 +118,10 @@ it("an unreachable server's k3s restart stays open across a database restore unt
   await create()
   const [server] = fixture.site.hosts
   await fixture.approve(await fixture.forecast(CHANGED))
-  const restart = () => newOrders(fixture.coordinator, server).find(({ kind }) => kind === 'k3s.start')
+  const restart = () =>
+    unstartedOrdersOf(fixture.coordinator, server).find(({ kind }) => kind === 'k3s.start')
   for (let second = 0; second < 30 && restart() === undefined; second += 1) {
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await fixture.coordinator.plan()
   }
   const id = restart()?.id ?? 'none'
@@ -125,9 +129,9 @@ it("an unreachable server's k3s restart stays open across a database restore unt
   await disconnectHost(fixture.coordinator, server)
   fixture.coordinator.clock.advance(1_800_000)
   await expireOrders(fixture.coordinator.context)
-  await restoreDatabaseBackup(fixture, await copyDatabaseUnmarked(fixture))
+  await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
   fixture.coordinator.clock.advance(1_800_000)
-  await restartWith(fixture)
+  await restartCoordinatorWith(fixture)
   expect(openOrders(fixture.coordinator.context.state, 'home')).toMatchObject([{ change: server.id }])
   await connectHost(fixture.coordinator, server, fixture.site.nodes)
   expect(await readOrder(fixture.coordinator.context.db, id)).toMatchObject({ state: { kind: 'done' } })
@@ -135,7 +139,8 @@ it("an unreachable server's k3s restart stays open across a database restore unt
 })
 
 describe('when a restore hold begins while a task is running', () => {
-  const hold = () => beginRestoreHold(fixture.coordinator.context, { detectedBy: 'node-1', epochSeen: 0 })
+  const hold = () =>
+    pauseAfterDatabaseRestore(fixture.coordinator.context, { detectedBy: 'node-1', epochSeen: 0 })
 
   it('a running task skips the remaining clusters once a database restore is detected', async () => {
     await fixture.startRun()
@@ -170,12 +175,15 @@ describe('when a restore hold begins while a task is running', () => {
 describe('false alarms of a restored database', () => {
   const greet = ({ keys }: ScriptedHost, facts: Partial<HelloFacts> = {}) =>
     fixture.coordinator.decide.resume({
-      ...greetingOf(keys, { facts: { ...keys.facts, ...facts } }),
+      ...buildAuthenticatedHello(keys, { facts: { ...keys.facts, ...facts } }),
       claimed: null,
     })
 
   const readmit = (coordinator: typeof fixture.coordinator, { keys, id }: ScriptedHost) =>
-    coordinator.decide.resume({ ...greetingOf(keys), claimed: { nodeId: id, nodePub: '', serial: 2, at: 1 } })
+    coordinator.decide.resume({
+      ...buildAuthenticatedHello(keys),
+      claimed: { nodeId: id, nodePub: '', serial: 2, at: 1 },
+    })
 
   it.each([
     ['enrolled', enrolHost],
@@ -189,14 +197,14 @@ describe('false alarms of a restored database', () => {
       await admit(fixture.coordinator, host)
       const [{ context }, resource] = [fixture.coordinator, `host/${host.id}`]
       await commit(context, { fences: [{ resource, value: (await readFence(context.db, resource)) + 5 }] })
-      await restartWith(fixture)
+      await restartCoordinatorWith(fixture)
       await greet(host, { journalHead: { count: 8, hash: null } })
       expect(isHeld()).toBe(false)
     },
   )
 
   it("a handshake that a full disk kept from being stored isn't later mistaken for a database restore", async () => {
-    await restartWith(fixture)
+    await restartCoordinatorWith(fixture)
     const [{ context }, [host]] = [fixture.coordinator, fixture.site.hosts]
     const transaction = vi.spyOn(context.db, 'transaction').mockImplementation(() => {
       throw Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' })

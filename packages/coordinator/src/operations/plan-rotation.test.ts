@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto'
-import { type Order, sealContextOf } from '@drover/protocol'
+import { type Order, orderSecretSealContext } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, openSealed } from '@drover/protocol/node'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  driveUntil,
-  enrolSite,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, type ScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
 
-type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 const fixture = {} as Fixture
 
 const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
@@ -23,7 +23,9 @@ const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
 const approve = ({ json }: TestResponse): Promise<TestResponse> =>
   post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
 const until = (state: string): Promise<void> =>
-  driveUntil(fixture.coordinator, fixture.site, { until: () => runStateOf(fixture.coordinator) === state })
+  advanceSecondsUntil(fixture.coordinator, fixture.site, {
+    until: () => runStateOf(fixture.coordinator) === state,
+  })
 const rotate = (what: string): Promise<TestResponse> => post('clusters/home/rotation', { what })
 /** Lists the steps that each host has started since the cluster came up. */
 const ledger = (): string[][] =>
@@ -36,7 +38,7 @@ const ledger = (): string[][] =>
 
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   await approve(await post('clusters/home/forecast', { spec: SMALL_SPEC }))
   await until('done')
@@ -47,7 +49,7 @@ afterEach(() => fixture.coordinator.remove())
 const secretSentTo = async (host: ScriptedHost, kind: string, name: string): Promise<string> => {
   const order = host.ledger.findLast((one) => one.kind === kind) as Order
   const sealed = fromBase64Url(order.sealed[name] ?? '') ?? new Uint8Array()
-  const opened = await openSealed(sealed, sealContextOf(order, name), host.keys.sealSecret)
+  const opened = await openSealed(sealed, orderSecretSealContext(order, name), host.keys.sealSecret)
   return opened.ok ? (fromUtf8(opened.secret) ?? '') : 'unreadable'
 }
 
@@ -86,7 +88,10 @@ describe('server token rotation', () => {
   it('server token rotation is refused while a Drover agent is too old to support it', async () => {
     const [server] = fixture.site.hosts
     const { takes: _, ...facts } = server.keys.facts
-    await fixture.coordinator.decide.resume({ ...greetingOf(server.keys, { facts }), claimed: null })
+    await fixture.coordinator.decide.resume({
+      ...buildAuthenticatedHello(server.keys, { facts }),
+      claimed: null,
+    })
     expect((await rotate('server-token')).json['findings']).toMatchObject([
       { level: 'fatal', said: { code: 'finding.agent-too-old', args: { host: 'node-1' } } },
     ])

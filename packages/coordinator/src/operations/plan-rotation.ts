@@ -3,7 +3,7 @@ import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { requireNoRunningOrders } from '../orders/wait-for-orders.ts'
-import { hostlessServers } from '../state/hostless-nodes.ts'
+import { serverNodesWithoutHost } from '../state/hostless-nodes.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 import { nextRotationRevision } from '../orders/secrets/cluster-tokens.ts'
 import type { StoredPlan } from './plans/create-plan.ts'
@@ -58,7 +58,7 @@ export const planRotation = async (
         kind: 'rotate',
         params: { what, revision, ...(inWindow ? { inWindow } : {}) },
         by,
-        findings: checkRotation(input, what, hostlessServers(context.state, cluster)),
+        findings: checkRotation(input, what, serverNodesWithoutHost(context.state, cluster)),
       },
     )
   })

@@ -1,9 +1,9 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import {
-  enrolLargeSite,
+  enrolThreeServersAndWorker,
   LARGE_SPEC,
-  type ScriptedSite,
-  tickSite,
+  type ScriptedFleet,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
@@ -18,8 +18,8 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
 /** Three servers, an agent node and a spare host. */
-const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
-  const { hosts, nodes } = await enrolLargeSite(coordinator)
+const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
+  const { hosts, nodes } = await enrolThreeServersAndWorker(coordinator)
   const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
   await enrolHost(coordinator, spare)
   return { hosts: [...hosts, spare], nodes }
@@ -38,7 +38,8 @@ describe('replacing a permanently lost server', () => {
   const replace = (name: string, body: object = {}): Promise<TestResponse> =>
     callApi(fixture.coordinator, `POST /api/v1/hosts/${name}/replacement`, { token: fixture.admin, body })
   const advanceSeconds = async (seconds: number): Promise<void> => {
-    for (let second = 0; second < seconds; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < seconds; second += 1)
+      await advanceOneSecond(fixture.coordinator, fixture.site)
   }
 
   it('a server can be replaced only while it is offline, and its k3s is uninstalled when it returns', async () => {

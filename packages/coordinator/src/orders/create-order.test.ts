@@ -1,10 +1,10 @@
-import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolServerAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import type { Order } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { readRecentOrders } from '../store/orders.ts'
 
-const fixture = useSite(enrolSite)
+const fixture = useSite(enrolServerAndWorker)
 
 it('orders that restart k3s expire after 2 minutes, and install orders after 15', async () => {
   await fixture.startRun()

@@ -4,7 +4,7 @@ import {
   type Json,
   type Order,
   type OrderId,
-  sealContextOf,
+  orderSecretSealContext,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { sealSecret, signOrder, toBase64Url, fromBase64Url, utf8 } from '@drover/protocol/node'
@@ -152,7 +152,7 @@ const sealSecrets = async (context: Deps, options: SealOptions): Promise<Record<
       name,
     })
     sealed[name] = toBase64Url(
-      await sealSecret(secret, sealContextOf(options.order, name), options.host.sealKey),
+      await sealSecret(secret, orderSecretSealContext(options.order, name), options.host.sealKey),
     )
   }
   return sealed

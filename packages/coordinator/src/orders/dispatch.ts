@@ -97,7 +97,7 @@ export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> =
   if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return
   // Skip a session whose boot id hasn't been recorded yet, because it may come from a cloned machine. The
   // handler for new sessions checks that, then sends the orders.
-  if (context.state.live.get(order.host)?.boot !== bootIdOf(session)) return
+  if (context.state.live.get(order.host)?.boot !== hostBootIdOf(session)) return
   const sent: OrderRow = {
     ...order,
     state: transitionOrder(order.state, { kind: 'sent', at: context.now() }),
@@ -120,7 +120,7 @@ export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> =
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
  * containers on one machine.
  */
-export const bootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
+export const hostBootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
 
 /** Commits an order's state together with an event. */
 const commitOrderState = (

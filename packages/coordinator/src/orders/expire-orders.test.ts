@@ -1,13 +1,17 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { orderBackupUpload, snapshotOfBytes } from '@drover/test/kit/coordinator/backup-order.ts'
-import { enrolLargeSite, LARGE_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { orderBackupUpload, snapshotMetadataFor } from '@drover/test/kit/coordinator/backup-order.ts'
+import {
+  enrolThreeServersAndWorker,
+  LARGE_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
 import {
   executeNewOrders,
   connectHost,
   disconnectHost,
   enrolHost,
   makeScriptedHost,
-  newOrders,
+  unstartedOrdersOf,
   type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -17,9 +21,9 @@ import { openOrders } from '../state/fleet-state.ts'
 import { expireOrders } from './expire-orders.ts'
 
 const MINUTE_MS = 60_000
-const SNAPSHOT = snapshotOfBytes(new Uint8Array(1))
+const SNAPSHOT = snapshotMetadataFor(new Uint8Array(1))
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const api = (route: `${'GET' | 'POST' | 'DELETE'} /${string}`, body?: object) =>
   callApi(fixture.coordinator, route, { token: fixture.admin, ...(body === undefined ? {} : { body }) })
 const stored = (id: string) => readOrder(fixture.coordinator.context.db, id)
@@ -27,12 +31,12 @@ const stored = (id: string) => readOrder(fixture.coordinator.context.db, id)
 const bringUp = async () => {
   await fixture.approve(await fixture.forecast(LARGE_SPEC))
   await fixture.until('done')
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 /** Advances the clock while the connected hosts keep reporting. */
 const advanceTime = async (ms: number) => {
   fixture.coordinator.clock.advance(ms)
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   await expireOrders(fixture.coordinator.context)
 }
 const declareLost = async (host: ScriptedHost) => {
@@ -41,7 +45,7 @@ const declareLost = async (host: ScriptedHost) => {
     fixture.coordinator,
     makeScriptedHost({ name: 'spare', ip: '10.0.0.19', labels: { role: 'server' } }),
   )
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   const plan = await api(`POST /api/v1/hosts/${host.name}/replacement`, { with: 'spare' })
   expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
   await expireOrders(fixture.coordinator.context)
@@ -60,7 +64,7 @@ describe('a backup upload order', () => {
     expect(await stored(id)).toMatchObject({ state: { kind: 'abandoned', reason: 'unreachable' }, endedAt })
     fixture.coordinator.hub.sent.clear()
     await connectHost(fixture.coordinator, server, fixture.site.nodes)
-    expect(newOrders(fixture.coordinator, server)).toEqual([])
+    expect(unstartedOrdersOf(fixture.coordinator, server)).toEqual([])
   })
 
   it('a backup upload order is abandoned when its host is removed', async () => {
@@ -93,13 +97,13 @@ describe('a restart order on an unreachable server', () => {
       await fixture.forecast(`${LARGE_SPEC}options: { kubelet-arg: [max-pods=99] }\n`),
     )
     const restarting = () =>
-      site.hosts.find((host) => newOrders(coordinator, host).some(({ kind }) => kind === 'k3s.start'))
+      site.hosts.find((host) => unstartedOrdersOf(coordinator, host).some(({ kind }) => kind === 'k3s.start'))
     for (let second = 0; second < 30 && restarting() === undefined; second += 1) {
-      await tickSite(coordinator, site)
+      await advanceOneSecond(coordinator, site)
       await coordinator.plan()
     }
     const host = restarting()
-    const id = host && newOrders(coordinator, host)[0]?.id
+    const id = host && unstartedOrdersOf(coordinator, host)[0]?.id
     if (host === undefined || id === undefined) throw new Error('no server restarts')
     executeNewOrders(coordinator, host, site.nodes)
     await disconnectHost(coordinator, host)

@@ -59,9 +59,7 @@ const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
 const unfinishedOrders = ({ orders }: FleetState): OrderRow[] =>
   [...orders.values()].filter(({ endedAt }) => endedAt === null)
 
-/**
- * Abandons the step orders whose host is gone or whose deadline has passed, so that none is awaited forever.
- */
+/** Abandons the step orders whose host is gone or whose deadline has passed, so that none is awaited forever. */
 export const expireOrders = async (context: Deps): Promise<void> => {
   const { state: fleet } = context
   if (unfinishedOrders(fleet).length === 0) return

@@ -1,5 +1,5 @@
 import type { Plan, HostId } from '@drover/protocol'
-import { enrolLargeSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { requestFastReporting } from './fast-reporting.ts'
@@ -8,7 +8,7 @@ const planWith = (kind: string): Plan =>
   ({ phases: [{ lines: [{ action: { kind, class: 'membership' } }] }] }) as unknown as Plan
 
 describe('fast reporting on idle servers', () => {
-  const fixture = useSite(enrolLargeSite)
+  const fixture = useSite(enrolThreeServersAndWorker)
 
   it.each([
     ['k3s.start', 1_000],

@@ -1,12 +1,12 @@
 import { ClusterNameSchema, createMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { preparedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { makeAction } from '../core/planner/actions/action.ts'
-import { startAction } from '../core/planner/actions/start-action.ts'
+import { startK3sAction } from '../core/planner/actions/start-action.ts'
 import { firstServerOf } from '../core/planner/cluster-state/members.ts'
 import { planRound } from '../core/planner/plan-round.ts'
 import { buildOrderParams } from './order-params.ts'
@@ -16,7 +16,7 @@ const NAMES = ['one', 'two']
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
 const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
 const bare = buildPlannerInput({ hosts, spec }).input
-const resolved = convergedInput(bare)
+const resolved = convergedPlannerInput(bare)
 
 /** Lists the CA hash that each of the planner's next steps would be sent with. */
 const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
@@ -26,7 +26,7 @@ const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
   })
 
 it('sends the CA to a joining host when it starts, but not to the first server', () => {
-  const joins = withFacts(resolved, { [hostIdOf('two')]: preparedFacts(resolved, hostIdOf('two')) })
+  const joins = withFacts(resolved, { [hostIdOf('two')]: unstartedServerFacts(resolved, hostIdOf('two')) })
   const agent = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
   const input = withFacts(joins, { [hostIdOf('two')]: { k3s: agent } })
   expect(caPerOrder(input, CA)).toEqual([`k3s.start two: ${CA}`])
@@ -71,7 +71,7 @@ it("k3s.start asks for new certificates only if the host's Drover agent can rene
   const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { certificates: 1 } } }
   const seed = firstServerOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
-  const restart = startAction(rotated, seed, true)
+  const restart = startK3sAction(rotated, seed, true)
   const context = { settled: null, ca: null, capability: 1 }
   expect(buildOrderParams(restart, { ...context, capability: 2 })).toMatchObject({ certificates: 1 })
   expect(buildOrderParams(restart, context)).not.toHaveProperty('certificates')

@@ -2,7 +2,7 @@ import type { HostId } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 
 /** Asks one host to send a fresh inventory. Returns false if it isn't connected or the send fails. */
-export const sendRefresh = async (context: Pick<Context, 'hub'>, id: HostId): Promise<boolean> => {
+export const sendInventoryRefresh = async (context: Pick<Context, 'hub'>, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
   if (session === undefined || session.state !== 'active') return false
   return session.send('inventory.refresh', {}).then(
@@ -15,4 +15,4 @@ export const sendRefresh = async (context: Pick<Context, 'hub'>, id: HostId): Pr
 export const requestInventoryRefresh = async (
   context: Pick<Context, 'hub'>,
   ids: readonly HostId[],
-): Promise<void> => void (await Promise.all(ids.map((id) => sendRefresh(context, id))))
+): Promise<void> => void (await Promise.all(ids.map((id) => sendInventoryRefresh(context, id))))

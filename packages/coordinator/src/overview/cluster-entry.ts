@@ -3,7 +3,7 @@ import type { Context } from '../context/context.ts'
 import { restorePointOf } from '../backups/choose-snapshot.ts'
 import { currentDatastoreOf } from '../backups/restore-candidates.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
-import { planChangeOf } from '../views/plan-outline.ts'
+import { summarizePlanChanges } from '../views/plan-outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readPlanRow } from '../store/plans.ts'
 import type { RunRow } from '../store/runs.ts'
@@ -50,7 +50,7 @@ const driftedHostsOf = ({ plans, hosts }: FleetState, cluster: string): ClusterO
 export const pendingPlanEntry = async (context: Deps, plan: string): Promise<ClusterOverview['pending']> => {
   const row = await readPlanRow(context.db, plan)
   if (row === null) return null
-  const { does, isFatal } = await planChangeOf(context, row)
+  const { does, isFatal } = await summarizePlanChanges(context, row)
   return isFatal ? null : { forecast: plan, does, since: row.created_at }
 }
 

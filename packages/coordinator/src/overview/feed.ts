@@ -4,7 +4,7 @@ import { memoizeByIdentity } from '../system/memoize.ts'
 import { createLock } from '../system/lock.ts'
 import { diffOverview, clustersLosingHosts } from './diff.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
-import { createEntryReader, type OverviewEntries } from './read-entries.ts'
+import { createOverviewEntryReader, type OverviewEntries } from './read-entries.ts'
 
 export type OverviewDeps = Pick<
   Context,
@@ -42,7 +42,11 @@ const createOverview = (
   context: OverviewDeps,
   publish: (change: OverviewChange, overview: Overview, left: ReadonlySet<string>) => void,
 ) => {
-  const [readEntries, withLock, { version, startedAt }] = [createEntryReader(context), createLock(), context]
+  const [readEntries, withLock, { version, startedAt }] = [
+    createOverviewEntryReader(context),
+    createLock(),
+    context,
+  ]
   let last: OverviewEntries = { clusters: [], hosts: [] }
   let overview: Overview = {
     seq: context.epoch * SEQS_PER_EPOCH,

@@ -55,7 +55,7 @@ const refreshClusters = async (
  * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
  * entries and is cheap.
  */
-export const createEntryReader = (
+export const createOverviewEntryReader = (
   context: Deps,
 ): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
   const hostsWith = createHostEntryCache(context.state)

@@ -1,17 +1,17 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import {
-  driveUntil,
-  enrolLargeSite,
+  advanceSecondsUntil,
+  enrolThreeServersAndWorker,
   LARGE_SPEC,
   runStateOf,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const { approve, forecast: plan, until } = fixture
 const get = (path: string): Promise<TestResponse> =>
   callApi(fixture.coordinator, `GET /api/v1/${path}`, { token: fixture.admin })
@@ -26,7 +26,7 @@ const begin = async (spec = LARGE_SPEC): Promise<void> =>
 const watch = async (state: string): Promise<Set<string>> => {
   const seen = new Set<string>()
   for (let second = 0; second < 60 && runStateOf(fixture.coordinator) !== state; second += 1) {
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     const members = fixture.site.hosts.map(({ facts }) => facts.etcd)
     seen.add(
       `${String(members.filter((member) => member === 'voter').length)} voters, ${String(members.filter((member) => member === 'learner').length)} learners`,
@@ -60,7 +60,7 @@ describe('a cluster with three etcd servers', () => {
     await until('done')
     for (const node of ['node-1', 'node-3'])
       fixture.site.nodes[node] = { ...fixture.site.nodes[node], etcdIsVoter: node === 'node-1' } as never
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     const members = (await get('clusters/home/members')).json
     expect(members).toMatchObject({
       voters: 3,
@@ -92,7 +92,7 @@ describe('a cluster with three etcd servers', () => {
     await until('done')
     const [first] = fixture.site.hosts
     await disconnectHost(fixture.coordinator, first)
-    for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 60; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect((await get('clusters/home')).json).toMatchObject({
       api: 'up',
       members: expect.arrayContaining([
@@ -113,7 +113,7 @@ describe('a cluster with three etcd servers', () => {
       })
     expect(await ask('node-2')).toMatchObject({ status: 400, json: { code: 'request.invalid' } })
     const asked = [await ask(), await ask('node-4')]
-    for (let second = 0; second < 5; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 5; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     for (const { json } of asked)
       expect((await get(`requests/${String(json['id'])}`)).json).toMatchObject({
         state: 'done',
@@ -146,7 +146,8 @@ describe('a cluster with three etcd servers', () => {
       ).json['id'],
     )
   const steps = async (times: number): Promise<void> => {
-    for (let second = 0; second < times; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < times; second += 1)
+      await advanceOneSecond(fixture.coordinator, fixture.site)
   }
 
   it("takes a requested snapshot once, on a server that isn't the leader", async () => {
@@ -198,7 +199,7 @@ describe('a cluster with three etcd servers', () => {
     })
     expect((await approve(asked)).status).toBe(201)
     for (let second = 0; second < 60 && fixture.coordinator.context.state.clusters.has('home'); second += 1)
-      await tickSite(fixture.coordinator, fixture.site)
+      await advanceOneSecond(fixture.coordinator, fixture.site)
     expect(sent('k3s.uninstall')).toEqual(['node-1', 'node-2', 'node-3', 'node-4'])
     expect(fixture.coordinator.context.state.clusters.has('home')).toBe(false)
   })
@@ -233,7 +234,7 @@ it('continues a deletion when k3s fails on a server after approval', async () =>
   Object.assign(first.facts.k3s ?? {}, { state: 'failed' })
   await reportFacts(fixture.coordinator, first, fixture.site.nodes)
   const { clusters } = fixture.coordinator.context.state
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => !clusters.has('home') || runStateOf(fixture.coordinator) === 'asking',
   })
   expect([clusters.has('home'), sent('k3s.uninstall').length]).toEqual([false, 4])

@@ -11,7 +11,7 @@ import { createOrders, sendNewOrders } from '../orders/dispatch.ts'
 import { revokeClusterApiTokens } from '../context/revoke-api-tokens.ts'
 import type { ClosedRequest } from '../store/requests.ts'
 import {
-  backupDeletionsOf,
+  queueBackupsOfDeletedSnapshots,
   followUpOnRequest,
   requestOutcomeMessages,
   requestsClosedByRun,
@@ -24,10 +24,8 @@ type Deps = CommitDeps &
     'epoch' | 'backups' | 'uploads' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'emitEvent'
   >
 
-/**
- * The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass.
- */
-export type DecidedRound = {
+/** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
+export type DecidedPlanningRound = {
   readonly cluster: ClusterRow
   readonly run: RunRow | null
   readonly round: RoundDecision
@@ -37,7 +35,7 @@ export type DecidedRound = {
  * Commits the decisions of one planner pass in a single transaction, then sends the steps to the hosts and
  * emits events if the run's state changed. If nothing changed, nothing is committed.
  */
-export const executeRound = async (context: Deps, decided: DecidedRound): Promise<void> => {
+export const executePlanningRound = async (context: Deps, decided: DecidedPlanningRound): Promise<void> => {
   const { cluster, run: before, round } = decided
   const run = before === null ? null : updatedRun(before, round, context.now())
   const served = round.end === null ? [] : requestsClosedByRun(context, cluster.name, round.end)
@@ -52,7 +50,7 @@ export const executeRound = async (context: Deps, decided: DecidedRound): Promis
     runs: run === null ? [] : [compactRun(run)],
     requests: served,
     waits: changedWaits(context, cluster.name, round),
-    ...(await backupDeletionsOf(context, cluster.name, served)),
+    ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
     ...(await clusterAfter(context, cluster, round)),
   })
   await sendNewOrders(context, created)

@@ -31,7 +31,7 @@ export const requestsClosedByRun = (
   })
 
 /** Queues the backups of deleted snapshots for removal, in the commit that closes their requests. */
-export const backupDeletionsOf = (
+export const queueBackupsOfDeletedSnapshots = (
   context: Deps,
   cluster: string,
   served: readonly ClosedRequest[],

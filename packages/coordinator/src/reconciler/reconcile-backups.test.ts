@@ -3,18 +3,18 @@ import { Readable } from 'node:stream'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Order, RequestIdSchema, type Snapshot } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
-import { sealBackup } from '@drover/test/kit/coordinator/backup-order.ts'
+import { encryptBackupFile } from '@drover/test/kit/coordinator/backup-order.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { createMemoryBackupStore } from '@drover/test/kit/coordinator/memory-backup-store.ts'
-import { disconnectHost, SNAPSHOT_BYTES } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, FAKE_SNAPSHOT_CONTENT } from '@drover/test/kit/coordinator/scripted-host.ts'
 import {
-  connectSite,
-  driveUntil,
-  enrolSite,
+  connectAllHosts,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { commit } from '../context/commit.ts'
@@ -25,7 +25,7 @@ import { finalizeBackupUpload } from '../backups/finalize-upload.ts'
 import { readEvents } from '../store/events.ts'
 import type { RequestRow } from '../store/requests.ts'
 
-const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; admin: string; brings: boolean }
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; admin: string; brings: boolean }
 
 const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
   callApi(fixture.coordinator, `POST /api/v1/${path}`, { token: fixture.admin, body })
@@ -70,7 +70,7 @@ const setServerSnapshots = (...names: readonly string[]): void => {
 const upload = async (snapshot: Snapshot): Promise<void> => {
   const { context } = fixture.coordinator
   const sealer = createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot))
-  await context.backups.append(snapshot, 0, Readable.from([sealBackup(sealer, SNAPSHOT_BYTES)]))
+  await context.backups.append(snapshot, 0, Readable.from([encryptBackupFile(sealer, FAKE_SNAPSHOT_CONTENT)]))
   await finalizeBackupUpload(context, snapshot, fixture.site.hosts[0].id)
 }
 
@@ -78,7 +78,7 @@ const upload = async (snapshot: Snapshot): Promise<void> => {
 const advanceSeconds = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 1) {
     const before = uploadOrders().length
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     for (const order of uploadOrders().slice(before)) if (fixture.brings) await upload(snapshotIn(order))
   }
 }
@@ -87,10 +87,10 @@ beforeEach(async () => {
   fixture.brings = true
   // The in-memory store shows that backups only go through the store interface, never straight to a folder.
   fixture.coordinator = await startTestCoordinator({ backups: () => createMemoryBackupStore() })
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   await approve(await post('clusters/home/forecast', { spec: SMALL_SPEC }))
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
 })
@@ -137,7 +137,7 @@ describe('snapshot backups', () => {
     })
     expect(plan.text).not.toContain('snapshot.copy')
     await approve(plan)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => runStateOf(fixture.coordinator) === 'done',
     })
   })
@@ -186,7 +186,7 @@ describe('snapshot backups', () => {
     setServerSnapshots('manual-aaaaaaaaaaaaaaaa')
     await advanceSeconds(5)
     expect(uploadOrders()).toEqual([])
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await advanceSeconds(3)
     expect(uploadOrders()).toHaveLength(1)
   })
@@ -197,7 +197,7 @@ describe('snapshot backups', () => {
         spec: SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }'),
       }),
     )
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => runStateOf(fixture.coordinator) === 'done',
     })
     await recordSnapshotRequest('manual-aaaaaaaaaaaaaaaa')
@@ -228,7 +228,7 @@ describe('a backup and its snapshot', () => {
     setServerSnapshots(NAME, OTHER)
     await advanceSeconds(6)
     await approve(await post(`clusters/home/snapshots/${NAME}/deletion`))
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => runStateOf(fixture.coordinator) === 'done',
     })
     await deleteQueuedBackups(fixture.coordinator.context)
@@ -260,7 +260,7 @@ describe('a backup and its snapshot', () => {
     const plan = await post('clusters/home/restoration', { snapshot: OTHER })
     expect(plan.text).toContain('snapshot.fetch')
     await approve(plan)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => runStateOf(fixture.coordinator) === 'done',
     })
     const kinds = fixture.site.hosts[0].ledger
@@ -277,7 +277,7 @@ describe('a backup and its snapshot', () => {
     const plan = await post('clusters/home/deletion', { confirm: 'home' })
     expect(plan.text).toContain('finding.copies-stay')
     await approve(plan)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => !fixture.coordinator.context.state.clusters.has('home'),
     })
     setServerSnapshots()
@@ -289,7 +289,7 @@ describe('a backup and its snapshot', () => {
       headers: { host: '10.0.0.1:8443', authorization: `Bearer ${fixture.admin}` },
     })
     expect(createHash('sha256').update(answer.rawPayload).digest('hex')).toBe(
-      createHash('sha256').update(SNAPSHOT_BYTES).digest('hex'),
+      createHash('sha256').update(FAKE_SNAPSHOT_CONTENT).digest('hex'),
     )
     expect(
       (

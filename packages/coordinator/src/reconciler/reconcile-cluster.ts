@@ -4,7 +4,7 @@ import { decideRound } from '../core/reconciler/decide-round.ts'
 import { planRound } from '../core/planner/plan-round.ts'
 import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
 import { membersOf } from '../core/planner/cluster-state/members.ts'
-import { waitStale } from '../core/planner/waits/wait.ts'
+import { waitForFreshFacts } from '../core/planner/waits/wait.ts'
 import { approvedRequests } from '../core/planner/requests.ts'
 import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -15,13 +15,13 @@ import { isRunStalled } from '../state/run-stalled.ts'
 import { recentAttemptsOf } from '../state/recent-attempts.ts'
 import { openRequests } from '../state/fleet-state.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
-import { executeRound } from './execute-round.ts'
+import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
 import { buildPlannerInput } from '../context/planner-input.ts'
 import { changesEtcdMembers, requestFastReporting } from '../orders/fast-reporting.ts'
 import { withdrawUnansweredRequests } from './withdraw-requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
-import { restrictRoundAfterRestore } from './restrict-round.ts'
+import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -42,9 +42,9 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
   // Don't plan on stale etcd status. The servers' next reports wake the loop again.
   if (isPaced && awaitsServers(context, cluster, plan)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
-  const round = await restrictRoundAfterRestore(context, cluster, decideRound(input, run, plan))
+  const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
   context.state.plans.set(name, round.plan)
-  await executeRound(context, { cluster, run, round })
+  await executePlanningRound(context, { cluster, run, round })
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isRunStalled(context.state, name, context.now()))
     await reconcileBackups(context, cluster)
@@ -73,7 +73,7 @@ const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean 
   if (awaited.length > 0 && !plans.has(cluster.name)) {
     const input = inputOf(context, cluster, { forecast: plan, isPaced: true })
     const waits = membersOf(input).flatMap((one) =>
-      awaited.includes(one.id) ? [waitStale(one, input.now)] : [],
+      awaited.includes(one.id) ? [waitForFreshFacts(one, input.now)] : [],
     )
     plans.set(cluster.name, { actions: [], waits, findings: [] })
   }
@@ -86,9 +86,7 @@ const openRun = (context: Deps, cluster: string): RunRow | null => {
   return run !== undefined && isRunActive(run) ? run : null
 }
 
-/**
- * Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes.
- */
+/** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
 const approvedPlanOf = async ({ db, state: { cache: known } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = known.approved.get(run.cluster)
   if (cached?.id === run.forecast) return cached.content

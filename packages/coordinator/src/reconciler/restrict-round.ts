@@ -3,8 +3,8 @@ import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { RoundDecision } from '../core/reconciler/decide-round.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { isHeldAfterRestore } from '../state/recovery.ts'
-import { canReportTokens, type TokenHolder, tokenHolders } from '../state/token-holders.ts'
+import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
+import { canReportTokens, type TokenHolder, hostsWithClusterTokens } from '../state/token-holders.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../orders/secrets/missing-tokens.ts'
 
@@ -22,7 +22,7 @@ const revisions = ({ held }: TokenHolder): number =>
  */
 const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state, now } = context
-  const servers = tokenHolders(state, cluster)
+  const servers = hostsWithClusterTokens(state, cluster)
     .filter((holder) => canReportTokens(holder) && holder.isRunning)
     .toSorted((a, b) => revisions(b) - revisions(a))
   const { at = -Infinity, count = 0 } = state.recovery.tokenReads.get(cluster.name) ?? {}
@@ -72,12 +72,12 @@ const restrictDuringHold = (round: RoundDecision): RoundDecision =>
  * tokens that the coordinator lacks, it requests them from a server, and makes a run that would write tokens
  * wait until they arrive.
  */
-export const restrictRoundAfterRestore = async (
+export const restrictStepsAfterDbRestore = async (
   context: Deps,
   cluster: ClusterRow,
   decided: RoundDecision,
 ): Promise<RoundDecision> => {
-  const round = isHeldAfterRestore(context.state) ? restrictDuringHold(decided) : decided
+  const round = isDbRestoreUnconfirmed(context.state) ? restrictDuringHold(decided) : decided
   const host = await findHostWithUnknownToken(context, cluster)
   if (host === null) return round
   await requestTokens(context, cluster)

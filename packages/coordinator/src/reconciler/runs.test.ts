@@ -1,11 +1,11 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  connectSite,
-  driveUntil,
+  connectAllHosts,
+  advanceSecondsUntil,
   runStateOf,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   disconnectHost,
@@ -82,7 +82,7 @@ describe('a run', () => {
     suspend('active')
     await until('running')
     suspend('suspended')
-    await driveUntil(state.coordinator, state.site, {
+    await advanceSecondsUntil(state.coordinator, state.site, {
       until: () => runStateOf(state.coordinator) === 'asking',
       maxSeconds: 130,
     })
@@ -111,8 +111,8 @@ describe('a run', () => {
     })
     expect(cancelled.json).toMatchObject({ state: 'cancelled' })
     expect(states(agent.id)).toEqual(['superseded'])
-    await connectSite(state.coordinator, state.site)
-    for (let second = 0; second < 5; second += 1) await tickSite(state.coordinator, state.site)
+    await connectAllHosts(state.coordinator, state.site)
+    for (let second = 0; second < 5; second += 1) await advanceOneSecond(state.coordinator, state.site)
     expect(ledger()).toEqual(BRING_UP.slice(0, 1))
     expect(
       (await callApi(state.coordinator, `POST /api/v1/runs/${run}/retry`, { token: state.admin, body: {} }))
@@ -129,7 +129,7 @@ describe('a run', () => {
       await state.coordinator.stop()
       const { root, clock } = state.coordinator
       state.coordinator = await startTestCoordinator({ root, clock })
-      await connectSite(state.coordinator, state.site)
+      await connectAllHosts(state.coordinator, state.site)
       for (const host of state.site.hosts) await processOrders(state.coordinator, host, state.site.nodes)
       clock.advance(1000)
     }
@@ -140,7 +140,7 @@ describe('a run', () => {
 
   it("approving a newer plan supersedes the open run, which can't be retried", async () => {
     const first = await begin()
-    await tickSite(state.coordinator, state.site)
+    await advanceOneSecond(state.coordinator, state.site)
     const second = await approve(await fullPlan(`${SMALL_SPEC}options: { disable: [traefik] }\n`))
     expect(second).toMatchObject({ status: 201 })
     await until('done')
@@ -207,7 +207,7 @@ describe('a kubeconfig request', () => {
     await begin()
     await until('done')
     const id = await requestKubeconfig()
-    await tickSite(state.coordinator, state.site)
+    await advanceOneSecond(state.coordinator, state.site)
     expect((await requestOf(id)).json).toMatchObject({ state: 'done', answer: 'c2VhbGVk' })
     expect(ledger().filter((line) => line.endsWith('kubeconfig.read'))).toEqual(['node-1 kubeconfig.read'])
   })
@@ -217,7 +217,7 @@ describe('a kubeconfig request', () => {
     await until('done')
     state.site.hosts[0].script = () => ({ message: 'no such file' })
     const id = await requestKubeconfig()
-    for (let second = 0; second < 5; second += 1) await tickSite(state.coordinator, state.site)
+    for (let second = 0; second < 5; second += 1) await advanceOneSecond(state.coordinator, state.site)
     expect((await requestOf(id)).json).toMatchObject({ state: 'refused', message: 'no such file' })
     expect(ledger().filter((line) => line.endsWith('kubeconfig.read'))).toHaveLength(1)
   })
@@ -239,7 +239,7 @@ describe('an order for an offline host', () => {
     await state.coordinator.plan()
     const [server] = state.site.hosts
     await disconnectHost(state.coordinator, server)
-    await connectSite(state.coordinator, state.site)
+    await connectAllHosts(state.coordinator, state.site)
     await until('done')
     expect(ledger()).toEqual(BRING_UP)
   })
@@ -257,7 +257,7 @@ describe('two clusters', () => {
     expect(other).toMatchObject({ status: 201 })
     const whole = { hosts: state.site.hosts, nodes: state.site.nodes }
     const apart = {}
-    await driveUntil(state.coordinator, whole, {
+    await advanceSecondsUntil(state.coordinator, whole, {
       until: () => {
         void processOrders(state.coordinator, third, apart)
         return runStateOf(state.coordinator) === 'done' && runStateOf(state.coordinator, 'away') === 'done'

@@ -2,7 +2,7 @@ import type { PlannerInput } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../core/planner/requests.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
-import { hostlessNodes } from '../state/hostless-nodes.ts'
+import { nodesWithoutHost } from '../state/hostless-nodes.ts'
 import { removedHostName } from '../state/removed-host-name.ts'
 
 /**
@@ -23,7 +23,7 @@ export const withStaleNodes = async (
   const cluster = state.clusters.get(input.spec.cluster)
   if (cluster === undefined || restoreRequestOf(input) === undefined || !isSnapshotRestored(input))
     return input
-  const nodes = hostlessNodes(state, cluster)
+  const nodes = nodesWithoutHost(state, cluster)
   if (nodes.length === 0) return input
   const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {

@@ -1,6 +1,6 @@
 import {
   type Artifact,
-  type Artifacts,
+  type K3sArtifactHashes,
   cachedChartHash,
   type ClusterSpec,
   type Finding,
@@ -37,7 +37,7 @@ export const findArtifacts = async (
   needed: ReadonlySet<string>,
 ): Promise<FoundArtifacts> => {
   const cached = await readArtifacts(context.db)
-  const artifacts: Partial<Record<Arch, Artifacts>> = {}
+  const artifacts: Partial<Record<Arch, K3sArtifactHashes>> = {}
   const archs = ARCHS.filter((one) => needed.has(one))
   const results = await Promise.all(
     archs.map(async (arch) => ({ arch, ...(await hashOf(context, spec, { arch, cached })) })),

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
-import { channelBaseOf, createReleaseChannels, type ReleaseChannels } from './release-channels.ts'
+import { channelServerUrlOf, createReleaseChannels, type ReleaseChannels } from './release-channels.ts'
 
 /** The fake channel server's response for a path: a redirect target, or a status and body. */
 type FakeResponse = string | readonly [status: number, text: string]
@@ -121,7 +121,7 @@ it('a k3s channel lookup goes through the configured proxy', async () => {
 
 it("the channel server URL is the configured one, or else the mirror's, or else upstream's", () => {
   const releaseBase = 'https://mirror.example/k3s/'
-  expect(channelBaseOf({})).toBe('https://update.k3s.io/v1-release/channels')
-  expect(channelBaseOf({ releaseBase })).toBe('https://mirror.example/k3s/channels')
-  expect(channelBaseOf({ releaseBase, channelBase: 'https://c.example' })).toBe('https://c.example')
+  expect(channelServerUrlOf({})).toBe('https://update.k3s.io/v1-release/channels')
+  expect(channelServerUrlOf({ releaseBase })).toBe('https://mirror.example/k3s/channels')
+  expect(channelServerUrlOf({ releaseBase, channelBase: 'https://c.example' })).toBe('https://c.example')
 })

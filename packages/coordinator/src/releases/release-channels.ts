@@ -15,7 +15,7 @@ const FAILURE_CACHE_MS = 30_000
 export type ReleaseChannels = { readonly read: (channel: string) => Promise<UpstreamLookup> }
 
 /** Returns the channel server's base URL: the configured one, or else the mirror's, or else upstream's. */
-export const channelBaseOf = (settings: {
+export const channelServerUrlOf = (settings: {
   readonly releaseBase?: string | undefined
   readonly channelBase?: string | undefined
 }): string =>

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { TO_AGENT_SCHEMAS } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { enableAuditHeads } from '@drover/test/kit/coordinator/audit-head-host.ts'
+import { enableAuditHashStorage } from '@drover/test/kit/coordinator/audit-head-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 import { readAuditHead } from '../store/audit.ts'
-import { createAuditHeadSender } from './audit-witnesses.ts'
+import { createAuditHashSender } from './audit-witnesses.ts'
 
 const fixture = useSite()
 const witnesses = async (): Promise<unknown> =>
@@ -14,9 +14,9 @@ const witnesses = async (): Promise<unknown> =>
 it('the latest audit log hash is sent to hosts at most every five minutes, and can be read back', async () => {
   const { context, hub, root, clock } = fixture.coordinator
   const [one, old] = fixture.site.hosts
-  const { heads, told } = enableAuditHeads(fixture.coordinator, one.id, join(root, 'heads.json'))
+  const { heads, told } = enableAuditHashStorage(fixture.coordinator, one.id, join(root, 'heads.json'))
   await heads.keep({ seq: 99, digest: 'of the coordinator before', at: 1 })
-  const sendHeads = createAuditHeadSender(context)
+  const sendHeads = createAuditHashSender(context)
   await fixture.startRun()
   await sendHeads()
   await sendHeads()
@@ -34,7 +34,7 @@ it('the latest audit log hash is sent to hosts at most every five minutes, and c
 
 it('a host that disconnects while asked for its audit log hashes is listed with null', async () => {
   const [{ id }] = fixture.site.hosts
-  enableAuditHeads(fixture.coordinator, id, join(fixture.coordinator.root, 'heads.json'))
+  enableAuditHashStorage(fixture.coordinator, id, join(fixture.coordinator.root, 'heads.json'))
   Object.assign(fixture.coordinator.hub.session(id) ?? {}, { send: () => Promise.reject(new Error('over')) })
   expect(await witnesses()).toEqual([{ host: 'node-1', heads: null }])
 })

@@ -1,4 +1,4 @@
-import { type AuditHead, type HostAuditHeads, DroverError } from '@drover/protocol'
+import { type AuditCheckpoint, type HostAuditCheckpoints, DroverError } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import type { HubSession } from '../hub/index.ts'
 import { readAuditHead } from '../store/audit.ts'
@@ -28,8 +28,8 @@ const auditCapableHosts = ({
  * Returns a function that sends the hash of the newest audit log entry (the head) to each connected host that
  * doesn't have it yet.
  */
-export const createAuditHeadSender = (context: Deps): (() => Promise<void>) => {
-  const lastSent = new WeakMap<HubSession, AuditHead>()
+export const createAuditHashSender = (context: Deps): (() => Promise<void>) => {
+  const lastSent = new WeakMap<HubSession, AuditCheckpoint>()
   return async () => {
     const head = { ...(await readAuditHead(context.db)), at: context.now() }
     for (const { session } of auditCapableHosts(context)) {
@@ -45,7 +45,7 @@ export const createAuditHeadSender = (context: Deps): (() => Promise<void>) => {
  * Asks a host for its stored audit log hashes, or returns null if it doesn't answer. Hashes from before it
  * enrolled are dropped, because they belong to another coordinator's log.
  */
-const headsOf = (context: Deps, host: HostRow): Promise<AuditHead[] | null> =>
+const headsOf = (context: Deps, host: HostRow): Promise<AuditCheckpoint[] | null> =>
   queryHost(context, host, {
     t: 'audit.read',
     body: {},
@@ -56,7 +56,7 @@ const headsOf = (context: Deps, host: HostRow): Promise<AuditHead[] | null> =>
   })
 
 /** Asks a few hosts for the audit log hashes that they have stored. */
-export const queryAuditWitnesses = (context: Deps): Promise<HostAuditHeads[]> =>
+export const queryAuditHashesOnHosts = (context: Deps): Promise<HostAuditCheckpoints[]> =>
   Promise.all(
     auditCapableHosts(context)
       .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)

@@ -5,7 +5,7 @@ import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { isNetworkCheckDue } from '../tasks/network-checks.ts'
-import { previewConfig } from '../operations/plans/create-plan.ts'
+import { previewResolvedConfig } from '../operations/plans/create-plan.ts'
 import { requireCluster } from '../api/routes/helpers/lookups.ts'
 import { patchState } from '../state/patch-state.ts'
 import { findBlockedJoins } from './check-network.ts'
@@ -91,7 +91,7 @@ describe('network check between hosts', () => {
     enableProbes(REJECTING, {})
     const { context } = fixture.coordinator
     const found = await findBlockedJoins(context, cluster().spec, {
-      ...previewConfig(context, cluster().spec),
+      ...previewResolvedConfig(context, cluster().spec),
       node: cluster().settled.node,
     })
     expect(found.map(({ level, said: message }) => [level, message.args['port']])).toEqual([

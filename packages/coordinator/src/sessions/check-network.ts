@@ -10,12 +10,12 @@ import {
 } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
-import { evaluatePaths } from '../core/paths/evaluate-paths.ts'
+import { findNetworkPathProblems } from '../core/paths/evaluate-paths.ts'
 import { finding } from '../core/planner/finding.ts'
 import { podNetworkOf } from '../core/spec/pod-network.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
-import { probePaths, type ProbeResult } from './probe-paths.ts'
+import { probeNetworkPaths, type ProbeResult } from './probe-paths.ts'
 
 type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
 
@@ -73,7 +73,7 @@ export const checkNetwork = async (
 ): Promise<NetworkCheckResult> => {
   const all = endpointsOf(context, resolved)
   const endpoints = all.filter(({ id }) => canProbe(context, id))
-  const { probed, listening } = await probePaths(context, {
+  const { probed, listening } = await probeNetworkPaths(context, {
     spec,
     ends: endpoints,
     isWanted: () => true,
@@ -85,7 +85,7 @@ export const checkNetwork = async (
     sampled: isProbeSampled(endpoints),
     paths: probed.map(({ path }) => path),
     findings: [
-      ...evaluatePaths(spec, probed),
+      ...findNetworkPathProblems(spec, probed),
       ...all.flatMap((endpoint) => findingsOfHost(context, spec, { ...endpoint, listening })),
     ],
   }
@@ -111,8 +111,9 @@ export const findBlockedJoins = async (
   if (endpoints.length < 2 || !endpoints.some(isNew)) return []
   const isWanted = (from: ProbeEndpoint, to: ProbeEndpoint): boolean =>
     (isNew(from) || isNew(to)) && !isOpenedLater(to)
-  return evaluatePaths(
+  return findNetworkPathProblems(
     spec,
-    (await probePaths(context, { spec, ends: endpoints, isWanted, withinMs: PROBE_WINDOW_MS.plan })).probed,
+    (await probeNetworkPaths(context, { spec, ends: endpoints, isWanted, withinMs: PROBE_WINDOW_MS.plan }))
+      .probed,
   )
 }

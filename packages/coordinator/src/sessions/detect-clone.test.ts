@@ -2,13 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  connectSite,
-  driveUntil,
-  enrolSite,
+  connectAllHosts,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 
@@ -17,10 +17,10 @@ const CLONE = '00000000-0000-4000-8000-00000000000b'
 
 describe('two machines with the same host key', () => {
   let coordinator: TestCoordinator
-  let site: ScriptedSite
+  let site: ScriptedFleet
   let admin: string
 
-  const at = (): ScriptedSite['hosts'][1] => site.hosts[1]
+  const at = (): ScriptedFleet['hosts'][1] => site.hosts[1]
   const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
     callApi(coordinator, `POST ${path}`, { token: admin, body })
   const approve = (): Promise<TestResponse> => post('/api/v1/hosts/node-2/approve')
@@ -38,7 +38,7 @@ describe('two machines with the same host key', () => {
     ).toMatchObject({ status: 201 })
   }
   const seconds = async (count: number): Promise<void> => {
-    for (let second = 0; second < count; second += 1) await tickSite(coordinator, site)
+    for (let second = 0; second < count; second += 1) await advanceOneSecond(coordinator, site)
   }
   /** Counts the orders sent to any machine that identifies as node-2. */
   const sentOrderCount = (): number =>
@@ -51,7 +51,7 @@ describe('two machines with the same host key', () => {
 
   beforeEach(async () => {
     coordinator = await startTestCoordinator()
-    site = await enrolSite(coordinator)
+    site = await enrolServerAndWorker(coordinator)
     admin = await coordinator.token('admin')
   })
   afterEach(() => coordinator.remove())
@@ -87,7 +87,7 @@ describe('two machines with the same host key', () => {
     await begin()
     await seconds(150)
     expect(await approve()).toMatchObject({ status: 200, json: { findings: [] } })
-    await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+    await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
     expect(at().ledger.map(({ kind }) => kind)).toEqual(['binary.install', 'k3s.config', 'k3s.start'])
   })
 
@@ -122,7 +122,7 @@ describe('two machines with the same host key', () => {
     const { root, clock } = coordinator
     await coordinator.stop()
     coordinator = await startTestCoordinator({ root, clock })
-    await connectSite(coordinator, { ...site, hosts: [site.hosts[0], site.hosts[0]] })
+    await connectAllHosts(coordinator, { ...site, hosts: [site.hosts[0], site.hosts[0]] })
     await open(ORIGINAL)
     await begin()
     await coordinator.plan()

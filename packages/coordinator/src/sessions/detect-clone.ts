@@ -5,7 +5,7 @@ import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../state/fleet-state.ts'
-import { findingsWithout } from '../state/host-conditions.ts'
+import { findingsWithoutCondition } from '../state/host-conditions.ts'
 
 type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub' | 'wake'>
 
@@ -26,7 +26,7 @@ const keyOf = (host: HostId): string => `boots/${host}`
  * two machines share the host key and the host is flagged as cloned. The history survives coordinator
  * restarts.
  */
-export const recordBoot = async (context: Deps, host: HostRow, boot: string): Promise<void> => {
+export const recordBootAndDetectClone = async (context: Deps, host: HostRow, boot: string): Promise<void> => {
   const before = await readSetting<BootHistory>(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
@@ -63,7 +63,7 @@ export const clearCloneFlag = async (context: Deps, host: HostRow, by: string): 
       'host.clone',
       `another machine with the key of ${host.name} was still connected ${String(Math.round(elapsedMs / 1000))} s ago`,
     )
-  const row: HostRow = { ...host, findings: findingsWithout(host, 'cloned') }
+  const row: HostRow = { ...host, findings: findingsWithoutCondition(host, 'cloned') }
   const message = createMessage('host.clone.gone', { host: host.name, who: by })
   await commit(context, { hosts: [row], events: [{ at: context.now(), host: host.name, said: message }] })
   await resendOpenOrders(context, row.id)

@@ -1,7 +1,7 @@
 import {
   type ToCoordinatorBody,
   type HostId,
-  type NodesMessage,
+  type NodeListReport,
   STALE_AFTER_MS,
   type Time,
   type TO_COORDINATOR_SCHEMAS,
@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { MessageArrival, HubHandlers, HubSession } from '../hub/index.ts'
-import { bootIdOf } from '../orders/dispatch.ts'
+import { hostBootIdOf } from '../orders/dispatch.ts'
 import { handleAddressProbeResult } from '../operations/plans/find-address-conflicts.ts'
 import { handleRoundTripResult } from '../reconciler/record-round-trips.ts'
 import { handleFirewallProbeResult } from '../reconciler/firewall/handle-probe-result.ts'
@@ -67,7 +67,7 @@ export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COOR
 const handleNodes = (
   context: Deps,
   nodeLists: NodeListsBySession,
-  options: { readonly session: HubSession; readonly body: NodesMessage },
+  options: { readonly session: HubSession; readonly body: NodeListReport },
 ): void => {
   const id = options.session.nodeId as HostId
   if (clusterOfHost(context.state, id)?.settled.roles[id] !== 'server') return
@@ -123,7 +123,7 @@ const handleFacts = async (
   const facts: StoredFacts = {
     value,
     seenAt: arrivedAt(context, arrival) - body.ageMs,
-    boot: bootIdOf(session),
+    boot: hostBootIdOf(session),
   }
   const wasStale = isStale(context, host)
   const row: HostRow = { ...host, facts, lastSeen: context.now() }

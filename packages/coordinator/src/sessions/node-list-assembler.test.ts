@@ -1,15 +1,20 @@
-import { type ObservedNode, NODES_LIMITS, type NodesMessage, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
+import {
+  type ObservedNode,
+  NODE_LIST_LIMITS,
+  type NodeListReport,
+  TO_COORDINATOR_SCHEMAS,
+} from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { createNodeListAssembler } from './node-list-assembler.ts'
 
 const node = (name: string): ObservedNode => ({ name, ready: true, cordoned: false, version: '', ip: '' })
-const part = (reading: number, at: string, ...names: string[]): NodesMessage => ({
+const part = (reading: number, at: string, ...names: string[]): NodeListReport => ({
   reading,
   part: Number(at.split('/')[0]),
   parts: Number(at.split('/')[1]),
   nodes: names.map(node),
 })
-const assemble = (...messages: NodesMessage[]): ReturnType<typeof createNodeListAssembler> => {
+const assemble = (...messages: NodeListReport[]): ReturnType<typeof createNodeListAssembler> => {
   const nodes = createNodeListAssembler()
   for (const message of messages) nodes.take(message)
   return nodes
@@ -26,7 +31,7 @@ describe('createNodeListAssembler', () => {
     expect(names(assemble(part(1, '0/1', 'a')), 2)).toBeNull()
   })
 
-  it.each<[string, NodesMessage[]]>([
+  it.each<[string, NodeListReport[]]>([
     ['a part is missing', [part(1, '0/3', 'a'), part(1, '2/3', 'c')]],
     ['the same part came twice', [part(1, '0/2', 'a'), part(1, '0/2', 'b')]],
     ['the rest is of another reading', [part(1, '0/2', 'a'), part(2, '1/2', 'b')]],
@@ -56,10 +61,10 @@ it.each([
   [{ part: 0, parts: 0 }],
   [{ part: 1, parts: 1 }],
   [{ part: -1, parts: 1 }],
-  [{ part: 0, parts: NODES_LIMITS.parts + 1 }],
+  [{ part: 0, parts: NODE_LIST_LIMITS.parts + 1 }],
   [{ part: 0, parts: 1_000_000_000 }],
   [{ reading: 0 }],
-  [{ nodes: Array.from({ length: NODES_LIMITS.perPart + 1 }, (_, index) => node(String(index))) }],
+  [{ nodes: Array.from({ length: NODE_LIST_LIMITS.perPart + 1 }, (_, index) => node(String(index))) }],
   [{ nodes: [node('')] }],
   [{ nodes: [node('x'.repeat(254))] }],
 ])('rejects a nodes message with %o as malformed', (overrides) => {

@@ -1,11 +1,11 @@
-import type { ObservedNode, NodesMessage } from '@drover/protocol'
+import type { ObservedNode, NodeListReport } from '@drover/protocol'
 
 /**
  * Reassembles the list of Kubernetes Nodes that a server sends in several parts. `reading` numbers each
  * version of the list; a part with a different number or part count discards the incomplete list.
  */
 export type NodeListAssembler = {
-  readonly take: (message: NodesMessage) => void
+  readonly take: (message: NodeListReport) => void
   /**
    * Returns the Nodes of the given list version by name, always as the same object, or null unless all its
    * parts have arrived.

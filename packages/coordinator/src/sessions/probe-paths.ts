@@ -100,7 +100,7 @@ const probeFrom = async (
  * Has the hosts start listening, probe each other and stop listening. Every host must support the probe
  * messages.
  */
-export const probePaths = async (context: Deps, options: PathProbeOptions): Promise<ProbeResult> => {
+export const probeNetworkPaths = async (context: Deps, options: PathProbeOptions): Promise<ProbeResult> => {
   const probe = { ...options, key: randomUUID() }
   const listeners = await listen(
     context,

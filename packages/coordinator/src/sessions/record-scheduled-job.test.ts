@@ -10,11 +10,11 @@ import {
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  connectSite,
-  driveUntil,
-  enrolSite,
+  connectAllHosts,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -22,7 +22,7 @@ import { readEvents } from '../store/events.ts'
 import { readScheduledJobs } from '../store/scheduled-jobs.ts'
 import { readOrder } from '../store/orders.ts'
 
-type Fixture = { coordinator: TestCoordinator; site: ScriptedSite }
+type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet }
 const current: { now: Fixture | null } = { now: null }
 const fixture = (): Fixture => {
   if (current.now === null) throw new Error('no test runs')
@@ -59,9 +59,9 @@ const eventTexts = async (): Promise<readonly string[]> =>
 
 beforeEach(async () => {
   const coordinator = await startTestCoordinator()
-  const site = await enrolSite(coordinator)
+  const site = await enrolServerAndWorker(coordinator)
   current.now = { coordinator, site }
-  await connectSite(coordinator, site)
+  await connectAllHosts(coordinator, site)
 })
 afterEach(() => fixture().coordinator.remove())
 
@@ -76,7 +76,7 @@ const bringUp = async (): Promise<void> => {
     token,
     body: { hash: json['hash'] },
   })
-  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
 }
 
 describe("results of a host's scheduled jobs", () => {

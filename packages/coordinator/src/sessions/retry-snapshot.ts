@@ -1,4 +1,4 @@
-import { type HostId, reportsVoting } from '@drover/protocol'
+import { type HostId, isVotingByOwnReport } from '@drover/protocol'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -6,7 +6,7 @@ import type { FleetState } from '../state/fleet-state.ts'
 /** Whether a host is online and last reported a healthy, voting etcd member. */
 const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
   const etcd = hosts.get(host)?.facts?.value.facts.etcd ?? null
-  return live.get(host)?.online === true && reportsVoting(etcd)
+  return live.get(host)?.online === true && isVotingByOwnReport(etcd)
 }
 
 /**

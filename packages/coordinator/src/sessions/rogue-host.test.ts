@@ -1,11 +1,16 @@
 import { OWN_FACT_NAMES, TO_COORDINATOR_SCHEMAS, type ToCoordinatorName } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { driveUntil, enrolSite, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  advanceSecondsUntil,
+  enrolServerAndWorker,
+  runStateOf,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
 import {
   FORGED_FACTS,
   FORGED_MESSAGES,
-  type RoguePair,
+  type RogueHostAndVictim,
   reportForgedFacts,
 } from '@drover/test/kit/coordinator/rogue-host.ts'
 import { enrolHost, makeScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -16,7 +21,7 @@ import { buildPlannerView } from '../state/planner-view.ts'
 /** Sets up a running cluster and a host, inside or outside it, that sends false reports. */
 const rogueSite = async (who: 'agent' | 'free host') => {
   const coordinator = await startTestCoordinator()
-  const site = await enrolSite(coordinator)
+  const site = await enrolServerAndWorker(coordinator)
   const [server, worker] = site.hosts
   const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
   await enrolHost(coordinator, spare)
@@ -27,13 +32,13 @@ const rogueSite = async (who: 'agent' | 'free host') => {
   })
   const body = { hash: made.json['hash'] }
   await callApi(coordinator, `POST /api/v1/forecasts/${String(made.json['id'])}/approve`, { token, body })
-  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
-  const rogue: RoguePair = { host: who === 'agent' ? worker : spare, victim: server }
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  const rogue: RogueHostAndVictim = { host: who === 'agent' ? worker : spare, victim: server }
   return { coordinator, site, rogue, token }
 }
 
 /** Captures the state of all other hosts, and how many messages they were sent. */
-const stateOfOtherHosts = ({ context, hub }: TestCoordinator, { host }: RoguePair): unknown => {
+const stateOfOtherHosts = ({ context, hub }: TestCoordinator, { host }: RogueHostAndVictim): unknown => {
   const { hosts, facts } = buildPlannerView(context.state, {
     cluster: 'home',
     hosts: 'all',
@@ -126,6 +131,6 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     const { coordinator, site } = at()
     const taken = (): readonly string[] => Object.keys(site.hosts[0].facts.snapshots)
     expect(taken()).toEqual([])
-    await driveUntil(coordinator, site, { until: () => taken().length > 0 })
+    await advanceSecondsUntil(coordinator, site, { until: () => taken().length > 0 })
   })
 })

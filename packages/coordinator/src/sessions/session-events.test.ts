@@ -1,13 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { orderBackupUpload, snapshotOfBytes } from '@drover/test/kit/coordinator/backup-order.ts'
-import { enrolSite, type ScriptedSite } from '@drover/test/kit/coordinator/drive.ts'
-import { disconnectHost, factsMessageOf, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { orderBackupUpload, snapshotMetadataFor } from '@drover/test/kit/coordinator/backup-order.ts'
+import { enrolServerAndWorker, type ScriptedFleet } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  disconnectHost,
+  factsMessageOf,
+  unstartedOrdersOf,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { commit } from '../context/commit.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 
-const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 const apiRequest = (line: `${'GET' | 'POST' | 'DELETE'} ${string}`): Promise<TestResponse> =>
   callApi(fixture.coordinator, line, {
     token: fixture.admin,
@@ -17,7 +21,7 @@ const waitForLock = (): Promise<void> => fixture.coordinator.context.withLock(()
 
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
 })
 afterEach(async () => {
@@ -29,17 +33,17 @@ it("a host that rebooted while the coordinator's disk was full gets its steps on
   const { coordinator } = fixture
   const [host] = fixture.site.hosts
   await disconnectHost(coordinator, host)
-  const { id } = await orderBackupUpload(coordinator, host, snapshotOfBytes(new Uint8Array(1)))
+  const { id } = await orderBackupUpload(coordinator, host, snapshotMetadataFor(new Uint8Array(1)))
   const full = Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' })
   const transaction = vi.spyOn(coordinator.context.db, 'transaction').mockImplementation(() => {
     throw full
   })
   coordinator.events.onOpen?.(coordinator.hub.connect(host.id, { bootId: 'another-boot' }))
   await waitForLock()
-  expect(newOrders(coordinator, host)).toEqual([])
+  expect(unstartedOrdersOf(coordinator, host)).toEqual([])
   transaction.mockRestore()
   await expireOrders(coordinator.context)
-  expect(newOrders(coordinator, host)).toMatchObject([{ id }])
+  expect(unstartedOrdersOf(coordinator, host)).toMatchObject([{ id }])
 })
 
 describe('when a host changes between its handshake and the session opening', () => {

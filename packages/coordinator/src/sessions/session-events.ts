@@ -5,12 +5,12 @@ import { commitHostReport } from '../context/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { recordNewerEpoch } from '../enrolment/record-newer-epoch.ts'
 import type { HubEvents, HubSession } from '../hub/index.ts'
-import { bootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
+import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
-import { recordBoot } from './detect-clone.ts'
+import { recordBootAndDetectClone } from './detect-clone.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub'>
 
@@ -41,11 +41,11 @@ const handleOpen = async (context: Deps, session: HubSession): Promise<void> => 
   const id = session.nodeId as HostId
   const now = context.now()
   const host = context.state.hosts.get(id)
-  const boot = bootIdOf(session)
+  const boot = hostBootIdOf(session)
   // The host was removed or approved between its handshake and now. It must reconnect to learn that.
   if (host === undefined) return session.close(CLOSE_CODES.refused)
   if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE_CODES.superseded)
-  await recordBoot(context, host, boot)
+  await recordBootAndDetectClone(context, host, boot)
   context.state.live.set(id, {
     online: false,
     onlineAt: now,

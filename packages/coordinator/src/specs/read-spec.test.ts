@@ -3,10 +3,10 @@ import type { AddressInfo } from 'node:net'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  driveUntil,
-  enrolSite,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { type PlanResponse, formatMessage } from '@drover/protocol'
@@ -22,7 +22,7 @@ const fixture = {} as {
   asked: string[]
   coordinator: TestCoordinator
   token: string
-  site: ScriptedSite
+  site: ScriptedFleet
 }
 beforeEach(async () => {
   Object.assign(fixture, { files: {}, asked: [] })
@@ -42,7 +42,7 @@ beforeEach(async () => {
   Object.assign(fixture, {
     coordinator,
     token: await coordinator.token('admin'),
-    site: await enrolSite(coordinator),
+    site: await enrolServerAndWorker(coordinator),
   })
 })
 afterEach(async () => {
@@ -69,7 +69,7 @@ const plan = async (text: string, query = ''): Promise<PlanResponse> => {
 }
 const apply = async (created: PlanResponse): Promise<void> => {
   expect((await post(`forecasts/${created.id}/approve`, { hash: created.hash })).status).toBe(201)
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
 }

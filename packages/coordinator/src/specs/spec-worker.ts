@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
 import { desiredManifests } from '../core/planner/addons/index.ts'
 import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
-import { checkedManifest, type ManifestSummary } from '../core/spec/manifests/manifest-summary.ts'
+import { validateManifest, type ManifestSummary } from '../core/spec/manifests/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse/parse-spec.ts'
 
 /** The worker's jobs, with their inputs and results. Results include entries for the planner's caches. */
@@ -19,7 +19,7 @@ const JOBS: SpecJobs = {
   parse: (input) => {
     const parsed = parseSpec(...input)
     const manifests = (parsed.spec?.addons ?? []).flatMap(({ manifest }) => manifest ?? [])
-    return { parsed, summaries: manifests.map((text) => [text, checkedManifest(text)]) }
+    return { parsed, summaries: manifests.map((text) => [text, validateManifest(text)]) }
   },
   render: (input) => {
     desiredManifests(input)

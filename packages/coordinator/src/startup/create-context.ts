@@ -8,7 +8,7 @@ import type { Context } from '../context/context.ts'
 import { assignBackupOwners } from '../backups/assign-owners.ts'
 import { withDefaultClusterUid } from '../backups/by-cluster-name.ts'
 import type { BackupStore } from '../backups/backup-store.ts'
-import { createFolderStore } from '../backups/folder-store.ts'
+import { createFolderBackupStore } from '../backups/folder-store.ts'
 import { createBackupUploads } from '../backups/uploads.ts'
 import { freeDiskBytes } from '../system/free-space.ts'
 import { type DataDir, readKeys, readSettings } from '../system/data-dir.ts'
@@ -16,9 +16,9 @@ import { asRemovedHost } from '../enrolment/remove-host.ts'
 import type { Hub } from '../hub/index.ts'
 import type { Log } from '../system/log.ts'
 import { createReconcileLoop, type ReconcileLoop } from '../reconciler/reconcile-loop.ts'
-import { channelBaseOf, createReleaseChannels } from '../releases/release-channels.ts'
+import { channelServerUrlOf, createReleaseChannels } from '../releases/release-channels.ts'
 import { createReleaseChecksums } from '../releases/release-checksums.ts'
-import { loadRestoreHold } from '../operations/database-restore-hold.ts'
+import { loadDatabaseRestoreState } from '../operations/database-restore-hold.ts'
 import { createSpecThread } from '../specs/spec-thread.ts'
 import { openDatabase } from './open-database.ts'
 import { openRevocations, type Revocations } from '../context/revocations.ts'
@@ -73,7 +73,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     proxies,
     addresses = [],
     freeBytes = freeDiskBytes,
-    backups: copies = createFolderStore(home.snapshots, freeBytes),
+    backups: copies = createFolderBackupStore(home.snapshots, freeBytes),
   } = options
   const settings = readSettings(home)
   const keys = await readKeys(home)
@@ -84,7 +84,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   const state = await loadFleetState(db, now(), copies)
   const epoch = await incrementEpoch(db)
   const events = createEventBus()
-  await loadRestoreHold({ db, state, removals, now, log, ...events })
+  await loadDatabaseRestoreState({ db, state, removals, now, log, ...events })
   const hubRef: { hub: Hub | null } = { hub: null }
   // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.
   const loop = createReconcileLoop(() => context)
@@ -111,7 +111,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     proxies,
     assets: readAssets(options.assetsFolder),
     releases: createReleaseChecksums({ base: settings.releaseBase ?? K3S_RELEASES_URL, now, proxies }),
-    channels: createReleaseChannels({ base: channelBaseOf(settings), now, proxies }),
+    channels: createReleaseChannels({ base: channelServerUrlOf(settings), now, proxies }),
     specThread: createSpecThread(),
     questions: new Map(),
     uploads: createBackupUploads(),

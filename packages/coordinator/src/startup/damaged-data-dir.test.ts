@@ -60,14 +60,17 @@ describe('a damaged file in the data directory is reported with its path and a f
     { file: 'keys/tls.key', damage: empty, words: EXPECTED_TEXT.tls },
     { file: 'keys/tls.key', damage: truncate, words: EXPECTED_TEXT.tls },
     { file: 'drover.db', damage: truncate, words: EXPECTED_TEXT.database },
-  ])('a damaged $file ($damage.name) is reported with its path and a fix', async ({ file, damage, words: [why, next] }) => {
-    damage(at(file))
-    const { code, out, err } = await run(['recover'])
-    expect([code, out]).toEqual([1, ''])
-    expect(err).toContain(`drover-coordinator: ${at(file)} ${why}`)
-    expect(err).toContain(next)
-    expect(err).not.toMatch(/^ +at |Please report/m)
-  })
+  ])(
+    'a damaged $file ($damage.name) is reported with its path and a fix',
+    async ({ file, damage, words: [why, next] }) => {
+      damage(at(file))
+      const { code, out, err } = await run(['recover'])
+      expect([code, out]).toEqual([1, ''])
+      expect(err).toContain(`drover-coordinator: ${at(file)} ${why}`)
+      expect(err).toContain(next)
+      expect(err).not.toMatch(/^ +at |Please report/m)
+    },
+  )
 })
 
 it.each([

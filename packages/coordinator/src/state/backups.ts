@@ -1,6 +1,6 @@
 import type { Snapshot, Time } from '@drover/protocol'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
-import { isMisdated } from '../core/backups/misdated.ts'
+import { isSnapshotFutureDated } from '../core/backups/misdated.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { backupKey } from '../store/backups.ts'
 import type { FleetState } from './fleet-state.ts'
@@ -35,7 +35,7 @@ export const intactBackupOf = (
 export const hasWrongDate = ({ backups: copies }: WithBackups, snapshot: Snapshot, now: Time): boolean => {
   const backup = copies.get(backupKey(snapshot.cluster, snapshot.name))
   const isBackedUp = backup !== undefined && backup.snapshot.sha256 === snapshot.sha256
-  return isMisdated(snapshot, isBackedUp ? Math.min(backup.since, now) : now)
+  return isSnapshotFutureDated(snapshot, isBackedUp ? Math.min(backup.since, now) : now)
 }
 
 /** Returns when a cluster's newest intact backup with a credible date was taken, or null if there is none. */

@@ -1,7 +1,7 @@
 import { DEFAULT_REPORTED_FACTS, type HostId, type Role, type ReportedFacts } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { HostRow } from '../store/hosts.ts'
-import { caHashForHost, clusterCaOf, caPinStatusOf } from './cluster-ca.ts'
+import { caHashForHost, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { emptyFleetState, type FleetState } from './fleet-state.ts'
 
 const [ONE, TWO, WORKER] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccccccccccccc'] as [
@@ -113,11 +113,11 @@ describe("a host's CA pin", () => {
   const host = (trust: ReportedFacts['trust']): HostRow => rowOf(WORKER, { ...DEFAULT_REPORTED_FACTS, trust })
 
   it("a host counts as pinned if its tokens name the cluster's CA, and as unknown if either is unknown", () => {
-    expect(caPinStatusOf(known, host({ ca: null, pinned: CA }))).toEqual({ pinned: true })
-    expect(caPinStatusOf(known, host({ ca: null, pinned: OTHER }))).toEqual({ pinned: false })
-    expect(caPinStatusOf(known, host({ ca: null, pinned: null }))).toEqual({ pinned: false })
-    expect(caPinStatusOf(known, host(null))).toEqual({})
-    expect(caPinStatusOf(unknown, host({ ca: null, pinned: CA }))).toEqual({})
+    expect(hostCaPinStatus(known, host({ ca: null, pinned: CA }))).toEqual({ pinned: true })
+    expect(hostCaPinStatus(known, host({ ca: null, pinned: OTHER }))).toEqual({ pinned: false })
+    expect(hostCaPinStatus(known, host({ ca: null, pinned: null }))).toEqual({ pinned: false })
+    expect(hostCaPinStatus(known, host(null))).toEqual({})
+    expect(hostCaPinStatus(unknown, host({ ca: null, pinned: CA }))).toEqual({})
   })
 
   it("a host's tokens get the cluster's CA hash, or keep their own while the cluster's is unknown", () => {

@@ -1,7 +1,7 @@
 import {
   type HostId,
   type HostView,
-  reportsVoting,
+  isVotingByOwnReport,
   type ResolvedConfig,
   type ReportedFacts,
   isK3sRunning,
@@ -28,7 +28,7 @@ export type ClusterCa = {
 const isServing = ({ k3s, etcd }: ReportedFacts): boolean => {
   if (k3s?.role !== 'server') return false
   if (k3s.datastore !== 'etcd') return k3s.state === 'active'
-  return reportsVoting(etcd) && isK3sRunning(k3s)
+  return isVotingByOwnReport(etcd) && isK3sRunning(k3s)
 }
 
 type CaReport = {
@@ -78,7 +78,7 @@ export const clusterCaOf = (
  * Returns `{ pinned }`: whether a host's k3s token contains this CA hash, so that k3s sends it only to
  * servers with that CA. Returns `{}` if that is unknown.
  */
-export const caPinStatusOf = (
+export const hostCaPinStatus = (
   { hash }: Pick<ClusterCa, 'hash'>,
   { facts }: HostRow,
 ): Pick<HostView['heard'], 'pinned'> => {

@@ -62,18 +62,24 @@ describe("a host's etcd membership", () => {
     ['finished after the list was reported', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
     ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
     ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
-  ] as const)("a learner's etcd membership is correct after a promotion step that %s", (_what, order, value) => {
-    const state = stateOf([[ONE, etcd(), 5, true]])
-    state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
-    expect(listed(state, 'fd00::12')).toEqual({ listed: value })
-  })
+  ] as const)(
+    "a learner's etcd membership is correct after a promotion step that %s",
+    (_what, order, value) => {
+      const state = stateOf([[ONE, etcd(), 5, true]])
+      state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
+      expect(listed(state, 'fd00::12')).toEqual({ listed: value })
+    },
+  )
 
   it.each([
     ['is offline', etcd(), false],
     ['is a learner', etcd({ member: 'learner', members: null }), true],
     ['knows no leader', etcd({ leader: null }), true],
     ['has no etcd', null, true],
-  ] as const)("a host's etcd membership is unknown when the only server that could report it %s", (_what, fact, online) => {
-    expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
-  })
+  ] as const)(
+    "a host's etcd membership is unknown when the only server that could report it %s",
+    (_what, fact, online) => {
+      expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
+    },
+  )
 })

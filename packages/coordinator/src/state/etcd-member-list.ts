@@ -4,7 +4,7 @@ import {
   type HostId,
   type HostView,
   parseAddress,
-  reportsVoting,
+  isVotingByOwnReport,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { isHostOnline, type FleetState } from './fleet-state.ts'
@@ -27,7 +27,7 @@ const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListR
   const facts = host?.facts ?? null
   if (host === undefined || facts === null || !isHostOnline(state, host)) return []
   const { etcd } = facts.value.facts
-  return etcd?.members && reportsVoting(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
+  return etcd?.members && isVotingByOwnReport(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
 }
 
 type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[]

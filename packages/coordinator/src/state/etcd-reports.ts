@@ -1,7 +1,7 @@
 import {
   type EtcdFact,
   type HostId,
-  reportsVoting,
+  isVotingByOwnReport,
   STALE_AFTER_MS,
   type ReportedFacts,
 } from '@drover/protocol'
@@ -43,11 +43,11 @@ export const etcdReportsOf = (
     .toSorted((a, b) => b.seenAt - a.seenAt)
 
 /** Whether a fresh report says that the server's etcd member is a voter. */
-export const isCurrentVoter = ({ etcd, isFresh }: EtcdReport): boolean => isFresh && reportsVoting(etcd)
+export const isCurrentVoter = ({ etcd, isFresh }: EtcdReport): boolean => isFresh && isVotingByOwnReport(etcd)
 
 /**
  * Returns true if a voting member can reach this etcd member, otherwise null. An unreachable Drover agent
  * doesn't mean that etcd is down.
  */
-export const isSeenByPeers = (reports: readonly EtcdReport[], id: string): true | null =>
+export const isReachableByEtcdPeers = (reports: readonly EtcdReport[], id: string): true | null =>
   reports.some((one) => isCurrentVoter(one) && one.peers?.includes(id) === true) || null

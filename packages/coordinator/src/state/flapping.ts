@@ -22,7 +22,7 @@ export const recordDisconnect = (
  * Returns a host's disconnect times in the last hour if there were enough to count as flapping, otherwise an
  * empty list.
  */
-export const flapTimesOf = (
+export const flappingDisconnectTimes = (
   { disconnectTimes: goneAt }: Pick<FleetState, 'disconnectTimes'>,
   id: HostId,
   now: Time,

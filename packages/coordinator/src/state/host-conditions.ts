@@ -13,5 +13,7 @@ export const hasCondition = ({ findings }: HostRow, condition: HostCondition): b
   findings.some(({ code }) => code === STORED_AS[condition])
 
 /** Returns a host's findings without the one that records a condition. */
-export const findingsWithout = ({ findings }: HostRow, condition: HostCondition): readonly Message[] =>
-  findings.filter(({ code }) => code !== STORED_AS[condition])
+export const findingsWithoutCondition = (
+  { findings }: HostRow,
+  condition: HostCondition,
+): readonly Message[] => findings.filter(({ code }) => code !== STORED_AS[condition])

@@ -7,7 +7,7 @@ import { memberHostsOf, type FleetState } from './fleet-state.ts'
  * Returns the Kubernetes Nodes that match none of a cluster's hosts, sorted by name. Their machines are gone
  * or were added outside Drover.
  */
-export const hostlessNodes = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
+export const nodesWithoutHost = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
   const hosts = new Set(memberHostsOf(state, cluster.settled.roles).map(({ name }) => name))
   return Object.values(observedClusterOf(state, cluster).nodes)
     .filter(({ name }) => !hosts.has(name))
@@ -18,7 +18,7 @@ export const hostlessNodes = (state: FleetState, cluster: ClusterRow): readonly 
  * Returns the names of the etcd server Nodes that match no Drover host. They matter because k3s waits for
  * them before it rotates encryption keys.
  */
-export const hostlessServers = (state: FleetState, cluster: ClusterRow): readonly string[] =>
-  hostlessNodes(state, cluster)
+export const serverNodesWithoutHost = (state: FleetState, cluster: ClusterRow): readonly string[] =>
+  nodesWithoutHost(state, cluster)
     .filter(({ etcdIsVoter }) => etcdIsVoter !== undefined)
     .map(({ name }) => name)

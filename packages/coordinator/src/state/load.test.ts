@@ -1,9 +1,9 @@
-import { enrolLargeSite } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolThreeServersAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 import { loadFleetState } from './load.ts'
 
-const site = useSite(enrolLargeSite)
+const site = useSite(enrolThreeServersAndWorker)
 
 it('loads every host as offline since startup', async () => {
   const { db, backups: copies } = site.coordinator.context

@@ -17,7 +17,7 @@ const outboundInterfacesOf = ({
  * Condenses a host's inventory into the measurements that the planner reads, dated by its oldest section.
  * Returns null until every section has been reported.
  */
-export const measurementsOf = (
+export const hostMeasurementsOf = (
   inventory: StoredInventory,
   clockOffsetMs: number,
 ): Fact<HostMeasurements> | null => {

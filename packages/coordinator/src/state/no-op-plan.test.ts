@@ -2,17 +2,17 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  connectSite,
-  driveUntil,
-  enrolSite,
+  connectAllHosts,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 
-type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 const fixture = {} as Fixture
 const OTHER = `${SMALL_SPEC}options: { disable: [traefik] }\n`
 
@@ -30,16 +30,18 @@ const approve = async ({ json }: TestResponse): Promise<TestResponse> => {
   return run
 }
 const until = (state: string): Promise<void> =>
-  driveUntil(fixture.coordinator, fixture.site, { until: () => runStateOf(fixture.coordinator) === state })
+  advanceSecondsUntil(fixture.coordinator, fixture.site, {
+    until: () => runStateOf(fixture.coordinator) === state,
+  })
 const seconds = async (count: number): Promise<void> => {
-  for (let second = 0; second < count; second += 1) await tickSite(fixture.coordinator, fixture.site)
+  for (let second = 0; second < count; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 const sent = (kind: string): number =>
   fixture.site.hosts.flatMap((host) => host.ledger).filter((order) => order.kind === kind).length
 
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   await approve(await createPlan(SMALL_SPEC))
   await until('done')
@@ -75,7 +77,7 @@ describe('a plan without steps', () => {
     const kept = await createPlan(SMALL_SPEC)
     expect(kept.json).toMatchObject({ quiet: false, phases: [{ lines: [] }] })
     await approve(kept)
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await seconds(5)
     expect([
       sent('k3s.uninstall'),
@@ -105,7 +107,7 @@ describe('a plan without steps', () => {
     const back = await createPlan(SMALL_SPEC)
     expect(back.json).toMatchObject({ quiet: false })
     await approve(back)
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await seconds(5)
     expect(fixture.site.hosts[0].facts.config?.text).not.toContain('traefik')
     expect((await createPlan(SMALL_SPEC)).json).toMatchObject({ quiet: true })

@@ -3,19 +3,19 @@ import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-ap
 import { createTestClock } from '@drover/test/kit/coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  driveUntil,
-  enrolSite,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { flushHostReports } from '../context/host-reports.ts'
 import { openOrders } from './fleet-state.ts'
 
-const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
 })
 afterEach(() => fixture.coordinator.remove())
@@ -28,11 +28,11 @@ const clusterExists = (): boolean => fixture.coordinator.context.state.clusters.
 
 it("after a restart, a removed host's steps don't count as open and so can't block a new cluster", async () => {
   await approve(await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC }))
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
   await approve(await apiRequest('POST /api/v1/clusters/home/deletion', { confirm: 'home' }))
-  await driveUntil(fixture.coordinator, fixture.site, { until: () => !clusterExists() })
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, { until: () => !clusterExists() })
   for (const host of fixture.site.hosts)
     expect((await apiRequest(`DELETE /api/v1/hosts/${host.name}`)).status).toBe(200)
   await fixture.coordinator.stop()
@@ -44,11 +44,11 @@ it("after a restart, a removed host's steps don't count as open and so can't blo
 
 it("finished steps don't count as open again when the clock is set back between two starts", async () => {
   await approve(await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC }))
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
   const { context } = fixture.coordinator
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => openOrders(context.state, 'home').length === 0,
   })
   await flushHostReports(context)

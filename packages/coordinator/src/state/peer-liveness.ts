@@ -1,6 +1,6 @@
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { isSeenByPeers, etcdReportsOf } from './etcd-reports.ts'
+import { isReachableByEtcdPeers, etcdReportsOf } from './etcd-reports.ts'
 import { observedClusterOf } from './planner-view.ts'
 import type { FleetState } from './fleet-state.ts'
 
@@ -16,5 +16,5 @@ export const livenessSeenByCluster = (
   if (observedClusterOf(state, cluster).nodeOf(host) === 'ready') return 'node'
   const reports = etcdReportsOf(state, cluster, now)
   const own = reports.find((one) => one.host.id === host.id)
-  return own !== undefined && isSeenByPeers(reports, own.etcd.id) === true ? 'member' : null
+  return own !== undefined && isReachableByEtcdPeers(reports, own.etcd.id) === true ? 'member' : null
 }

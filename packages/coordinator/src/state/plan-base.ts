@@ -1,4 +1,4 @@
-import { planBaseOf } from '../store/clusters.ts'
+import { planBaseVersionOf } from '../store/clusters.ts'
 import type { PlanRow } from '../store/plans.ts'
 import type { FleetState } from './fleet-state.ts'
 
@@ -8,7 +8,7 @@ import type { FleetState } from './fleet-state.ts'
  */
 export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): boolean => {
   const cluster = clusters.get(plan.cluster)
-  if (plan.base !== null && plan.base !== planBaseOf(cluster)) return true
+  if (plan.base !== null && plan.base !== planBaseVersionOf(cluster)) return true
   // Fall back to timestamps only without a base revision: for plans of 0.1.0, or if the cluster was created
   // and deleted meanwhile.
   return (

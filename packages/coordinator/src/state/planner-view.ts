@@ -16,9 +16,9 @@ import {
 import type { ClusterRow } from '../store/clusters.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
-import { type ClusterCa, clusterCaOf, caPinStatusOf } from './cluster-ca.ts'
+import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
-import { measurementsOf, nodeStateOf } from './measured.ts'
+import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
 import {
   clusterOfHost,
   type HostConnection,
@@ -64,7 +64,7 @@ export const buildPlannerView = (
       host,
       observation: member ? observation : null,
       others: member
-        ? { ...etcdMembershipAt(memberList, memberAddress(host, node)), ...caPinStatusOf(ca, host) }
+        ? { ...etcdMembershipAt(memberList, memberAddress(host, node)), ...hostCaPinStatus(ca, host) }
         : {},
       now: options.now,
       doubts: options.hosts === 'members',
@@ -261,7 +261,7 @@ const cachedMeasurements = (
   clockOffsetMs: number,
 ): Fact<HostMeasurements> | null => {
   const before = known.measured.get(inventory)
-  const measured = before === undefined ? measurementsOf(inventory, clockOffsetMs) : before
+  const measured = before === undefined ? hostMeasurementsOf(inventory, clockOffsetMs) : before
   known.measured.set(inventory, measured)
   return measured === null || measured.value.clockOffsetMs === clockOffsetMs
     ? measured

@@ -1,7 +1,7 @@
 import { type Finding, type HostId, createMessage, type Time } from '@drover/protocol'
 
 /** The key of {@link RestoreRecord} in the `setting` table. */
-export const RESTORE_SETTING = 'restore'
+export const DB_RESTORE_SETTING_KEY = 'restore'
 
 /**
  * The properties of a host that are compared after a database restore, as text by display name. A missing
@@ -10,7 +10,7 @@ export const RESTORE_SETTING = 'restore'
 export type HostSummary = Readonly<Record<string, string>>
 
 /** Records the last time that the coordinator found its database to be an older backup. */
-export type RestoreRecord = {
+export type DatabaseRestoreRecord = {
   readonly since: Time
   /**
    * The host whose handshake showed that the database is outdated, or null if the database file was marked as
@@ -39,20 +39,20 @@ export type TokenReadAttempt = {
 
 /** The state of recovery from a database restore. Only `restore` is stored. */
 export type RecoveryState = {
-  restore: RestoreRecord | null
+  restore: DatabaseRestoreRecord | null
   /** The last attempt to read each cluster's k3s tokens from a server, by cluster name. */
   readonly tokenReads: Map<string, TokenReadAttempt>
 }
 
 /** True from a restore of the coordinator's database until an admin confirms it. */
-export const isHeldAfterRestore = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
+export const isDbRestoreUnconfirmed = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
   recovery.restore?.confirmed === null
 
 /**
  * While a database restore is unconfirmed, returns a finding that names the command to confirm it. Otherwise
  * returns an empty list.
  */
-export const findRestoreHold = (state: { readonly recovery: RecoveryState }): readonly Finding[] =>
-  isHeldAfterRestore(state)
+export const findUnconfirmedDbRestore = (state: { readonly recovery: RecoveryState }): readonly Finding[] =>
+  isDbRestoreUnconfirmed(state)
     ? [{ level: 'asks', said: createMessage('finding.restore-unconfirmed'), on: [] }]
     : []

@@ -13,7 +13,7 @@ import type { HostRow } from '../store/hosts.ts'
 import { isCloned, memberHostsOf, type FleetState } from './fleet-state.ts'
 
 /** The name and resolved config of a cluster, or of a plan for one. */
-export type NamedConfig = { readonly name: string; readonly settled: ResolvedConfig }
+export type NamedClusterConfig = { readonly name: string; readonly settled: ResolvedConfig }
 
 /** A host on which k3s has run for a cluster, and the revisions of the tokens and keys that it has. */
 export type TokenHolder = {
@@ -31,7 +31,7 @@ const revisionsIn = (config: ReportedFacts['config']): CredentialGenerations => 
 const holderOf = (
   state: FleetState,
   host: HostRow,
-  { name, settled: resolved }: NamedConfig,
+  { name, settled: resolved }: NamedClusterConfig,
 ): readonly TokenHolder[] => {
   if (host.facts === null || isCloned(host)) return []
   const { claim, k3s, config } = host.facts.value.facts
@@ -51,7 +51,10 @@ const holderOf = (
  * The members whose reports show which tokens a cluster uses: its servers. Agents count only while no server
  * is connected, because one may be left over from an earlier cluster of the same name.
  */
-export const tokenHolders = (state: FleetState, cluster: NamedConfig): readonly TokenHolder[] => {
+export const hostsWithClusterTokens = (
+  state: FleetState,
+  cluster: NamedClusterConfig,
+): readonly TokenHolder[] => {
   const { roles } = cluster.settled
   const members = memberHostsOf(state, roles)
   const servers = members.filter(({ id }) => roles[id] === 'server')
@@ -73,7 +76,7 @@ export const serverNeedingAgentUpdate = (holders: readonly TokenHolder[]): strin
  * Raises the config's rotation counts to match the token and key revisions that the hosts report. No count is
  * ever lowered.
  */
-export const withRotations = (
+export const withReportedRotations = (
   resolved: ResolvedConfig,
   all: readonly CredentialGenerations[],
 ): ResolvedConfig => {

@@ -1,4 +1,4 @@
-import { auditDigest, type AuditEntry, type Time } from '@drover/protocol'
+import { hashAuditEntry, type AuditEntry, type Time } from '@drover/protocol'
 import type { Expression, ExpressionBuilder, SqlBool } from 'kysely'
 import { firstLogSeqOf, latestClusterUid } from './cluster-identities.ts'
 import type { Db } from './db.ts'
@@ -24,7 +24,7 @@ export const appendAudit = (db: Db, newEntry: NewAuditEntry): Promise<number> =>
     const entry = { ...newEntry, seq: head.seq + 1, before: head.digest }
     await trx
       .insertInto('audit')
-      .values({ ...entry, digest: auditDigest(entry) })
+      .values({ ...entry, digest: hashAuditEntry(entry) })
       .execute()
     return entry.seq
   })

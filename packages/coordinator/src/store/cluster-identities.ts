@@ -32,10 +32,10 @@ export const firstLogSeqOf = (name: string, column: 'first_event' | 'first_audit
   sql<number>`coalesce(${ofLatest(column, name)}, 0)`
 
 /** The tables whose rows belong to one cluster by its UID. */
-export type OwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
+export type ClusterOwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
 
 /** A SQL condition that is true unless the row belongs to a deleted cluster whose name has since been reused. */
-export const belongsToLatestCluster = (table: OwnedTable): RawBuilder<boolean> =>
+export const belongsToLatestCluster = (table: ClusterOwnedTable): RawBuilder<boolean> =>
   sql<boolean>`coalesce(${sql.ref(`${table}.cluster_uid`)} = ${ofLatest('uid', sql.ref(`${table}.cluster`))}, TRUE)`
 
 /**
@@ -44,7 +44,7 @@ export const belongsToLatestCluster = (table: OwnedTable): RawBuilder<boolean> =
  */
 export const readOwningCluster = async (
   db: Db,
-  table: OwnedTable,
+  table: ClusterOwnedTable,
   id: string,
 ): Promise<{ readonly cluster: string | null } | null> =>
   (await db

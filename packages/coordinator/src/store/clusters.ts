@@ -19,7 +19,7 @@ export type ClusterRow = {
 }
 
 /** Returns the cluster version that a plan records as its base. Approval compares it with the current one. */
-export const planBaseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
+export const planBaseVersionOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
   cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
 
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>

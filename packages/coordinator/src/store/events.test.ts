@@ -1,9 +1,9 @@
 import { createMessage } from '@drover/protocol'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { appendEvent, readLastEventSeq, readEvents } from './events.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 describe('events', () => {
   it('numbers events without gaps and reads those after a sequence number', async () => {

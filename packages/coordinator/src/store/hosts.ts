@@ -4,11 +4,11 @@ import type {
   Inventory,
   ObservedNode,
   Message,
-  SectionName,
+  InventorySectionName,
   Time,
 } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** Hashed hardware identifiers that distinguish one machine from another. */
@@ -48,7 +48,7 @@ export type HostRow = {
  */
 export type StoredInventory = {
   readonly sections: Inventory
-  readonly seenAt: Readonly<Partial<Record<SectionName, Time>>>
+  readonly seenAt: Readonly<Partial<Record<InventorySectionName, Time>>>
   readonly rttUs?: Readonly<Record<string, number>>
 }
 /**
@@ -96,7 +96,11 @@ const toColumns = (row: HostRow): Schema['host'] => ({
   json_version: JSON_VERSION,
 })
 
-const refOf = ({ id, json_version }: Schema['host']): RowRef => ({ table: 'host', id, version: json_version })
+const refOf = ({ id, json_version }: Schema['host']): StoredJsonRowRef => ({
+  table: 'host',
+  id,
+  version: json_version,
+})
 
 const fromColumns = (row: Schema['host']): HostRow => ({
   id: row.id as HostId,

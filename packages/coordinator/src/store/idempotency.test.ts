@@ -1,8 +1,8 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { readIdempotentResponse, writeIdempotentResponse } from './idempotency.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 describe('idempotent responses', () => {
   it('returns the first response for a key for one day, only to the same principal', async () => {

@@ -1,4 +1,4 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import {
   insertJoinToken,
@@ -10,7 +10,7 @@ import {
 } from './join-tokens.ts'
 import { transact } from './transact.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 const TOKEN: JoinTokenRow = {
   id: 'aaaaaaaaaa',

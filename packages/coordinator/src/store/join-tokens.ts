@@ -1,6 +1,6 @@
 import { type ApiRole, DroverError, type Time } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored join token. It holds the public key derived from the token's secret, never the secret itself. */
@@ -86,7 +86,7 @@ export const revokeJoinToken = async (db: Db, id: string, now: Time): Promise<bo
   return result.numUpdatedRows === 1n
 }
 
-const refOf = ({ id, json_version }: Schema['join_token']): RowRef => ({
+const refOf = ({ id, json_version }: Schema['join_token']): StoredJsonRowRef => ({
   table: 'join_token',
   id,
   version: json_version,

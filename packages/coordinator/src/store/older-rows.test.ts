@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { NO_FIREWALL } from '@drover/protocol'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolServerAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { flushHostReports } from '../context/host-reports.ts'
 import type { Db } from './db.ts'
 
@@ -30,7 +30,7 @@ it.each([
 ])('fills in the default for the %s fact in rows stored by an older version', async (name, defaultValue) => {
   const {
     hosts: [host],
-  } = await enrolSite(fixture.coordinator)
+  } = await enrolServerAndWorker(fixture.coordinator)
   await flushHostReports(fixture.coordinator.context)
   await deleteStoredFact(fixture.coordinator.context.db, name)
   await fixture.coordinator.stop()

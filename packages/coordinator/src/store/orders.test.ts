@@ -1,8 +1,8 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { type OrderRow, readOrder, readRecentOrders, writeOrder } from './orders.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 const ORDER = {
   id: 'ord-a',

@@ -6,7 +6,7 @@ import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 export type SubmittedSpec = Pick<SpecText, 'text' | 'files'>
 
 /** A plan's metadata: the submitted spec, and who discarded the plan. */
-export type PlanNote = { readonly written: SubmittedSpec | null; readonly discardedBy: string | null }
+export type PlanMetadata = { readonly written: SubmittedSpec | null; readonly discardedBy: string | null }
 
 /** Stores a plan's spec as it was submitted, including comments. */
 export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec): Promise<void> =>
@@ -28,7 +28,7 @@ export const markPlanDiscarded = async (db: Db, { id, by }: PlanDiscard): Promis
     .execute()
 }
 
-export const readPlanNote = async (db: Db, id: string): Promise<PlanNote> => {
+export const readPlanMetadata = async (db: Db, id: string): Promise<PlanMetadata> => {
   const {
     spec = null,
     discarded_by: discardedBy = null,

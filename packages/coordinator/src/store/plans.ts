@@ -2,9 +2,15 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { DroverError, type Plan } from '@drover/protocol'
 import { sql } from 'kysely'
 import { belongsToLatestCluster } from './cluster-identities.ts'
-import { planBaseOf } from './clusters.ts'
+import { planBaseVersionOf } from './clusters.ts'
 import type { Db } from './db.ts'
-import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, invalidRowError, type RowRef } from './json/index.ts'
+import {
+  JSON_DOCUMENTS,
+  JSON_VERSION,
+  parseStoredJson,
+  invalidRowError,
+  type StoredJsonRowRef,
+} from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored plan, with its exact bytes and their SHA-256. */
@@ -34,7 +40,10 @@ const pack = ({ base, bytes, ...row }: PlanRow): Schema['forecast'] => ({
   bytes: bytes.length < COMPRESS_FROM_BYTES ? bytes : gzipSync(bytes),
 })
 
-const refOf = ({ id, json_version = JSON_VERSION }: Pick<PlanRow, 'id' | 'json_version'>): RowRef => ({
+const refOf = ({
+  id,
+  json_version = JSON_VERSION,
+}: Pick<PlanRow, 'id' | 'json_version'>): StoredJsonRowRef => ({
   table: 'forecast',
   id,
   version: json_version,
@@ -100,7 +109,10 @@ export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyM
     .execute()
   return new Map(
     rows.flatMap(({ name, id, approvedAt, quiet, base, ...cluster }) =>
-      id === null || approvedAt !== null || quiet === 1 || (base !== null && base !== planBaseOf(cluster))
+      id === null ||
+      approvedAt !== null ||
+      quiet === 1 ||
+      (base !== null && base !== planBaseVersionOf(cluster))
         ? []
         : [[name, id] as const],
     ),
@@ -129,9 +141,7 @@ export const markPlanApproved = async (db: Db, approval: PlanApproval): Promise<
 /** Filters plans by cluster (null for all), approval and time, with a limit. */
 export type PlanFilter = {
   readonly cluster: string | null
-  /**
-   * The cluster's UID, to choose among clusters that have had the same name. Defaults to the most recent one.
-   */
+  /** The cluster's UID, to choose among clusters that have had the same name. Defaults to the most recent one. */
   readonly uid?: string | null | undefined
   readonly isApproved: boolean
   readonly before?: number

@@ -1,9 +1,9 @@
 import { RequestIdSchema } from '@drover/protocol'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { clearOldRequestAnswers, readOpenRequests, readRequest, writeRequest } from './requests.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 describe('requests', () => {
   it('lists a request as open until it ends, and clears its answer once it is old', async () => {

@@ -185,7 +185,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
 export const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS
 
 /** Deletes up to `max` of a rule's expired rows in one transaction, and returns their number. */
-export const pruneBatch = (
+export const pruneExpiredRowBatch = (
   db: Db,
   rule: RetentionRule,
   { now, max }: { readonly now: number; readonly max: number },

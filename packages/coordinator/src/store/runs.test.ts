@@ -1,4 +1,4 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import type { ClusterSpec, ResolvedConfig } from '@drover/protocol'
 import { type ClusterRow, writeCluster } from './clusters.ts'
@@ -6,7 +6,7 @@ import { markPlanApproved, insertPlan, readPlanRow, readPendingPlans } from './p
 import { JSON_VERSION } from './json/index.ts'
 import { readLastRuns, readRun, readRuns, type RunRow, writeRun } from './runs.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 const PLAN = {
   id: 'fc-a',

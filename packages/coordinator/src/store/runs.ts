@@ -1,7 +1,7 @@
 import type { Run, Time } from '@drover/protocol'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
-import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type RowRef } from './json/index.ts'
+import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored run, with its cluster, its approver, and its start and end times. */
@@ -88,7 +88,11 @@ export const readRun = async (db: Db, id: string): Promise<RunRow | null> => {
   return row === undefined ? null : fromRow(row)
 }
 
-const refOf = ({ id, json_version }: Schema['run']): RowRef => ({ table: 'run', id, version: json_version })
+const refOf = ({ id, json_version }: Schema['run']): StoredJsonRowRef => ({
+  table: 'run',
+  id,
+  version: json_version,
+})
 
 const fromRow = (row: Schema['run']): RunRow => ({
   id: row.id,

@@ -39,4 +39,4 @@ export const scheduledJobOf = ({
 export const isJobOfCluster = (cluster: ClusterRow, row: ScheduledJob): boolean =>
   row.cluster === cluster.name && row.createdAt >= cluster.createdAt
 
-export const jobIdOf = ({ id }: ScheduledJob): string => id.split('/')[1] ?? ''
+export const scheduledJobIdOf = ({ id }: ScheduledJob): string => id.split('/')[1] ?? ''

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { encryptSecret, hasSecret, readSecret, readSecretIds, writeSecret } from './secrets.ts'
 import { openSqlite } from './sqlite/open.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('secrets', () => {

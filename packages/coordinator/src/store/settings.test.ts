@@ -1,8 +1,8 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { incrementEpoch, readFence, writeFence } from './settings.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 describe('epoch and fences', () => {
   it('the startup counter and per-host sequence numbers keep increasing after the database is reopened', async () => {

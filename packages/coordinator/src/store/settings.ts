@@ -69,7 +69,7 @@ export const EPOCH_SEEN_SETTING = 'epoch-seen'
  * Raises the stored start counter (epoch) to the highest that a host has reported. Returns both values as
  * they were before.
  */
-export const raiseEpochToSeen = (db: Db): Promise<{ readonly epoch: number; readonly seen: number }> =>
+export const raiseEpochToHighestSeen = (db: Db): Promise<{ readonly epoch: number; readonly seen: number }> =>
   transact(db, async (trx) => {
     const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0
     const seen = (await readSetting<number>(trx, EPOCH_SEEN_SETTING)) ?? 0

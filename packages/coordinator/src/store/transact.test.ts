@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { readSetting, writeSetting } from './settings.ts'
 import { openSqlite } from './sqlite/open.ts'
 import { transact } from './transact.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('transact', () => {

@@ -1,9 +1,9 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { transact } from './transact.ts'
 import { readWaits, writeWaits } from './waits.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 
 describe('waits', () => {
   it('writeWaits replaces the conditions that a cluster is waiting for, and stores their start times', async () => {

@@ -1,7 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { driveUntil, enrolSite, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  advanceSecondsUntil,
+  enrolServerAndWorker,
+  runStateOf,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
 import { createMonotonicClock } from './clock.ts'
 import { runWithClockChangeRestart } from '../startup/restart-on-clock-change.ts'
 
@@ -34,13 +39,15 @@ it('the monotonic clock ignores changes to the system clock', () => {
 describe.each([-HOUR_MS, HOUR_MS])('when the system clock jumps by %i ms during a run', (by) => {
   it('a run finishes despite a system clock jump, while token expiry follows the new time', async () => {
     const { coordinator } = fixture
-    const site = await enrolSite(coordinator)
+    const site = await enrolServerAndWorker(coordinator)
     const { id, hash } = await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC })
     await apiRequest(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })
-    await driveUntil(coordinator, site, { until: () => site.hosts.some(({ ledger }) => ledger.length > 1) })
+    await advanceSecondsUntil(coordinator, site, {
+      until: () => site.hosts.some(({ ledger }) => ledger.length > 1),
+    })
     const short = await coordinator.token('viewer', { expiresAt: coordinator.clock.now() + HOUR_MS / 2 })
     coordinator.clock.set(by)
-    await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+    await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
     expect((await callApi(coordinator, 'GET /api/v1/hosts', { token: short })).status).toBe(
       by > 0 ? 401 : 200,
     )
@@ -49,8 +56,10 @@ describe.each([-HOUR_MS, HOUR_MS])('when the system clock jumps by %i ms during 
 
 it('loads no future timestamps after a restart with the system clock set back', async () => {
   const { coordinator } = fixture
-  const site = await enrolSite(coordinator)
-  await driveUntil(coordinator, site, { until: () => site.hosts.every(({ ledger }) => ledger.length === 0) })
+  const site = await enrolServerAndWorker(coordinator)
+  await advanceSecondsUntil(coordinator, site, {
+    until: () => site.hosts.every(({ ledger }) => ledger.length === 0),
+  })
   const { root, clock, stop } = coordinator
   await stop()
   clock.advance(-HOUR_MS)

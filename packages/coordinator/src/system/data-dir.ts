@@ -7,7 +7,7 @@ import {
   generateSigningPair,
   signingKeyFromSeed,
   type SigningKey,
-  signSuccession,
+  signKeyRotationRecord,
   toBase64Url,
   writeDurable,
 } from '@drover/protocol/node'
@@ -190,12 +190,12 @@ const read32ByteKey = (path: string): Uint8Array => {
 }
 
 /** Reads the key-encryption key that protects stored secrets. */
-export const readKek = ({ kek }: DataDir): Uint8Array => read32ByteKey(kek)
+export const readKeyEncryptionKey = ({ kek }: DataDir): Uint8Array => read32ByteKey(kek)
 
 /** Reads all keys. Throws if other users can read a key file or if it holds no valid key. */
 export const readKeys = async (home: DataDir): Promise<Keys> => {
   const signing = signingKeyFromSeed(read32ByteKey(home.signing))
-  const kek = readKek(home)
+  const kek = readKeyEncryptionKey(home)
   const tlsKey = readTlsKey(home)
   const succession = readSuccession(home, signing)
   return { signing, kek, tlsKey, succession, ...(await readCertificate(home, tlsKey)) }
@@ -221,7 +221,7 @@ const namesKey = (record: string, publicKey: Uint8Array): boolean =>
 export const replaceSigningKey = (home: DataDir, keys: Keys, serial: number): void => {
   const next = generateSigningPair()
   const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
-  const records = [...keys.succession, signSuccession(record, keys.signing)]
+  const records = [...keys.succession, signKeyRotationRecord(record, keys.signing)]
   writeDurable(home.succession, `${records.join('\n')}\n`)
   writeDurable(home.signing, Buffer.from(next.secret).toString('hex'))
 }

@@ -45,12 +45,12 @@ const mask = (fields: Record<string, unknown>): Record<string, unknown> =>
     Object.entries(fields).map(([key, value]) => [
       key,
       value instanceof Error
-        ? maskText(value.stack ?? value.message)
+        ? maskSecrets(value.stack ?? value.message)
         : typeof value === 'string'
-          ? maskText(value)
+          ? maskSecrets(value)
           : value,
     ]),
   )
 
 /** Replaces what looks like a token or a private key. */
-export const maskText = (text: string): string => text.replaceAll(SECRET, '[secret]')
+export const maskSecrets = (text: string): string => text.replaceAll(SECRET, '[secret]')

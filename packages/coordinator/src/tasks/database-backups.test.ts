@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { dataDirAt } from '../system/data-dir.ts'
 import { backUpDatabase, backUpDatabaseHourly } from './database-backups.ts'
 
-const store = useStore()
+const store = useTestDatabase()
 const fixture = { root: '', hour: 0, disk: 0 }
 const SIZE = 1_000_000
 

@@ -1,7 +1,7 @@
 import type { ChangeDeps, Context } from '../context/context.ts'
 import { reencryptLegacyBackups } from '../backups/reencrypt-backups.ts'
 import { createEarlyWarningTask } from './emit-early-warnings.ts'
-import { createAuditHeadSender } from '../sessions/audit-witnesses.ts'
+import { createAuditHashSender } from '../sessions/audit-witnesses.ts'
 import { type WriteDatabaseBackup, backUpDatabaseHourly } from './database-backups.ts'
 import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
@@ -54,7 +54,7 @@ export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonl
     name: 'share-audit-head',
     summary: 'Sends the head of the audit log to the hosts',
     everyMs: 10 * SECOND_MS,
-    run: createAuditHeadSender(context),
+    run: createAuditHashSender(context),
   },
   {
     name: 'back-up-database',

@@ -1,5 +1,5 @@
 import { queryPlans } from '@drover/test/kit/coordinator/query-plans.ts'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import type { ClusterSpec, HostId, ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { deleteExpiredRows } from './prune-history.ts'
@@ -11,7 +11,7 @@ import { type OrderRow, readOrdersOfRuns, readRecentOrders, writeOrder } from '.
 import { RETENTION_RULES } from '../store/retention.ts'
 import { readRuns, writeRun } from '../store/runs.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 const DAY_MS = 86_400_000
 const NOW = 1_000 * DAY_MS
 const HOST = 'h-aaaaaaaaaaaaaaaa' as HostId

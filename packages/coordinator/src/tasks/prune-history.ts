@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Context } from '../context/context.ts'
-import { type RetentionRule, RETENTION_RULES, pruneBatch } from '../store/retention.ts'
+import { type RetentionRule, RETENTION_RULES, pruneExpiredRowBatch } from '../store/retention.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'log' | 'now'>
 
@@ -23,7 +23,7 @@ const pruneInBatches = async (
   for (let nextSize = MIN_BATCH_SIZE; signal?.aborted !== true;) {
     const began = performance.now()
     const batchSize = nextSize
-    const count = await pruneBatch(db, rule, { now: now(), max: batchSize })
+    const count = await pruneExpiredRowBatch(db, rule, { now: now(), max: batchSize })
     nextSize =
       performance.now() - began > SLOW_BATCH_MS
         ? Math.max(MIN_BATCH_SIZE, nextSize >> 1)

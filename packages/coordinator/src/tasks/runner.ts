@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Context } from '../context/context.ts'
-import { isHeldAfterRestore } from '../state/recovery.ts'
+import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
 import type { TaskFailure, TaskStatus } from '../state/tasks.ts'
 import type { Task } from './task.ts'
 
@@ -55,7 +55,7 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
  * connecting host can reveal a restore at any time.
  */
 const isHeld = ({ state }: Context, task: Task): boolean =>
-  task.heldAfterRestore === true && isHeldAfterRestore(state)
+  task.heldAfterRestore === true && isDbRestoreUnconfirmed(state)
 
 /** Drops the recorded failures of deleted clusters. A job can still fail after its cluster was deleted. */
 const forgetDeletedClusters = ({ state }: Context, { failures }: TaskStatus): void => {

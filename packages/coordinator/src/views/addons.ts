@@ -1,4 +1,4 @@
-import { type ClusterResponse, type HostId, knownChart, type ReportedFacts } from '@drover/protocol'
+import { type ClusterResponse, type HostId, builtInAddonChart, type ReportedFacts } from '@drover/protocol'
 import { type AddonManifest, desiredManifests } from '../core/planner/addons/index.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -46,7 +46,7 @@ export const addonsView = (state: FleetState, cluster: ClusterRow): NonNullable<
     const changed = observations.flatMap(({ seen }) => seen.filter((one) => one.report?.changed === true))
     return {
       name: addon.name,
-      version: addon.version ?? knownChart(addon)?.version ?? null,
+      version: addon.version ?? builtInAddonChart(addon)?.version ?? null,
       applied: reports.every((one) => one?.applied === true),
       ready: reports.every((one) => one?.ready === true),
       said: reports.find((one) => one?.ready !== true)?.said ?? null,

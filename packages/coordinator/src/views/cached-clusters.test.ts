@@ -1,11 +1,11 @@
-import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolServerAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 import { clusterView } from './cluster.ts'
 import { cachedClusterView } from './cached-clusters.ts'
 
-const fixture = useSite(enrolSite)
+const fixture = useSite(enrolServerAndWorker)
 
 it('the cached cluster view equals the uncached one, and is the same object until something changes', async () => {
   await fixture.startRun()

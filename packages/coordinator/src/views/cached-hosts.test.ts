@@ -1,11 +1,11 @@
-import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolServerAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { createHostViewer } from './host.ts'
-import { createCachedHostViewer } from './cached-hosts.ts'
+import { createHostViewBuilder } from './host.ts'
+import { createCachedHostViewBuilder } from './cached-hosts.ts'
 
-const fixture = useSite(enrolSite)
+const fixture = useSite(enrolServerAndWorker)
 
 it('cached host views equal the uncached ones, and each is the same object until its host changes', async () => {
   await fixture.startRun()
@@ -13,8 +13,8 @@ it('cached host views equal the uncached ones, and each is the same object until
   const { context, clock } = fixture.coordinator
   const show = () => {
     const rows = [...context.state.hosts.values()]
-    const cached = rows.map(createCachedHostViewer(context.state, context.now()))
-    expect(cached).toEqual(rows.map(createHostViewer(context.state, context.now())))
+    const cached = rows.map(createCachedHostViewBuilder(context.state, context.now()))
+    expect(cached).toEqual(rows.map(createHostViewBuilder(context.state, context.now())))
     return cached
   }
   const before = show()

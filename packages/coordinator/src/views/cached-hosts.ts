@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type CacheEntry, validCacheEntry } from '../state/cache-entry.ts'
 import { clusterOfHost, type FleetState } from '../state/fleet-state.ts'
-import { lastSeenOf, createHostViewer } from './host.ts'
+import { lastSeenOf, createHostViewBuilder } from './host.ts'
 
 /**
  * Returns a cache key for the servers' reports on a cluster's Nodes. It is the same object while those
@@ -33,8 +33,11 @@ const cacheExpiryOf = ({ inventory, facts }: HostRow, now: number): number =>
  * Returns a function that builds host API responses and caches them. It returns the same object while a host
  * is unchanged, so polling a list of a thousand is cheap.
  */
-export const createCachedHostViewer = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
-  const buildView = createHostViewer(state, now)
+export const createCachedHostViewBuilder = (
+  state: FleetState,
+  now: number,
+): ((host: HostRow) => HostResponse) => {
+  const buildView = createHostViewBuilder(state, now)
   const keys = new Map<ClusterRow, CacheEntry<null>>()
   const keyOf = (cluster: ClusterRow): CacheEntry<null> => {
     const key = keys.get(cluster) ?? nodeReportsKey(state, cluster)

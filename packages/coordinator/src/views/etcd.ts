@@ -3,12 +3,17 @@ import {
   type EtcdFact,
   type EtcdResponse,
   quorumOf,
-  reportsVoting,
+  isVotingByOwnReport,
   toleratedFailures,
 } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { StoredClusterObservation } from '../store/hosts.ts'
-import { isSeenByPeers, isCurrentVoter, type EtcdReport, etcdReportsOf } from '../state/etcd-reports.ts'
+import {
+  isReachableByEtcdPeers,
+  isCurrentVoter,
+  type EtcdReport,
+  etcdReportsOf,
+} from '../state/etcd-reports.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
 type ListedMember = NonNullable<EtcdFact['members']>[number]
@@ -48,7 +53,7 @@ const disconnectedPeersOf = ({ etcd: { id, members }, peers, isFresh }: EtcdRepo
  * learner can't vote, so it only needs to report itself healthy and know a leader.
  */
 const isMemberHealthy = (etcd: EtcdFact): boolean =>
-  reportsVoting(etcd) || (etcd.healthy && etcd.leader !== null)
+  isVotingByOwnReport(etcd) || (etcd.healthy && etcd.leader !== null)
 
 type SelfReport = Pick<EtcdResponse['members'][number], 'host' | 'healthy' | 'apart' | 'seenAt'>
 
@@ -78,7 +83,7 @@ const etcdMemberView = (
     etcdIsVoter: etcdIsVoterCondition(reports, own.host),
     peer: listed.peer === '' ? null : listed.peer,
     ...own,
-    healthy: own.healthy ?? isSeenByPeers(reports, listed.id),
+    healthy: own.healthy ?? isReachableByEtcdPeers(reports, listed.id),
   }
 }
 

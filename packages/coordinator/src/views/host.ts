@@ -24,13 +24,13 @@ export const lastSeenOf = (state: FleetState, host: HostRow, now: number): numbe
 
 /** Builds a host's API response as of `now` (ms). */
 export const hostView = (state: FleetState, host: HostRow, now: number): HostResponse =>
-  createHostViewer(state, now)(host)
+  createHostViewBuilder(state, now)(host)
 
 /**
  * Returns a function that builds host responses as of `now` (ms), reading each cluster's Node reports only
  * once.
  */
-export const createHostViewer = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
+export const createHostViewBuilder = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
   const seen = new Map<string, ObservedCluster>()
   const nodeOf = (cluster: ClusterRow, host: HostRow): HostResponse['node'] => {
     const observation = seen.get(cluster.name) ?? observedClusterOf(state, cluster)

@@ -1,10 +1,10 @@
 import { formatMessage, ROUTES } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { enrolLargeSite, LARGE_SPEC, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolThreeServersAndWorker, LARGE_SPEC, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const FIRST = `# why\n${SMALL_SPEC.replace('{ select: { role: server } }', '{ names: [node-1] }')}`
 const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
   callApi(fixture.coordinator, line, { token: fixture.admin, body })

@@ -2,7 +2,7 @@ import type { Plan, PlanOutline } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { outlinePlan, type OutlineInput, type PlanChange } from '../core/planner/outline.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../store/plans.ts'
-import { readPlanNote } from '../store/plan-notes.ts'
+import { readPlanMetadata } from '../store/plan-notes.ts'
 import { readRequest, type RequestRow } from '../store/requests.ts'
 import { readRun } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -36,7 +36,7 @@ const clusterBeforePlan = async (
 }
 
 /** Summarises what a plan changes. The result is cached. */
-export const planChangeOf = async (context: Deps, row: PlanRow): Promise<PlanChange> => {
+export const summarizePlanChanges = async (context: Deps, row: PlanRow): Promise<PlanChange> => {
   const { state } = context
   const { changes } = state.cache
   const key = `${row.id} ${String(row.approved_at ?? state.clusters.get(row.cluster)?.revision)}`
@@ -64,8 +64,8 @@ const stateOf = async (
 /** Builds a plan's outline: its summary, state and run, without the steps. */
 export const planOutlineView = async (context: Deps, row: PlanRow): Promise<PlanOutline> => {
   const { db } = context
-  const { isFatal: _isFatal, ...change } = await planChangeOf(context, row)
-  const { written, discardedBy } = await readPlanNote(db, row.id)
+  const { isFatal: _isFatal, ...change } = await summarizePlanChanges(context, row)
+  const { written, discardedBy } = await readPlanMetadata(db, row.id)
   const run = await readRun(db, (await readRunIdOfPlan(db, row.id)) ?? '')
   return {
     id: row.id as PlanOutline['id'],

@@ -1,11 +1,14 @@
-import { compareNames, canonicalJson, type Recovery, textDigest } from '@drover/protocol'
+import { compareNames, canonicalJson, type CoordinatorRecovery, textDigest } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { summarizeHost } from '../state/host-summary.ts'
-import type { RestoreRecord } from '../state/recovery.ts'
+import type { DatabaseRestoreRecord } from '../state/recovery.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['differences'] => {
+const differencesOf = (
+  host: HostRow,
+  { hosts }: DatabaseRestoreRecord,
+): CoordinatorRecovery['differences'] => {
   const [backup, now] = [hosts[host.id], summarizeHost(host)]
   const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
     .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
@@ -15,9 +18,9 @@ const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['diffe
     : changed
 }
 
-type Comparison = Pick<Recovery, 'differences' | 'unreported' | 'unknownClusters'>
+type Comparison = Pick<CoordinatorRecovery, 'differences' | 'unreported' | 'unknownClusters'>
 
-const compare = (state: FleetState, restore: RestoreRecord | null): Comparison => {
+const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comparison => {
   if (restore === null || restore.confirmed !== null)
     return { differences: [], unreported: [], unknownClusters: [] }
   const hosts = [...state.hosts.values()].toSorted((a, b) => compareNames(a.name, b.name))
@@ -35,7 +38,7 @@ const compare = (state: FleetState, restore: RestoreRecord | null): Comparison =
  * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
  * hosts differ from the backup.
  */
-export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>): Recovery => {
+export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>): CoordinatorRecovery => {
   const { restore } = state.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
   const comparison = compare(state, restore)

@@ -1,4 +1,4 @@
-import type { DialRequest, RunResponse } from '@drover/protocol'
+import type { PortProbeRequest, RunResponse } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { mapYielding } from '../system/map-yielding.ts'
 import { parsePlanRow, readPlanRow, countPlanSteps } from '../store/plans.ts'
@@ -78,7 +78,7 @@ const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse
  * Returns the firewall port probes that the coordinator has asked the CLI to perform and that have no result
  * yet. A repeated request has a new ID.
  */
-const pendingProbesOf = ({ trials }: FleetState, cluster: string): DialRequest[] =>
+const pendingProbesOf = ({ trials }: FleetState, cluster: string): PortProbeRequest[] =>
   [...trials].flatMap(([host, trial]) => {
     const probe = trial.cluster === cluster ? trial.asked.get('operator') : undefined
     return probe === undefined || probe.id === null || probe.reached !== null

@@ -1,6 +1,6 @@
 import { type Finding, type HostId, serializeSchedules, type ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { desiredSchedules } from '../core/planner/snapshots/desired-schedules.ts'
+import { desiredSnapshotSchedules } from '../core/planner/snapshots/desired-schedules.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type ScheduledJob, scheduledJobOf } from '../store/scheduled-job.ts'
@@ -53,7 +53,7 @@ const stateWith = (rows: readonly ScheduledJob[], facts: object = {}): FleetStat
   const state = emptyFleetState()
   state.clusters.set('home', cluster)
   state.scheduledJobs.set(ONE, rows)
-  const schedule = { text: serializeSchedules(desiredSchedules(spec, 0)), fired: {} }
+  const schedule = { text: serializeSchedules(desiredSnapshotSchedules(spec, 0)), fired: {} }
   state.hosts.set(ONE, {
     id: ONE,
     name: 'one',

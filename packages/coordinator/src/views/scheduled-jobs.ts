@@ -6,7 +6,7 @@ import {
   formatCompactTime,
 } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { type ScheduledJob, isJobOfCluster, jobIdOf } from '../store/scheduled-job.ts'
+import { type ScheduledJob, isJobOfCluster, scheduledJobIdOf } from '../store/scheduled-job.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { schedulesView } from './schedules.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -57,7 +57,7 @@ const lastAttemptsOn = (state: FleetState, cluster: ClusterRow, id: HostId): rea
   const last = new Map<string, ScheduledJob>()
   for (const row of state.scheduledJobs.get(id) ?? []) {
     if (last.size === MAX_JOBS_PER_HOST) break
-    if (isJobOfCluster(cluster, row) && !last.has(jobIdOf(row))) last.set(jobIdOf(row), row)
+    if (isJobOfCluster(cluster, row) && !last.has(scheduledJobIdOf(row))) last.set(scheduledJobIdOf(row), row)
   }
   return [...last.values()]
 }
@@ -76,7 +76,7 @@ const finishedJobView = (
   cluster: ClusterRow,
   { id, row }: FinishedJob,
 ): ScheduledJobResponse | null => {
-  const job = parseScheduledJobId(jobIdOf(row))
+  const job = parseScheduledJobId(scheduledJobIdOf(row))
   return job === null
     ? null
     : {

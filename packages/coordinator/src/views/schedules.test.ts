@@ -1,6 +1,6 @@
 import { type HostId, serializeSchedules, type ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { desiredSchedules } from '../core/planner/snapshots/desired-schedules.ts'
+import { desiredSnapshotSchedules } from '../core/planner/snapshots/desired-schedules.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { emptyFleetState } from '../state/fleet-state.ts'
@@ -29,7 +29,7 @@ const viewOf = (schedule: object | null | undefined): ReturnType<typeof schedule
 
 describe('schedulesView', () => {
   it("schedulesView lists a server's reported schedule with its next run time", () => {
-    const text = serializeSchedules(desiredSchedules(spec, 0))
+    const text = serializeSchedules(desiredSnapshotSchedules(spec, 0))
     expect(viewOf({ text, fired: { snapshot: NOON - 1 } })).toEqual([
       {
         host: 'one',

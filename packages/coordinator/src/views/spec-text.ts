@@ -4,7 +4,7 @@ import { stringify } from 'yaml'
 import type { Context } from '../context/context.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { readPlanNote } from '../store/plan-notes.ts'
+import { readPlanMetadata } from '../store/plan-notes.ts'
 
 type Deps = Pick<Context, 'db'>
 
@@ -22,14 +22,14 @@ const generateSpecText = (spec: ClusterSpec): SpecText => ({
 
 /** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
 export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecText> => {
-  const { written } = await readPlanNote(db, row.id)
+  const { written } = await readPlanMetadata(db, row.id)
   return written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
 }
 
 /** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
 export const approvedSpecView = async ({ db }: Deps, { name, spec }: ClusterRow): Promise<SpecText> => {
   for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
-    const { written } = await readPlanNote(db, id)
+    const { written } = await readPlanMetadata(db, id)
     const row = written === null ? null : await readPlanRow(db, id)
     if (written === null || row === null) continue
     if (isDeepStrictEqual(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true }

@@ -1,4 +1,4 @@
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import type { HostId, Run } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { writeOrder } from '../store/orders.ts'
@@ -6,7 +6,7 @@ import { type RunRow, writeRun } from '../store/runs.ts'
 import { emptyFleetState } from '../state/fleet-state.ts'
 import { runStepsView } from './steps.ts'
 
-const store = useStore()
+const store = useTestDatabase()
 
 it("runStepsView rereads a run's steps from the database only while they may still change", async () => {
   const { db } = store.opened

@@ -1,11 +1,11 @@
 import { TopologySchema } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { enrolLargeSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('topologyView', () => {
-  const fixture = useSite(enrolLargeSite)
+  const fixture = useSite(enrolThreeServersAndWorker)
 
   it('the cluster topology lists servers first, each host with the network of its address', async () => {
     await fixture.approve(await fixture.forecast(SMALL_SPEC))

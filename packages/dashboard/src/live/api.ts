@@ -4,7 +4,7 @@ import {
   API_LEVEL_HEADER,
   fillPath,
   type JsonRoute,
-  type PageRoute,
+  type WebSessionRoute,
   type UrlParts,
   type Route,
   type RouteResponse,
@@ -13,12 +13,12 @@ import {
 
 /** The subset of the route table that the page needs, injected by the bundler. */
 declare const PAGE_CALLS: Readonly<
-  Record<PageRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
+  Record<WebSessionRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
 >
 export const API_ROUTES = PAGE_CALLS
 
 /** The JSON routes that the page can call. */
-export type CallableRoute = (PageRoute | 'session.begin') & JsonRoute
+export type CallableRoute = (WebSessionRoute | 'session.begin') & JsonRoute
 
 /** A failed API request. Status 0 means that no response arrived, so the request may still have been executed. */
 export class RequestError extends Error {

@@ -26,7 +26,7 @@ type Props<K extends CallableRoute> = {
   readonly first?: boolean
 }
 
-export const useHasRight = (right: Permission): boolean => hasPermission(usePage().session.role, right)
+export const useHasPermission = (right: Permission): boolean => hasPermission(usePage().session.role, right)
 
 const NO_RESPONSE_TEXT =
   "No answer came, so it may or may not have been done. Press again to find out: it won't be done twice."
@@ -74,7 +74,7 @@ export const ActionButton = <K extends CallableRoute>({
     }
   }
   return (
-    useHasRight(API_ROUTES[route].right) && (
+    useHasPermission(API_ROUTES[route].right) && (
       <>
         <button
           type="button"

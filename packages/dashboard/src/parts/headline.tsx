@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { type Summary, buildSummaries, type StatusMark, formatDuration } from '@drover/protocol/summary'
+import { type Summary, buildSummaries, type StatusIconKind, formatDuration } from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
 import { usePage, useRemedy } from '../live/page-context.ts'
 import { capitalize, formatDateTime } from '../format.ts'
@@ -8,7 +8,7 @@ import { Section } from './section.tsx'
 import { FormattedText } from './text.tsx'
 
 type Props = {
-  readonly mark?: StatusMark | null
+  readonly mark?: StatusIconKind | null
   readonly sentence: string
   readonly lines?: readonly string[]
   readonly children?: ComponentChildren

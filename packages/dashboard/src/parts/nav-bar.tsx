@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { formatTimeOfDay } from '../format.ts'
-import { useHasRight } from './action-button.tsx'
+import { useHasPermission } from './action-button.tsx'
 import { Select } from './field.tsx'
 import { SearchBox } from './search-box.tsx'
 import { Time } from './text.tsx'
@@ -48,7 +48,7 @@ type Breadcrumb = readonly [string, string] | null
 
 const useBreadcrumbs = (): readonly Breadcrumb[] => {
   const { place, live, session } = usePage()
-  const mayAdd = useHasRight('operate') && session.cluster === null
+  const mayAdd = useHasPermission('operate') && session.cluster === null
   const cluster = place.cluster || (place.query.get('cluster') ?? '')
   const within = (name: string): readonly Breadcrumb[] => [null, [`/c/${name}`, name]]
   if (place.screen === 'host') {

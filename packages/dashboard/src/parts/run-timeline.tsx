@@ -1,11 +1,11 @@
 import type { RunResponse } from '@drover/protocol'
-import { formatFaultTolerance, formatDuration, type StepLine } from '@drover/protocol/summary'
+import { formatFaultTolerance, formatDuration, type PlanStepGroup } from '@drover/protocol/summary'
 import { buildTimeline } from '../timeline.ts'
 import { usePage } from '../live/page-context.ts'
 import { formatTimeOfDay } from '../format.ts'
 
 /** Describes how many servers the cluster can lose now, and how a later step will change that. */
-const describeFaultTolerance = (lines: readonly StepLine[]): string | null => {
+const describeFaultTolerance = (lines: readonly PlanStepGroup[]): string | null => {
   const changes = lines.filter(({ after }) => after !== null && after.tolerates !== after.toleratedBefore)
   const [next, last] = [changes.find(({ done, steps }) => done < steps)?.after, changes.at(-1)?.after]
   if (next)
@@ -19,7 +19,7 @@ export const RunTimeline = ({
   lines,
 }: {
   readonly run: RunResponse
-  readonly lines: readonly StepLine[]
+  readonly lines: readonly PlanStepGroup[]
 }) => {
   const { now } = usePage()
   const end = run.endedAt ?? now

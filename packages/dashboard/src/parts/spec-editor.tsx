@@ -1,8 +1,8 @@
 import { useRef, useState } from 'preact/hooks'
 import type { FieldError, SpecText } from '@drover/protocol'
-import { clusterNameFromSpec, nameConflict } from '../cluster-names.ts'
+import { clusterNameFromSpec, clusterNameConflictMessage } from '../cluster-names.ts'
 import type { RequestError } from '../live/api.ts'
-import { ActionButton, useHasRight } from './action-button.tsx'
+import { ActionButton, useHasPermission } from './action-button.tsx'
 import { Checkbox, useField } from './field.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
@@ -20,7 +20,7 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
   const [text, field, mayEdit] = [
     useField(spec.text),
     useRef<HTMLTextAreaElement>(null),
-    useHasRight('operate'),
+    useHasPermission('operate'),
   ]
   const [faults, setFaults] = useState<readonly FieldError[]>([])
   const [upgrades, setUpgrades] = useState(false)
@@ -81,7 +81,7 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
           route="cluster.forecast"
           ask={ask}
           onRefused={onRefused}
-          whyNot={nameConflict(name, taken)}
+          whyNot={clusterNameConflictMessage(name, taken)}
         >
           {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
         </ActionButton>

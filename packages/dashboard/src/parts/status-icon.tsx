@@ -1,10 +1,10 @@
 import type { JSX } from 'preact'
-import type { StatusMark } from '@drover/protocol/summary'
+import type { StatusIconKind } from '@drover/protocol/summary'
 
 const FILLED = { fill: 'currentColor', stroke: 'none' } as const
 const RING = { cx: 6, cy: 6, r: 4.25 } as const
 
-const SHAPES: Readonly<Record<StatusMark, () => JSX.Element>> = {
+const SHAPES: Readonly<Record<StatusIconKind, () => JSX.Element>> = {
   well: () => <circle {...RING} {...FILLED} r={3} />,
   work: () => <circle {...RING} stroke-dasharray="20 7" />,
   wait: () => <path d="M4 2v8M8 2v8" />,
@@ -16,7 +16,7 @@ const SHAPES: Readonly<Record<StatusMark, () => JSX.Element>> = {
 }
 
 /** The icon for a status. It is hidden from screen readers, because the status text is next to it. */
-export const StatusIcon = ({ is }: { readonly is: StatusMark | null }) =>
+export const StatusIcon = ({ is }: { readonly is: StatusIconKind | null }) =>
   is && (
     <svg class={`mark ${is}`} aria-hidden="true" viewBox="0 0 12 12" stroke-width="1.5">
       {SHAPES[is]()}

@@ -1,12 +1,12 @@
 import {
-  isUnsuccessful,
+  isStepUnsuccessful,
   formatServerCount,
-  type StatusMark,
+  type StatusIconKind,
   formatMessage,
   formatMessageGroup,
   formatNameList,
   formatDuration,
-  type StepLine,
+  type PlanStepGroup,
 } from '@drover/protocol/summary'
 import { usePage } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
@@ -23,7 +23,7 @@ const Step = ({
   at,
   isOpen,
 }: {
-  readonly line: StepLine
+  readonly line: PlanStepGroup
   readonly at: string
   readonly isOpen: boolean
 }) => {
@@ -57,13 +57,13 @@ const Step = ({
   )
 }
 
-const stepIcon = ({ orders, done, steps }: StepLine): StatusMark => {
-  if (orders.some(isUnsuccessful)) return 'lost'
+const stepIcon = ({ orders, done, steps }: PlanStepGroup): StatusIconKind => {
+  if (orders.some(isStepUnsuccessful)) return 'lost'
   if (orders.some(({ endedAt }) => endedAt === null)) return 'work'
   return done >= steps ? 'done' : 'next'
 }
 
-const describeProgress = (line: StepLine, now: number): string => {
+const describeProgress = (line: PlanStepGroup, now: number): string => {
   const { orders, done, steps } = line
   const open = orders.filter(({ endedAt }) => endedAt === null)
   const timed = open.length > 0 ? open : orders
@@ -81,21 +81,21 @@ const describeProgress = (line: StepLine, now: number): string => {
   return words[stepIcon(line) as keyof typeof words].filter((part) => part !== '').join('; ')
 }
 
-const renderQuorumAfter = ({ after }: StepLine) =>
+const renderQuorumAfter = ({ after }: PlanStepGroup) =>
   after !== null &&
   after.members > 0 && [
     <VoterBars of={after.members} up={after.voters} />,
     formatServerCount(after.members, after.tolerates),
   ]
 
-const STATUS_ORDER: readonly StatusMark[] = ['lost', 'work', 'next', 'done']
+const STATUS_ORDER: readonly StatusIconKind[] = ['lost', 'work', 'next', 'done']
 
 /** Lists the steps of a plan. For a run, running steps come first, then upcoming steps, then finished ones. */
 export const StepTable = ({
   lines,
   isRun,
 }: {
-  readonly lines: readonly StepLine[]
+  readonly lines: readonly PlanStepGroup[]
   readonly isRun: boolean
 }) => {
   const { now } = usePage()

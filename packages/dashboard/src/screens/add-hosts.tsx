@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { JoinCommandResponse, HostOverview } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { CopyableCommand } from '../parts/command.tsx'
 import { Select, useField } from '../parts/field.tsx'
@@ -87,7 +87,7 @@ export const AddHostsScreen = () => {
   const [{ live, now }, [line, setLine], mayAdd] = [
     usePage(),
     useState<JoinCommandResponse | null>(null),
-    useHasRight('operate'),
+    useHasPermission('operate'),
   ]
   const arrived = live.hosts.filter(({ joinToken }) => joinToken === line?.token.id)
   if (!mayAdd) return <StatusHeadline sentence="An operator or an admin can add hosts." />

@@ -5,12 +5,12 @@ import {
   formatServerCount,
   pluralize,
   formatMessage,
-  type StepLine,
+  type PlanStepGroup,
   stepRisks,
 } from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
 import { useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { describePlanActions } from '../parts/plan-history.tsx'
 import { Checkbox, useField } from '../parts/field.tsx'
@@ -21,7 +21,7 @@ import { capitalize, formatDateTime } from '../format.ts'
 export type ApprovalProps = {
   readonly plan: PlanResponse
   readonly outline: PlanOutline
-  readonly lines: readonly StepLine[]
+  readonly lines: readonly PlanStepGroup[]
   readonly again: () => void
 }
 
@@ -72,7 +72,7 @@ const ApprovalForm = ({
     usePage(),
     useField(),
     useState<readonly number[]>([]),
-    useHasRight(outline.right),
+    useHasPermission(outline.right),
   ]
   const asks = useFindingTexts(plan.findings)('asks')
   const props = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`

@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol/summary'
 import { compareHosts } from '../host-differences.ts'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
-import { useHasRight } from '../parts/action-button.tsx'
+import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
@@ -165,7 +165,7 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
  */
 export const FleetScreen = () => {
   const page = usePage()
-  const [{ clusters, hosts }, summaries, mayAdd] = [page.live, useSummaries(), useHasRight('operate')]
+  const [{ clusters, hosts }, summaries, mayAdd] = [page.live, useSummaries(), useHasPermission('operate')]
   const [showDetails, setShowDetails] = useState(!page.isFirst)
   useEffect(() => setShowDetails(true), [])
   const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']

@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
 
 type Props = { readonly host: HostOverview }
 
 /** Creates a plan to replace a lost host with another one. */
 export const ReplaceHostButton = ({ host: { name } }: Props) => {
-  const [{ live }, other, mayAct] = [usePage(), useField(), useHasRight('operate')]
+  const [{ live }, other, mayAct] = [usePage(), useField(), useHasPermission('operate')]
   const free = live.hosts.filter(
     ({ cluster, state, silentSince }) => cluster === null && state === 'active' && silentSince === null,
   )
@@ -32,7 +32,7 @@ export const ReplaceHostButton = ({ host: { name } }: Props) => {
 const RemoveHostButton = ({ host: { name } }: Props) => {
   const [{ go }, [isSure, setSure]] = [usePage(), useState(false)]
   return (
-    useHasRight('operate') && (
+    useHasPermission('operate') && (
       <>
         <ActionButton
           route="host.remove"

@@ -3,7 +3,7 @@ import {
   ensureFullStop,
   describeFailureImpact,
   hasK3sFailed,
-  type StatusMark,
+  type StatusIconKind,
   formatMessage,
 } from '@drover/protocol/summary'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
@@ -50,7 +50,7 @@ const hostHeadline = (
   { live, now }: PageContextValue,
   host: HostOverview,
   hasFindings: boolean,
-): readonly [StatusMark, string] => {
+): readonly [StatusIconKind, string] => {
   const { name, cluster } = host
   const [mark, status] = hostStatusLabel(
     host,

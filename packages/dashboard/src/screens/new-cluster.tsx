@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { compareNames } from '@drover/protocol/summary'
-import { clusterNameFromSpec, nameConflict, suggestClusterName } from '../cluster-names.ts'
+import { clusterNameFromSpec, clusterNameConflictMessage, suggestClusterName } from '../cluster-names.ts'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
@@ -39,7 +39,9 @@ const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
             route="cluster.adopt"
             ask={{ params: { name: name.value }, body: { from } }}
             onDone={({ spec }) => onSpec(spec)}
-            whyNot={from.length === 0 ? 'Name its hosts first.' : nameConflict(name.value, taken)}
+            whyNot={
+              from.length === 0 ? 'Name its hosts first.' : clusterNameConflictMessage(name.value, taken)
+            }
           >
             Write the spec
           </ActionButton>

@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks'
 import type { ClusterShape, PlanOutline } from '@drover/protocol'
-import { pluralize, formatNameList, buildStepLines } from '@drover/protocol/summary'
+import { pluralize, formatNameList, buildPlanStepGroups } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { LoadingOrError } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
@@ -55,7 +55,7 @@ const BeforeAndAfter = ({ outline: { before, after } }: { readonly outline: Plan
 
 const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
   const { plan, outline } = props
-  const lines = useMemo(() => buildStepLines(plan, null), [plan])
+  const lines = useMemo(() => buildPlanStepGroups(plan, null), [plan])
   const notes = plan.findings.filter(
     ({ level, said: message }) => level === 'note' && message.code !== 'finding.to-etcd',
   )
@@ -97,7 +97,7 @@ const Running = ({
     refusal,
     again,
   } = useQuery('run.read', { params: { id } }, isOpen && live.seq + Math.floor(now / RUN_POLL_INTERVAL_MS))
-  const lines = useMemo(() => buildStepLines(plan, run), [plan, run])
+  const lines = useMemo(() => buildPlanStepGroups(plan, run), [plan, run])
   if (run === null) return <LoadingOrError refusal={refusal} />
   return (
     <>

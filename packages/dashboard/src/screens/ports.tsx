@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { ClusterOverview, NetworkCheck, PortsResponse } from '@drover/protocol'
 import { compareNames, pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
 import { Findings } from '../parts/findings.tsx'
@@ -94,7 +94,7 @@ const AccessTable = ({ ports: { openings, admins } }: Props) => {
 const NetworkProbe = ({ ports: { cluster } }: Props) => {
   const [check, setCheck] = useState<NetworkCheck | null>(null)
   return (
-    useHasRight('operate') && (
+    useHasPermission('operate') && (
       <Section title="Between hosts">
         <p class="does">
           <ActionButton route="cluster.check-network" ask={{ params: { name: cluster } }} onDone={setCheck}>

@@ -1,17 +1,17 @@
 import type { PlanOutline, RunResponse } from '@drover/protocol'
 import {
-  isUnsuccessful,
+  isStepUnsuccessful,
   ensureFullStop,
   formatServerCount,
   pluralize,
   groupSimilar,
-  type StatusMark,
+  type StatusIconKind,
   formatMessage,
   formatNameList,
   formatDuration,
   countDoneSteps,
   countTotalSteps,
-  informativeWaits,
+  withoutRunningStepWaits,
   formatWait,
 } from '@drover/protocol/summary'
 import { usePage, useRemedy } from '../live/page-context.ts'
@@ -21,9 +21,9 @@ import { describePlanActions } from '../parts/plan-history.tsx'
 import { formatDateTime } from '../format.ts'
 
 type Props = { readonly run: RunResponse; readonly outline: PlanOutline; readonly again: () => void }
-type ProgressSummary = readonly [StatusMark, string, ...string[]]
+type ProgressSummary = readonly [StatusIconKind, string, ...string[]]
 
-const lastFailed = ({ orders }: RunResponse) => orders.findLast(isUnsuccessful)
+const lastFailed = ({ orders }: RunResponse) => orders.findLast(isStepUnsuccessful)
 
 const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
   const { after, cluster } = outline
@@ -60,7 +60,7 @@ const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedy
 }
 
 const summarizeActiveRun = ({ run, outline }: Props, now: number): ProgressSummary => {
-  const waits = groupSimilar(informativeWaits(run.waits), ({ reason, on }) => ({ said: reason, on }))
+  const waits = groupSimilar(withoutRunningStepWaits(run.waits), ({ reason, on }) => ({ said: reason, on }))
   return [
     'work',
     `This run ${describePlanActions(outline)}; ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done.`,

@@ -8,7 +8,7 @@ import {
   formatDuration,
 } from '@drover/protocol/summary'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
@@ -80,7 +80,7 @@ const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly o
     withdrawn: 'No server has answered.',
   }
   return (
-    useHasRight('operate') && (
+    useHasPermission('operate') && (
       <p class="does">
         <ActionButton
           first
@@ -156,7 +156,7 @@ const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePo
     isAll && onto.value !== ''
       ? { without: [], onto: onto.value, withK3s }
       : { without: areGone ? gone : [], withK3s }
-  return { how, fields: useHasRight('admin') ? fields : [] }
+  return { how, fields: useHasPermission('admin') ? fields : [] }
 }
 
 /** The snapshots screen: a cluster's restore points, and how much data a restore would lose. */

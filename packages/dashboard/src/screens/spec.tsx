@@ -1,7 +1,7 @@
 import type { ClusterOverview, Rotation } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasRight } from '../parts/action-button.tsx'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
 import { Select, useField } from '../parts/field.tsx'
@@ -67,7 +67,7 @@ const specHeadline = ({ name, run, differs, waits }: ClusterOverview) => {
 /** The screen for viewing and editing a cluster's spec. */
 export const SpecScreen = ({ cluster }: Props) => {
   const { name, run } = cluster
-  const [spec, mayPlan] = [useQuery('cluster.spec', { params: { name } }), useHasRight('operate')]
+  const [spec, mayPlan] = [useQuery('cluster.spec', { params: { name } }), useHasPermission('operate')]
   const plans = useQuery(
     'forecast.list',
     { query: { cluster: name, approved: 'yes', limit: '20' } },

@@ -1,5 +1,5 @@
-import { ClaimSchema } from '../claim.ts'
+import { ClusterClaimSchema } from '../claim.ts'
 import { defineFact } from './define-fact.ts'
 
 /** The host's record of the cluster that it belongs to. */
-export const claimFact = defineFact({ schema: ClaimSchema.nullable(), bare: null })
+export const clusterClaimFact = defineFact({ schema: ClusterClaimSchema.nullable(), bare: null })

@@ -6,7 +6,7 @@ import { defineFact } from './define-fact.ts'
  * What a host reports about its k3s config: the text of Drover's drop-in, the keys that later drop-ins
  * override (key to file), and which rotation of each token and key the host has.
  */
-export const configFact = defineFact({
+export const k3sConfigFact = defineFact({
   schema: z.lazy(() =>
     z
       .strictObject({

@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import type { Frozen } from '../frozen.ts'
+import type { DeepReadonly } from '../frozen.ts'
 
 /**
  * Defines a fact: one part of a host's state that its Drover agent reports. `schema` is the reported shape.
@@ -9,13 +9,13 @@ import type { Frozen } from '../frozen.ts'
 export type FactDefinition<T, V> = {
   readonly schema: z.ZodType<T>
   readonly bare: NoInfer<T>
-  readonly view: (reported: Frozen<T>) => V
+  readonly view: (reported: DeepReadonly<T>) => V
 }
 
 /** Defines a fact whose full reported value is visible to planner rules. */
 export const defineFact = <T>(
-  fact: Omit<FactDefinition<T, Frozen<T>>, 'view'>,
-): FactDefinition<T, Frozen<T>> => Object.freeze({ ...fact, view: (reported) => reported })
+  fact: Omit<FactDefinition<T, DeepReadonly<T>>, 'view'>,
+): FactDefinition<T, DeepReadonly<T>> => Object.freeze({ ...fact, view: (reported) => reported })
 
 /** Defines a fact of which planner rules see only a part. The rest is for display. */
 export const defineFactWithView = <T, V>(fact: FactDefinition<T, V>): FactDefinition<T, V> =>

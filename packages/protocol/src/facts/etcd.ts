@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../etcd-id.ts'
 import { defineFactWithView } from './define-fact.ts'
-import type { Frozen } from '../frozen.ts'
+import type { DeepReadonly } from '../frozen.ts'
 
 const EtcdFactSchema = z.lazy(() =>
   z.strictObject({
@@ -34,7 +34,7 @@ const EtcdFactSchema = z.lazy(() =>
       .describe('absent: its Drover agent does not tell'),
   }),
 )
-type Reported = Frozen<z.infer<typeof EtcdFactSchema>>
+type Reported = DeepReadonly<z.infer<typeof EtcdFactSchema>>
 /** The status that a server reports for its own etcd member. */
 export type EtcdFact = Reported
 
@@ -62,4 +62,5 @@ export const etcdFact = defineFactWithView({
 export const isVotingMember = (member: EtcdMember): boolean => member === 'voter' || member === 'full'
 
 /** Returns true if a member is voting according to its own report. */
-export const reportsVoting = (reported: Reported | null): boolean => isVotingMember(etcdFact.view(reported))
+export const isVotingByOwnReport = (reported: Reported | null): boolean =>
+  isVotingMember(etcdFact.view(reported))

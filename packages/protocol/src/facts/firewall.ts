@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
+import { DISTRO_FIREWALLS } from '../firewall/front-ends.ts'
 import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { defineFact } from './define-fact.ts'
 
@@ -25,10 +25,10 @@ const FirewallFactSchema = z.lazy(() =>
       .nullable()
       .describe('another firewall that decides what comes in, with the evidence'),
     frontEnd: z
-      .enum(FRONT_END_NAMES)
+      .enum(DISTRO_FIREWALLS)
       .exactOptional()
       .describe('the one in charge is this one alone, and the agent can open ports in it'),
-    replaced: z.enum(FRONT_END_NAMES).exactOptional().describe('Drover has turned this one off'),
+    replaced: z.enum(DISTRO_FIREWALLS).exactOptional().describe('Drover has turned this one off'),
     unread: z
       .strictObject({
         why: z.string().max(400),
@@ -72,7 +72,7 @@ export const NO_FIREWALL: FirewallFact = {
 }
 
 /** Placeholder digests for rules that couldn't be read. They match no real ruleset. */
-export const UNKNOWN_DIGESTS: FirewallFact['active'] & object = {
+export const UNREADABLE_RULESET_DIGESTS: FirewallFact['active'] & object = {
   rules: '0'.repeat(64),
   members: '0'.repeat(64),
 }

@@ -1,22 +1,22 @@
 import type * as z from 'zod'
-import type { Frozen } from '../frozen.ts'
-import { binaryFact } from './binary.ts'
-import { claimFact } from './claim.ts'
-import { configFact } from './config.ts'
+import type { DeepReadonly } from '../frozen.ts'
+import { k3sBinaryFact } from './binary.ts'
+import { clusterClaimFact } from './claim.ts'
+import { k3sConfigFact } from './config.ts'
 import { etcdFact } from './etcd.ts'
 import { firewallFact } from './firewall.ts'
 import { imagesFact } from './images.ts'
-import { installableFact } from './installable.ts'
+import { installablePackagesFact } from './installable.ts'
 import { k3sFact } from './k3s.ts'
-import { latePodsFact } from './late-pods.ts'
+import { podsUnreadyAfterUpgradeFact } from './late-pods.ts'
 import { manifestsFact } from './manifests.ts'
-import { peersFact } from './peers.ts'
-import { relabelsFact } from './relabels.ts'
-import { routeFact } from './route.ts'
-import { scheduleFact } from './schedule.ts'
+import { etcdPeersFact } from './peers.ts'
+import { canRelabelNodeFact } from './relabels.ts'
+import { defaultRouteFact } from './route.ts'
+import { snapshotScheduleFact } from './schedule.ts'
 import { snapshotsFact } from './snapshots.ts'
 import { sysctlsFact } from './sysctls.ts'
-import { trustFact } from './trust.ts'
+import { trustedCaFact } from './trust.ts'
 import { vipFact } from './vip.ts'
 
 /**
@@ -24,31 +24,31 @@ import { vipFact } from './vip.ts'
  * planner input types, agent and tests are derived from this list.
  */
 export const HOST_FACTS = {
-  binary: binaryFact,
+  binary: k3sBinaryFact,
   images: imagesFact,
-  config: configFact,
-  claim: claimFact,
+  config: k3sConfigFact,
+  claim: clusterClaimFact,
   k3s: k3sFact,
   sysctls: sysctlsFact,
-  route: routeFact,
+  route: defaultRouteFact,
   snapshots: snapshotsFact,
-  schedule: scheduleFact,
+  schedule: snapshotScheduleFact,
   manifests: manifestsFact,
   firewall: firewallFact,
   etcd: etcdFact,
-  peers: peersFact,
-  trust: trustFact,
-  relabels: relabelsFact,
+  peers: etcdPeersFact,
+  trust: trustedCaFact,
+  relabels: canRelabelNodeFact,
   vip: vipFact,
-  latePods: latePodsFact,
-  installable: installableFact,
+  latePods: podsUnreadyAfterUpgradeFact,
+  installable: installablePackagesFact,
 } as const
 
 type Facts = typeof HOST_FACTS
 /** The name of a fact that a host's agent reports about its own host. */
 export type OwnFactName = keyof Facts
 /** A host's facts as its agent reports them. */
-export type ReportedFacts = { readonly [K in OwnFactName]: Frozen<z.infer<Facts[K]['schema']>> }
+export type ReportedFacts = { readonly [K in OwnFactName]: DeepReadonly<z.infer<Facts[K]['schema']>> }
 /** A host's self-reported facts as planner rules see them. */
 export type OwnFacts = { readonly [K in OwnFactName]: ReturnType<Facts[K]['view']> }
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { Frozen } from '../frozen.ts'
+import type { DeepReadonly } from '../frozen.ts'
 import { defineFactWithView } from './define-fact.ts'
 
 const K3sFactSchema = z.lazy(() =>
@@ -35,7 +35,7 @@ const K3sFactSchema = z.lazy(() =>
   }),
 )
 
-type Reported = Frozen<z.infer<typeof K3sFactSchema>>
+type Reported = DeepReadonly<z.infer<typeof K3sFactSchema>>
 
 /** Drops the fields that are only for display. */
 const toPlannerView = ({

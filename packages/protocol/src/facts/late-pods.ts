@@ -1,13 +1,13 @@
 import * as z from 'zod'
 import { defineFact } from './define-fact.ts'
 
-export const MAX_REPORTED_LATE_PODS = 5
+export const MAX_REPORTED_UNREADY_PODS = 5
 
 /**
  * Pods that were ready before the host's k3s upgrade and are not ready now, formatted as `shop/web-1
  * (CrashLoopBackOff)`. Null while the host can't get their status from the Kubernetes API.
  */
-export const latePodsFact = defineFact({
-  schema: z.lazy(() => z.array(z.string().max(400)).max(MAX_REPORTED_LATE_PODS).readonly().nullable()),
+export const podsUnreadyAfterUpgradeFact = defineFact({
+  schema: z.lazy(() => z.array(z.string().max(400)).max(MAX_REPORTED_UNREADY_PODS).readonly().nullable()),
   bare: [],
 })

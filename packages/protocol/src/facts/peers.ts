@@ -7,7 +7,7 @@ import { defineFactWithView } from './define-fact.ts'
  * doesn't need to check this, because etcd itself refuses new members until all voters have been connected
  * for a while. It is for display only.
  */
-export const peersFact = defineFactWithView({
+export const etcdPeersFact = defineFactWithView({
   schema: z.lazy(() => z.array(EtcdIdSchema).max(MAX_ETCD_MEMBERS).readonly().nullable()),
   bare: null,
   view: () => null,

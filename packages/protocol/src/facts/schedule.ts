@@ -13,7 +13,7 @@ const ScheduleFactSchema = z.lazy(() =>
 )
 
 /** The snapshot schedules stored on the host. Planner rules see only their text. */
-export const scheduleFact = defineFactWithView({
+export const snapshotScheduleFact = defineFactWithView({
   schema: ScheduleFactSchema.nullable(),
   bare: null,
   view: (reported): string | null => reported?.text ?? null,

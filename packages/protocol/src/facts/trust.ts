@@ -6,7 +6,7 @@ import { defineFactWithView } from './define-fact.ts'
  * The CA that the host's k3s trusts, or null if the host has no tokens from Drover. Planner rules don't see
  * the hashes: the coordinator compares them with those reported by the cluster's servers.
  */
-export const trustFact = defineFactWithView({
+export const trustedCaFact = defineFactWithView({
   schema: z.lazy(() =>
     z
       .strictObject({

@@ -1,7 +1,13 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { rulesetAllows } from './admits.ts'
-import { canonicalRuleset, membersDigest, type Ruleset, RulesetSchema, rulesDigest } from './ruleset.ts'
+import {
+  canonicalRuleset,
+  memberAddressesDigest,
+  type Ruleset,
+  RulesetSchema,
+  rulesDigest,
+} from './ruleset.ts'
 
 const RULES: Ruleset = {
   guarded: ['eth1', 'eth0'],
@@ -36,11 +42,11 @@ test('equivalent firewall rules get the same digest, however they are written', 
 
 test("changing node addresses changes a ruleset's members digest but not its rules digest", () => {
   expect(rulesDigest(canonicalRuleset({ ...RULES, nodes: [] }))).toBe(rulesDigest(RULES))
-  expect(membersDigest({ ...RULES, nodes: ['10.0.0.11'] })).not.toBe(membersDigest(RULES))
-  expect(membersDigest({ nodes: [...RULES.nodes].toReversed(), servers: RULES.servers })).toBe(
-    membersDigest(RULES),
+  expect(memberAddressesDigest({ ...RULES, nodes: ['10.0.0.11'] })).not.toBe(memberAddressesDigest(RULES))
+  expect(memberAddressesDigest({ nodes: [...RULES.nodes].toReversed(), servers: RULES.servers })).toBe(
+    memberAddressesDigest(RULES),
   )
-  expect(membersDigest({ nodes: [], servers: [] })).toBe(
+  expect(memberAddressesDigest({ nodes: [], servers: [] })).toBe(
     createHash('sha256').update('{"nodes":[],"servers":[]}').digest('hex'),
   )
 })
@@ -50,11 +56,15 @@ test('normalising a ruleset drops the rules for admins when there are no admin n
   expect(canonicalRuleset(without).admit.map(({ from }) => from)).toEqual(['anyone', 'nodes'])
 })
 
-test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('the firewall ruleset schema rejects %s as a port range', (ports) => {
-  expect(
-    RulesetSchema.safeParse({ ...RULES, admit: [{ from: 'anyone', proto: 'tcp', ports: [ports] }] }).success,
-  ).toBe(false)
-})
+test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])(
+  'the firewall ruleset schema rejects %s as a port range',
+  (ports) => {
+    expect(
+      RulesetSchema.safeParse({ ...RULES, admit: [{ from: 'anyone', proto: 'tcp', ports: [ports] }] })
+        .success,
+    ).toBe(false)
+  },
+)
 
 test('rulesetAllows matches connections by source, port and protocol', () => {
   const may = (from: string, port: number, proto: 'tcp' | 'udp' = 'tcp'): boolean =>

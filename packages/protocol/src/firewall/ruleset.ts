@@ -92,7 +92,7 @@ export type RulesetDigests = z.infer<typeof RulesetDigestsSchema>
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].toSorted()
 
 /** Normalises member addresses so that equal sets serialise identically. */
-export const canonicalMembers = ({ nodes, servers }: FirewallMembers): FirewallMembers => ({
+export const normalizeMemberAddresses = ({ nodes, servers }: FirewallMembers): FirewallMembers => ({
   nodes: sorted(nodes.map(canonicalAddress)),
   servers: sorted(servers.map(canonicalAddress)),
 })
@@ -130,7 +130,7 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
 /** Normalises a complete ruleset. Rulesets should be sent to hosts in this form. */
 export const canonicalRuleset = (ruleset: Ruleset): Ruleset => ({
   ...canonicalRules(ruleset),
-  ...canonicalMembers(ruleset),
+  ...normalizeMemberAddresses(ruleset),
 })
 
 /**
@@ -158,15 +158,15 @@ const MEMBERS_DIGEST_CACHE = new WeakMap<
  * The SHA-256 of the member addresses. Don't mutate the lists afterwards, because the digest is cached by
  * their identity.
  */
-export const membersDigest = ({ nodes, servers }: FirewallMembers): Hash => {
+export const memberAddressesDigest = ({ nodes, servers }: FirewallMembers): Hash => {
   const cached = MEMBERS_DIGEST_CACHE.get(nodes)
   if (cached?.servers === servers) return cached.digest
-  const digest = digestOf(canonicalMembers({ nodes, servers }))
+  const digest = digestOf(normalizeMemberAddresses({ nodes, servers }))
   MEMBERS_DIGEST_CACHE.set(nodes, { servers, digest })
   return digest
 }
 
 export const rulesetDigests = (ruleset: Ruleset): RulesetDigests => ({
   rules: rulesDigest(ruleset),
-  members: membersDigest(ruleset),
+  members: memberAddressesDigest(ruleset),
 })

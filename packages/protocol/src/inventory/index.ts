@@ -9,7 +9,7 @@ export const INVENTORY_SECTIONS = {
   network: NetworkSectionSchema,
   state: HostStateSectionSchema,
 } as const
-export type SectionName = keyof typeof INVENTORY_SECTIONS
+export type InventorySectionName = keyof typeof INVENTORY_SECTIONS
 /** A host inventory, in which every section is optional. */
 export const InventorySchema = z.strictObject({
   hardware: HardwareSectionSchema.optional(),

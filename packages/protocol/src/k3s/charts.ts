@@ -63,7 +63,7 @@ export const ADDON_CHARTS = {
 } as const satisfies Readonly<Record<string, Chart>>
 
 /** Returns the chart of a built-in add-on, or undefined if the add-on is a plain manifest. */
-export const knownChart = ({ name }: { readonly name: string }): Chart | undefined =>
+export const builtInAddonChart = ({ name }: { readonly name: string }): Chart | undefined =>
   Object.hasOwn(ADDON_CHARTS, name) ? ADDON_CHARTS[name as keyof typeof ADDON_CHARTS] : undefined
 
 /**

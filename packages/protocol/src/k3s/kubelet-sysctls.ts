@@ -42,7 +42,7 @@ export type Sysctls = {
 }
 
 /** The sysctl state of a host for which nothing is known. */
-export const NO_SYSCTLS: Sysctls = { now: {}, kept: {}, before: {}, later: {} }
+export const EMPTY_SYSCTL_STATE: Sysctls = { now: {}, kept: {}, before: {}, later: {} }
 
 /** Returns [name, value] pairs in the order of {@link KUBELET_SYSCTLS}. */
 export const sysctlEntries = (

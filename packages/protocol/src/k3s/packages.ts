@@ -14,7 +14,7 @@ type PackageRequirements = {
  * The OS packages that each add-on needs. The coordinator can ask a host to install only the packages listed
  * here.
  */
-export const PACKAGE_SETS = {
+export const ADDON_OS_PACKAGES = {
   longhorn: {
     packages: {
       'apt-get': ['open-iscsi', 'nfs-common'],
@@ -28,8 +28,8 @@ export const PACKAGE_SETS = {
 } as const satisfies Readonly<Record<string, PackageRequirements>>
 
 /** The name of an add-on that needs packages. */
-export type PackageSet = keyof typeof PACKAGE_SETS
-export const PackageSetSchema = z.lazy(() => z.enum(Object.keys(PACKAGE_SETS) as [PackageSet]))
+export type PackageSet = keyof typeof ADDON_OS_PACKAGES
+export const PackageSetSchema = z.lazy(() => z.enum(Object.keys(ADDON_OS_PACKAGES) as [PackageSet]))
 
 /**
  * The file that loads the add-on's kernel module at boot. It is written last, so it also marks the

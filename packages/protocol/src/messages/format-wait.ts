@@ -6,7 +6,7 @@ import { formatMessage } from './format-message.ts'
  * Drops the waits that only say that a step is still running, because the step's own status already shows
  * that. A wait for a step whose host became unreachable is kept.
  */
-export const informativeWaits = (waits: readonly WaitResponse[]): readonly WaitResponse[] =>
+export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonly WaitResponse[] =>
   waits.filter(({ reason }) => reason.code !== 'wait.order')
 
 /**

@@ -4,7 +4,7 @@ import { compareNames, formatNameList } from './host-names.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
 
 /** A message and the hosts that it applies to. */
-export type HostsMessage = { readonly said: Message; readonly on: readonly string[] }
+export type MessageWithHosts = { readonly said: Message; readonly on: readonly string[] }
 
 /** Message arguments that list hosts or addresses. They are combined when similar messages are merged. */
 const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
@@ -61,12 +61,12 @@ export const mergeMessages = (all: readonly [Message, ...Message[]]): Message =>
 }
 
 /** A group of items with similar messages, and their merged message. */
-export type MessageGroup<T> = HostsMessage & { readonly all: readonly [T, ...T[]] }
+export type MessageGroup<T> = MessageWithHosts & { readonly all: readonly [T, ...T[]] }
 
 /** Groups items whose messages are similar, in order of first appearance. */
 export const groupSimilar = <T>(
   items: readonly T[],
-  messageOf: (item: T) => HostsMessage & { readonly apart?: string },
+  messageOf: (item: T) => MessageWithHosts & { readonly apart?: string },
 ): readonly MessageGroup<T>[] => {
   const groups = new Map<string, [T, ...T[]]>()
   for (const item of items) {

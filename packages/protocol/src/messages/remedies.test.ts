@@ -11,11 +11,14 @@ describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
   // arguments.
   const others = Object.entries(FINDING_REMEDIES).filter(([code]) => !Object.hasOwn(HOST_CHECKS, code))
-  it.each(others)("the suggested fix for %s uses only placeholders that the finding's own message has", (code, text) => {
-    expect(placeholders(MESSAGES[code as keyof typeof FINDING_REMEDIES])).toEqual(
-      expect.arrayContaining([...placeholders(text)]),
-    )
-  })
+  it.each(others)(
+    "the suggested fix for %s uses only placeholders that the finding's own message has",
+    (code, text) => {
+      expect(placeholders(MESSAGES[code as keyof typeof FINDING_REMEDIES])).toEqual(
+        expect.arrayContaining([...placeholders(text)]),
+      )
+    },
+  )
 
   it("remedyFor fills in the suggested fix with the finding's arguments", () => {
     expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(

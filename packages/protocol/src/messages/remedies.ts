@@ -4,7 +4,7 @@ import { INFORMATIONAL_REMEDIES } from './informational-findings.ts'
 import { suggestNetworkRanges } from '../net/default-ranges.ts'
 import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
-import { CHECK_FIXES } from './catalog/check-messages.ts'
+import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
@@ -20,7 +20,7 @@ const REPORT_A_BUG = 'nothing is sent; this is a bug in Drover, so please report
 export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
   ...ADOPTION_FIXES,
-  ...CHECK_FIXES,
+  ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,

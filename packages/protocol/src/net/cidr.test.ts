@@ -70,5 +70,7 @@ describe('CIDR parsing and matching', () => {
     ['10.42.0.0/16', 'fd00::/8', false],
     ['10.42.0.0/16', 'eth0', false],
     ['eth0', '10.42.0.0/16', false],
-  ])('cidrStringsOverlap(%s, %s) returns %s', (a, b, expected) => expect(cidrStringsOverlap(a, b)).toBe(expected))
+  ])('cidrStringsOverlap(%s, %s) returns %s', (a, b, expected) =>
+    expect(cidrStringsOverlap(a, b)).toBe(expected),
+  )
 })

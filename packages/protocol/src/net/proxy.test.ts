@@ -66,7 +66,9 @@ describe('proxyFor', () => {
     ['', 'https://127.0.0.1:8443', 'direct'],
     ['', 'https://[::1]:8443', 'direct'],
     ['', 'https://localhost:8443', 'direct'],
-  ])('with NO_PROXY=%s, the route for %s is %s', (except, url, way) => expect(proxyHostFor(url, except)).toBe(way))
+  ])('with NO_PROXY=%s, the route for %s is %s', (except, url, way) =>
+    expect(proxyHostFor(url, except)).toBe(way),
+  )
 
   it('proxyFor rejects a SOCKS proxy without leaking its credentials in the error', () => {
     const socks = { ...BOTH, https: 'socks5://anna:secret@proxy.example', except: '' }

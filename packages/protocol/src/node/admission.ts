@@ -1,4 +1,4 @@
-import type { EnrolmentRecord, HelloBody, NodeState, RefuseCode } from '../wire/handshake.ts'
+import type { EnrolmentRecord, HelloBody, HostAdmissionState, RefuseCode } from '../wire/handshake.ts'
 
 /**
  * A host's HELLO handshake message whose signature has been verified: the host's raw keys, its
@@ -27,7 +27,7 @@ export type ResumeHello = AuthenticatedHello & { claimed: EnrolmentRecord | null
  * record.
  */
 export type AdmissionDecision =
-  | { ok: true; nodeId: string; state: NodeState; serial: number; enrolledAt: number }
+  | { ok: true; nodeId: string; state: HostAdmissionState; serial: number; enrolledAt: number }
   | { ok: false; code: RefuseCode; retryAfterMs: number }
 
 /** Decides which hosts may connect. It is implemented by the code that stores tokens and hosts. */

@@ -1,6 +1,6 @@
 import { connect, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../net/proxy.ts'
-import { SuccessionSchema } from '../wire/handshake.ts'
+import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
 import { SUCCESSION_PATH } from '../wire/limits.ts'
 import { readJsonAs } from './json-bytes.ts'
 import { tunnelIfProxied } from './tunnel.ts'
@@ -33,7 +33,7 @@ const bodyOf = (response: Buffer): Uint8Array => {
  * peer is authenticated only by the records' signatures, so the request carries no secrets. Returns an empty
  * list on failure. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
-export const fetchSuccession = async (
+export const fetchKeyRotationRecords = async (
   url: URL,
   { proxies, signal }: { readonly proxies: ProxySettings | null; readonly signal: AbortSignal },
 ): Promise<readonly string[]> => {
@@ -51,7 +51,7 @@ export const fetchSuccession = async (
     })
     const answered = readAll(tls)
     tls.write(`GET ${SUCCESSION_PATH} HTTP/1.1\r\nHost: ${url.host}\r\nConnection: close\r\n\r\n`)
-    const read = readJsonAs(SuccessionSchema, bodyOf(await answered))
+    const read = readJsonAs(KeyRotationRecordsSchema, bodyOf(await answered))
     return read.ok ? read.value.succession : []
   } catch {
     return []

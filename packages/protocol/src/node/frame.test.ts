@@ -68,10 +68,13 @@ describe('frame encoding', () => {
     expect(closeOf(bytes)).toBe(close)
   })
 
-  it.each([0n, 2n, 3n, 2n ** 64n - 1n])('decodeFrame rejects a frame with sequence number %i when it expects 1', (seq) => {
-    const bytes = signedRaw(`{"t":"a","id":"${id}"}`, (view) => view.setBigUint64(FRAME_OFFSETS.seq, seq))
-    expect(closeOf(bytes)).toBe(CLOSE_CODES.badSignature)
-  })
+  it.each([0n, 2n, 3n, 2n ** 64n - 1n])(
+    'decodeFrame rejects a frame with sequence number %i when it expects 1',
+    (seq) => {
+      const bytes = signedRaw(`{"t":"a","id":"${id}"}`, (view) => view.setBigUint64(FRAME_OFFSETS.seq, seq))
+      expect(closeOf(bytes)).toBe(CLOSE_CODES.badSignature)
+    },
+  )
 
   it('decodeFrame rejects a frame signed for another session or direction, or with another key', () => {
     expect(decodeFrame(frame(), { ...expected, sessionId: new Uint8Array(32) }, agent)).toMatchObject({

@@ -41,7 +41,7 @@ export type ClientHandshakeOptions = {
  * The reason that a Drover agent aborts a handshake. A coordinator key mismatch is a security alarm: the
  * agent keeps its pinned key and doesn't fall back to another.
  */
-export type ClientFault = 'malformed' | 'version' | 'coordinator-key-mismatch'
+export type HandshakeFailureReason = 'malformed' | 'version' | 'coordinator-key-mismatch'
 
 /**
  * The client's next action after a handshake message: send bytes, use the open session, handle a signed
@@ -51,7 +51,7 @@ export type ClientHandshakeStep =
   | { do: 'send'; bytes: Uint8Array }
   | { do: 'open'; accept: AcceptMessage; sessionId: Uint8Array }
   | { do: 'refused'; refuse: RefuseMessage }
-  | { do: 'fail'; close: CloseCode; fault: ClientFault; reason: string }
+  | { do: 'fail'; close: CloseCode; fault: HandshakeFailureReason; reason: string }
 
 /** The agent's side of the handshake. Pass it each received message and perform the returned step. */
 export type ClientHandshake = { receive: (bytes: Uint8Array) => ClientHandshakeStep }
@@ -142,7 +142,7 @@ const sameBytes = (text: string, bytes: Uint8Array): boolean => {
   return decoded !== null && equalBytes(decoded, bytes)
 }
 
-const fail = (fault: ClientFault, reason: string): ClientHandshakeStep => {
+const fail = (fault: HandshakeFailureReason, reason: string): ClientHandshakeStep => {
   const close = {
     malformed: CLOSE_CODES.malformed,
     version: CLOSE_CODES.version,

@@ -4,7 +4,7 @@ import {
   helloBodySchema,
   type AcceptMessage,
   type HelloBody,
-  type NodeState,
+  type HostAdmissionState,
   type RefuseCode,
 } from '../wire/handshake.ts'
 import { PROTOCOL_VERSIONS } from '../wire/limits.ts'
@@ -12,7 +12,7 @@ import { encodeAccept, encodeChallenge, encodeRefuse } from './handshake-replies
 import { equalBytes, toBase64Url } from './bytes.ts'
 import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
 import { verifyEnrolment, signEnrolment } from './enrolment.ts'
-import { splitHello, type HelloParts } from './hello-bytes.ts'
+import { parseHandshakeHello, type UnverifiedHello } from './hello-bytes.ts'
 import { readJsonAs } from './json-bytes.ts'
 import { validateSealKey } from './points.ts'
 import { verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
@@ -47,7 +47,7 @@ export type ServerHandshakeOptions = {
 /** A host that passed the handshake. Its session opens only once its first frame has been verified. */
 export type AdmittedHost = {
   nodeId: string
-  state: NodeState
+  state: HostAdmissionState
   nodeKey: VerifyKey
   sealPub: Uint8Array
   sessionId: Uint8Array
@@ -93,7 +93,7 @@ export const createServerHandshake = (options: ServerHandshakeOptions): ServerHa
   }
 }
 
-type VerifiedHello = { do: 'go'; hello: HelloParts; nodeKey: VerifyKey; body: HelloBody }
+type VerifiedHello = { do: 'go'; hello: UnverifiedHello; nodeKey: VerifyKey; body: HelloBody }
 type Closed = { do: 'close'; close: CloseCode; reason: string }
 type Reply = { options: ServerHandshakeOptions; transcript: Uint8Array }
 type Refusal = { code: RefuseCode; retryAfterMs: number }
@@ -105,7 +105,7 @@ const closed = (close: CloseCode, reason: string): Closed => ({ do: 'close', clo
  * signature and body, in that order.
  */
 const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): VerifiedHello | Closed => {
-  const split = splitHello(bytes)
+  const split = parseHandshakeHello(bytes)
   if (!split.ok) return closed(split.close, 'hello')
   const { hello } = split
   if (!equalBytes(hello.nonceC, options.nonceC)) return closed(CLOSE_CODES.badSignature, 'nonce')

@@ -18,8 +18,8 @@ import {
   type ServerHandshakeOptions,
   type ServerHandshakeStep,
 } from './handshake-server.ts'
-import { splitHello } from './hello-bytes.ts'
-import { generateSealPair, hostIdOf } from './keys.ts'
+import { parseHandshakeHello } from './hello-bytes.ts'
+import { generateEncryptionKeyPair, hostIdOf } from './keys.ts'
 import { SMALL_ORDER_ENCODINGS } from './points.ts'
 import { sign, signingKeyFromSeed, toVerifyKey, type SigningKey } from './sign.ts'
 import { tokenSigningKey, type TokenParts } from './token.ts'
@@ -29,7 +29,7 @@ const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(1))
 const node = signingKeyFromSeed(new Uint8Array(32).fill(2))
 const rogue = signingKeyFromSeed(new Uint8Array(32).fill(3))
 const token: TokenParts = { kind: 'join', id: 'abcdefgh23', secret: new Uint8Array(32).fill(4) }
-const sealPub = generateSealPair().publicKey
+const sealPub = generateEncryptionKeyPair().publicKey
 const pin = `sha256//${'A'.repeat(43)}=`
 const nodeId = hostIdOf(node.publicKey)
 const admit: AdmissionDecision = { ok: true, nodeId, state: 'active', serial: 1, enrolledAt: 5 }
@@ -122,7 +122,7 @@ const closeOf = (step: ServerHandshakeStep): number | 'accept' =>
 
 /** Modifies a HELLO and re-signs it with the host's key, to test invalid content under a valid signature. */
 const resigned = (hello: Uint8Array, change: (unsigned: Uint8Array) => Uint8Array): Uint8Array => {
-  const split = splitHello(hello)
+  const split = parseHandshakeHello(hello)
   const unsigned = change(split.ok ? new Uint8Array(split.hello.unsigned) : fail('hello'))
   return concatBytes([unsigned, sign(SIGNATURE_DOMAINS.helloNode, [unsigned], node)])
 }
@@ -137,18 +137,23 @@ describe('the handshake', () => {
   it.each([
     ['enrol', { mode: 'enrol', token }],
     ['resume', resume],
-  ] as const)('a handshake in %s mode gives the agent and the coordinator the same session id', async (_mode, entry) => {
-    const it = server()
-    const host = client({ entry })
-    const step = await it.hello(sent(host.receive(it.challenge)))
-    const opened = host.receive(sent(step))
-    expect(opened).toMatchObject({
-      do: 'open',
-      accept: { nodeId, state: 'active', epoch: 3, enrolment, endpoints: offer.endpoints },
-    })
-    expect(step.do === 'accept' && step.admitted.sessionId).toEqual(opened.do === 'open' && opened.sessionId)
-    expect(it.challenge.length).toBeLessThanOrEqual(512)
-  })
+  ] as const)(
+    'a handshake in %s mode gives the agent and the coordinator the same session id',
+    async (_mode, entry) => {
+      const it = server()
+      const host = client({ entry })
+      const step = await it.hello(sent(host.receive(it.challenge)))
+      const opened = host.receive(sent(step))
+      expect(opened).toMatchObject({
+        do: 'open',
+        accept: { nodeId, state: 'active', epoch: 3, enrolment, endpoints: offer.endpoints },
+      })
+      expect(step.do === 'accept' && step.admitted.sessionId).toEqual(
+        opened.do === 'open' && opened.sessionId,
+      )
+      expect(it.challenge.length).toBeLessThanOrEqual(512)
+    },
+  )
 
   it("an enrolling agent proves that it has the join token without sending the token's secret", () => {
     const hello = Buffer.from(helloFor(server().challenge))
@@ -252,11 +257,14 @@ describe('the coordinator closes the connection', () => {
       CLOSE_CODES.malformed,
     ],
   ]
-  it.each(refused)('the coordinator closes the connection when the agent sends %s', async (_name, change, close) => {
-    const it = server()
-    expect(closeOf(await it.hello(change(helloFor(it.challenge, { entry: resume }))))).toBe(close)
-    expect(it.asked.resume).toEqual([])
-  })
+  it.each(refused)(
+    'the coordinator closes the connection when the agent sends %s',
+    async (_name, change, close) => {
+      const it = server()
+      expect(closeOf(await it.hello(change(helloFor(it.challenge, { entry: resume }))))).toBe(close)
+      expect(it.asked.resume).toEqual([])
+    },
+  )
 
   it.each([...SMALL_ORDER_ENCODINGS, `f0${'ff'.repeat(30)}7f`])(
     'the coordinator closes the connection when the host key is the invalid curve point %s',
@@ -373,7 +381,7 @@ describe("the agent's handshake", () => {
     const it = server()
     const host = client({ entry: resume })
     const hello = sent(host.receive(it.challenge))
-    const split = splitHello(hello)
+    const split = parseHandshakeHello(hello)
     const transcript = transcriptHash(it.challenge, split.ok ? split.hello.unsigned : fail('hello'))
     const good = {
       ...offer,

@@ -11,10 +11,8 @@ import {
 import { PROTOCOL_VERSION, WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, utf8, dataViewOf } from './bytes.ts'
 
-/**
- * The fixed-offset fields of the HELLO handshake message. `tokenId` is null when an enrolled host reconnects.
- */
-export type HelloHead = {
+/** The fixed-offset fields of the HELLO handshake message. `tokenId` is null when an enrolled host reconnects. */
+export type HelloFixedFields = {
   mode: HelloMode
   nodePub: Uint8Array
   sealPub: Uint8Array
@@ -24,7 +22,7 @@ export type HelloHead = {
 }
 
 /** A parsed but unverified HELLO. `unsigned` holds the bytes that both signatures cover. */
-export type HelloParts = HelloHead & {
+export type UnverifiedHello = HelloFixedFields & {
   body: Uint8Array
   unsigned: Uint8Array
   nodeSignature: Uint8Array
@@ -32,7 +30,7 @@ export type HelloParts = HelloHead & {
 }
 
 /** Encodes HELLO without its signatures. */
-export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
+export const encodeHello = (head: HelloFixedFields, body: Uint8Array): Uint8Array => {
   const fixed = new Uint8Array(HELLO_OFFSETS.body)
   const view = dataViewOf(fixed)
   fixed.set(utf8(HANDSHAKE_MAGIC.hello))
@@ -48,9 +46,9 @@ export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
 }
 
 /** Splits HELLO at its fixed offsets, or returns a close code if it is malformed. */
-export const splitHello = (
+export const parseHandshakeHello = (
   bytes: Uint8Array,
-): { ok: true; hello: HelloParts } | { ok: false; close: CloseCode } => {
+): { ok: true; hello: UnverifiedHello } | { ok: false; close: CloseCode } => {
   if (bytes.length > HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH)
     return refuse(CLOSE_CODES.tooLarge)
   const early = earlyFault(bytes)
@@ -62,7 +60,7 @@ export const splitHello = (
     return refuse(CLOSE_CODES.malformed)
   const tokenId = tokenIdOf(bytes, mode)
   if (tokenId === undefined) return refuse(CLOSE_CODES.malformed)
-  const hello: HelloParts = {
+  const hello: UnverifiedHello = {
     mode,
     nodePub: bytes.slice(HELLO_OFFSETS.nodePub, HELLO_OFFSETS.nodePub + KEY_LENGTH),
     sealPub: bytes.slice(HELLO_OFFSETS.sealPub, HELLO_OFFSETS.sealPub + KEY_LENGTH),

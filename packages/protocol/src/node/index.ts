@@ -13,13 +13,13 @@ export {
   type VerifyKey,
 } from './sign.ts'
 export {
-  generateSealPair,
+  generateEncryptionKeyPair,
   generateSigningPair,
   hostIdOf,
   keyFingerprint,
   formatPublicKey,
   parsePublicKey,
-  sealPairFrom,
+  deriveEncryptionKeyPair,
   type RawKeyPair,
 } from './keys.ts'
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
@@ -39,12 +39,17 @@ export {
 export { encryptAtRest, decryptAtRest, openSealed, sealSecret } from './seal.ts'
 export { verifySignedOrder, signOrder } from './order.ts'
 export { verifyEnrolment, signEnrolment } from './enrolment.ts'
-export { allSuccessors, followSuccession, signSuccession, type PinnedIdentity } from './succession.ts'
-export { fetchSuccession } from './fetch-succession.ts'
+export {
+  listCoordinatorIdentities,
+  latestCoordinatorIdentity,
+  signKeyRotationRecord,
+  type PinnedIdentity,
+} from './succession.ts'
+export { fetchKeyRotationRecords } from './fetch-succession.ts'
 export { type FrameContent } from './frame.ts'
 export { createFrameChannel, type FrameChannel } from './frame-channel.ts'
 export { sessionIdOf, transcriptHash } from './transcript.ts'
-export { encodeHello, splitHello } from './hello-bytes.ts'
+export { encodeHello, parseHandshakeHello } from './hello-bytes.ts'
 export {
   encodeAccept,
   encodeChallenge,

@@ -15,13 +15,13 @@ export const generateSigningPair = (): RawKeyPair => {
 }
 
 /** Generates an X25519 key pair for receiving encrypted secrets. */
-export const generateSealPair = (): RawKeyPair => {
+export const generateEncryptionKeyPair = (): RawKeyPair => {
   const { privateKey } = generateKeyPairSync('x25519')
   return { publicKey: rawPublicKey(privateKey), secret: rawPrivateKey(privateKey) }
 }
 
 /** Derives an X25519 key pair from a 32-byte scalar. */
-export const sealPairFrom = (secret: Uint8Array): RawKeyPair => ({
+export const deriveEncryptionKeyPair = (secret: Uint8Array): RawKeyPair => ({
   publicKey: rawPublicKey(privateKeyObject('x25519', secret)),
   secret,
 })

@@ -1,7 +1,7 @@
 import { verify as verifyNative } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import nacl from 'tweetnacl'
-import { generateSealPair, generateSigningPair } from './keys.ts'
+import { generateEncryptionKeyPair, generateSigningPair } from './keys.ts'
 import { publicKeyObject, validateSealKey, validateSigningKey, SMALL_ORDER_ENCODINGS } from './points.ts'
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
@@ -67,7 +67,7 @@ describe('an X25519 public key', () => {
   })
 
   it('validateSealKey rejects an X25519 key with the wrong length or with the top bit set', () => {
-    const good = generateSealPair().publicKey
+    const good = generateEncryptionKeyPair().publicKey
     expect(validateSealKey(good)).toBeNull()
     expect(validateSealKey(good.subarray(1))).toBe('length')
     expect(validateSealKey(good.map((byte, at) => (at === 31 ? byte | 0x80 : byte)))).toBe('non-canonical')

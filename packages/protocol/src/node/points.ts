@@ -59,13 +59,13 @@ export const SMALL_ORDER_ENCODINGS: readonly string[] = [
 ]
 
 /** The reason that a public key is rejected. */
-export type KeyFault = 'length' | 'non-canonical' | 'small-order'
+export type InvalidKeyReason = 'length' | 'non-canonical' | 'small-order'
 
 /**
  * Returns the problem with an Ed25519 public key, or null if it is valid: 32 bytes, y below 2^255-19, and not
  * of small order.
  */
-export const validateSigningKey = (raw: Uint8Array): KeyFault | null => {
+export const validateSigningKey = (raw: Uint8Array): InvalidKeyReason | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (SMALL_ORDER_ENCODINGS.includes(Buffer.from(raw).toString('hex'))) return 'small-order'
   return isBelowPrime(raw) ? null : 'non-canonical'
@@ -75,7 +75,7 @@ export const validateSigningKey = (raw: Uint8Array): KeyFault | null => {
  * Returns the problem with an X25519 public key, or null if it is valid. A test key exchange must not give
  * the all-zero secret.
  */
-export const validateSealKey = (raw: Uint8Array): KeyFault | null => {
+export const validateSealKey = (raw: Uint8Array): InvalidKeyReason | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (((raw[31] ?? 0) & 0x80) !== 0 || !isBelowPrime(raw)) return 'non-canonical'
   try {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import nacl from 'tweetnacl'
 import { MAX_SEALED_SECRET_BYTES, type SealContext } from '../wire/signed-bytes.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
-import { generateSealPair } from './keys.ts'
+import { generateEncryptionKeyPair } from './keys.ts'
 import { pad, unpad } from './padding.ts'
 import { encryptAtRest, decryptAtRest, openSealed, sealSecret } from './seal.ts'
 
@@ -14,7 +14,7 @@ const ctx: SealContext = {
   notAfter: 5,
   sealSerial: 1,
 }
-const host = generateSealPair()
+const host = generateEncryptionKeyPair()
 
 describe('a sealed secret', () => {
   it("an encrypted secret decrypts with the recipient host's key and the same context", async () => {
@@ -34,7 +34,7 @@ describe('a sealed secret', () => {
 
   it('decrypting a secret fails with another key or after any byte is changed', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
-    expect(await openSealed(sealed, ctx, generateSealPair().secret)).toEqual({
+    expect(await openSealed(sealed, ctx, generateEncryptionKeyPair().secret)).toEqual({
       ok: false,
       reason: 'not-for-this-key',
     })

@@ -28,13 +28,17 @@ export const sign = (domain: SignatureDomain, parts: readonly Uint8Array[], key:
   new Uint8Array(signNative(null, signedInput(domain, parts), key.key))
 
 /** A signature and the key to verify it with. */
-export type SignedBy = { signature: Uint8Array; key: VerifyKey | SigningKey }
+export type SignatureWithKey = { signature: Uint8Array; key: VerifyKey | SigningKey }
 
 /**
  * Verifies a signature over the domain, a zero byte and the parts. Returns false if the signature has the
  * wrong length.
  */
-export const verify = (domain: SignatureDomain, parts: readonly Uint8Array[], by: SignedBy): boolean => {
+export const verify = (
+  domain: SignatureDomain,
+  parts: readonly Uint8Array[],
+  by: SignatureWithKey,
+): boolean => {
   if (by.signature.length !== SIGNATURE_LENGTH) return false
   return verifyNative(null, signedInput(domain, parts), publicHalf(by.key), by.signature)
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { toBase64Url } from './bytes.ts'
 import { signingKeyFromSeed, toVerifyKey } from './sign.ts'
-import { followSuccession, type PinnedIdentity, signSuccession } from './succession.ts'
+import { latestCoordinatorIdentity, type PinnedIdentity, signKeyRotationRecord } from './succession.ts'
 
 const [first, second, stranger] = [1, 2, 3].map((byte) =>
   signingKeyFromSeed(new Uint8Array(32).fill(byte)),
@@ -16,9 +16,9 @@ if (known === null) throw new Error('no key')
 const install: PinnedIdentity = { key: known, pin: pin('A'), serial: 0 }
 type By = { readonly by?: typeof first; readonly key?: typeof first }
 const signedRecord = (serial: number, letter: string, { by = first, key }: By = {}): string =>
-  signSuccession({ serial, key: toBase64Url((key ?? by).publicKey), pin: pin(letter) }, by)
+  signKeyRotationRecord({ serial, key: toBase64Url((key ?? by).publicKey), pin: pin(letter) }, by)
 const after = (...chain: readonly string[]): readonly [string, number] => {
-  const { pin: now, serial } = followSuccession(install, chain)
+  const { pin: now, serial } = latestCoordinatorIdentity(install, chain)
   return [now, serial]
 }
 
@@ -30,7 +30,7 @@ describe("following the coordinator's key rotation records", () => {
     expect(after(signedRecord(1, 'B', { by: stranger }))).toEqual([pin('A'), 0])
     expect(after(signedRecord(2, 'C'), signedRecord(1, 'B'))).toEqual([pin('C'), 2])
     expect(after('x', '', signedRecord(1, 'B').slice(0, -4))).toEqual([pin('A'), 0])
-    expect(followSuccession(install, [])).toBe(install)
+    expect(latestCoordinatorIdentity(install, [])).toBe(install)
   })
 
   it("after the coordinator's key changes, later rotation records must be signed with the new key", () => {

@@ -1,6 +1,6 @@
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
-import { successionRecordSchema, type SuccessionRecord } from '../wire/handshake.ts'
+import { keyRotationRecordSchema, type KeyRotationRecord } from '../wire/handshake.ts'
 import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
@@ -15,24 +15,24 @@ export type PinnedIdentity = { readonly key: VerifyKey; readonly pin: string; re
  * Signs a key rotation record with the coordinator's previous key. The record announces its new key and
  * certificate pin.
  */
-export const signSuccession = (record: SuccessionRecord, key: SigningKey): string => {
+export const signKeyRotationRecord = (record: KeyRotationRecord, key: SigningKey): string => {
   const { serial, key: next, pin } = record
   const bytes = jsonBytes({ serial, key: next, pin })
   return toBase64Url(concatBytes([sign(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
 /** Returns the succession record, or null if it is malformed or not signed by this key. */
-const verifySuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
+const verifyKeyRotationRecord = (blob: string, key: VerifyKey): KeyRotationRecord | null => {
   const all = fromBase64Url(blob)
   if (all === null) return null
   const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]
   if (!verify(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], { signature, key })) return null
-  const read = readJsonAs(successionRecordSchema, bytes)
+  const read = readJsonAs(keyRotationRecordSchema, bytes)
   return read.ok ? read.value : null
 }
 
 const next = (current: PinnedIdentity, blob: string): PinnedIdentity | null => {
-  const record = verifySuccession(blob, current.key)
+  const record = verifyKeyRotationRecord(blob, current.key)
   const key = record === null ? null : toVerifyKey(fromBase64Url(record.key) ?? new Uint8Array())
   return record === null || key === null || record.serial < current.serial
     ? null
@@ -43,7 +43,7 @@ const next = (current: PinnedIdentity, blob: string): PinnedIdentity | null => {
  * Returns every identity that the coordinator has had since `from`, oldest first. Records with a wrong
  * signature or an older serial are ignored.
  */
-export const allSuccessors = (
+export const listCoordinatorIdentities = (
   from: PinnedIdentity,
   chain: readonly string[],
 ): readonly [PinnedIdentity, ...PinnedIdentity[]] => {
@@ -59,5 +59,5 @@ export const allSuccessors = (
  * Returns the coordinator's latest key and certificate pin after applying its signed key rotation records, or
  * the same object if none apply.
  */
-export const followSuccession = (from: PinnedIdentity, chain: readonly string[]): PinnedIdentity =>
-  allSuccessors(from, chain).at(-1) ?? from
+export const latestCoordinatorIdentity = (from: PinnedIdentity, chain: readonly string[]): PinnedIdentity =>
+  listCoordinatorIdentities(from, chain).at(-1) ?? from

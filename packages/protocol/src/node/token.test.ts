@@ -6,7 +6,7 @@ import {
   tokenSigningKey,
   formatToken,
   type TokenParts,
-  type TokenFault,
+  type TokenParseError,
 } from './token.ts'
 
 const token: TokenParts = {
@@ -17,7 +17,7 @@ const token: TokenParts = {
 const text = formatToken(token)
 const secret = text.split('_')[2] ?? ''
 const withSum = (body: string): string => `${body}_${checksum(body)}`
-const faultOf = (input: string): TokenFault | 'ok' => {
+const faultOf = (input: string): TokenParseError | 'ok' => {
   const result = parseToken('join', input)
   return result.ok ? 'ok' : result.fault
 }
@@ -26,7 +26,7 @@ const faultOf = (input: string): TokenFault | 'ok' => {
  * Hostile inputs for a join token, each with its expected parse result. The numbering has gaps where a case
  * would need a store, a socket or a file.
  */
-const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault | 'ok'])[] = [
+const TABLE: readonly (readonly [name: string, input: string, fault: TokenParseError | 'ok'])[] = [
   ['1 empty', '', 'empty'],
   ['2 whitespace', ' \t', 'empty'],
   ['2 only a newline', '\n', 'empty'],
@@ -64,9 +64,12 @@ describe('a join token', () => {
     expect(text).toMatch(/^drvj1_abcdefgh23_[a-z2-7]{52}_[a-z2-7]{4}$/)
   })
 
-  it.each(TABLE)('parseToken accepts a join token or gives the listed error, for case %s', (_name, input, fault) => {
-    expect(faultOf(input)).toBe(fault)
-  })
+  it.each(TABLE)(
+    'parseToken accepts a join token or gives the listed error, for case %s',
+    (_name, input, fault) => {
+      expect(faultOf(input)).toBe(fault)
+    },
+  )
 
   it('parseToken rejects a token with any single character changed', () => {
     const letters = 'abcdefghijklmnopqrstuvwxyz234567_'.split('')

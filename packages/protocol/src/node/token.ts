@@ -17,10 +17,16 @@ export type TokenParts = { readonly kind: TokenKind; readonly id: string; readon
  * The reason that a text is not a token of the expected kind. A k3s token pasted by mistake is reported
  * specifically, because that secret has been exposed.
  */
-export type TokenFault = 'empty' | 'not-a-token' | 'other-kind' | 'checksum' | 'k3s-token' | 'bootstrap-token'
+export type TokenParseError =
+  | 'empty'
+  | 'not-a-token'
+  | 'other-kind'
+  | 'checksum'
+  | 'k3s-token'
+  | 'bootstrap-token'
 
 /** The parsed token, or the reason that parsing failed. The input is never echoed. */
-export type TokenResult = { ok: true; token: TokenParts } | { ok: false; fault: TokenFault }
+export type TokenResult = { ok: true; token: TokenParts } | { ok: false; fault: TokenParseError }
 
 /** A fresh token of a kind, from the system's random source. */
 export const generateToken = (kind: TokenKind): TokenParts => ({
@@ -60,7 +66,7 @@ const readParts = (kind: TokenKind, groups: Record<string, string | undefined>):
  * Recognises a token of another tool that was pasted by mistake. k3s's is `K10<hash>::<user>:<secret>` (k3s
  * docs, "token"), and kubeadm's is `[a-z0-9]{6}.[a-z0-9]{16}`.
  */
-const classifyForeignToken = (text: string): TokenFault => {
+const classifyForeignToken = (text: string): TokenParseError => {
   const start = text.slice(0, 512).trim()
   if (/^K10[0-9a-f]{0,64}.{0,2}|::(?:server|node):/.test(start)) return 'k3s-token'
   return /^[a-z0-9]{6}\.[a-z0-9]{16}$/.test(start) ? 'bootstrap-token' : 'not-a-token'

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { HASH_PREFIXES } from '../wire/domains.ts'
+import { HANDSHAKE_HASH_PREFIXES } from '../wire/domains.ts'
 import { utf8, dataViewOf } from './bytes.ts'
 
 /**
@@ -9,7 +9,7 @@ import { utf8, dataViewOf } from './bytes.ts'
 export const transcriptHash = (challenge: Uint8Array, helloUnsigned: Uint8Array): Uint8Array =>
   new Uint8Array(
     createHash('sha256')
-      .update(utf8(HASH_PREFIXES.transcript))
+      .update(utf8(HANDSHAKE_HASH_PREFIXES.transcript))
       .update(lengthOf(challenge))
       .update(challenge)
       .update(lengthOf(helloUnsigned))
@@ -19,7 +19,9 @@ export const transcriptHash = (challenge: Uint8Array, helloUnsigned: Uint8Array)
 
 /** The session's id, 32 bytes: it is in the signed bytes of every frame. */
 export const sessionIdOf = (transcript: Uint8Array): Uint8Array =>
-  new Uint8Array(createHash('sha256').update(utf8(HASH_PREFIXES.session)).update(transcript).digest())
+  new Uint8Array(
+    createHash('sha256').update(utf8(HANDSHAKE_HASH_PREFIXES.session)).update(transcript).digest(),
+  )
 
 const lengthOf = (bytes: Uint8Array): Uint8Array => {
   const length = new Uint8Array(4)

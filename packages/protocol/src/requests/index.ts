@@ -20,7 +20,7 @@ export const REQUESTS = {
 export type RequestKind = keyof typeof REQUESTS
 export type RequestParams<K extends RequestKind> = z.infer<(typeof REQUESTS)[K]['params']>
 
-export type RequestOf<K extends RequestKind> = {
+export type RequestOfKind<K extends RequestKind> = {
   readonly id: RequestId
   readonly kind: K
   readonly params: RequestParams<K>
@@ -32,4 +32,4 @@ export type RequestOf<K extends RequestKind> = {
  * A one-time operation that a user asked for, such as a restore. The planner decides its next step on every
  * pass until it is done, so no list of steps is stored with it.
  */
-export type Request = { readonly [K in RequestKind]: RequestOf<K> }[RequestKind]
+export type Request = { readonly [K in RequestKind]: RequestOfKind<K> }[RequestKind]

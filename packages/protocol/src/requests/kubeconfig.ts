@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { HostIdSchema } from '../ids.ts'
-import { Key32Schema } from '../order.ts'
+import { Base64Url32BytesSchema } from '../order.ts'
 import { defineRequest } from './request.ts'
 
 /** A request for a kubeconfig, encrypted to the requester's key. It uses the given server, or any server. */
@@ -9,7 +9,7 @@ export const kubeconfigRequest = defineRequest({
   needsApproval: false,
   params: () =>
     z.strictObject({
-      sealTo: Key32Schema,
+      sealTo: Base64Url32BytesSchema,
       server: HostIdSchema.optional(),
     }),
 })

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ROTATIONS } from '../rotation.ts'
+import { ROTATABLE_CREDENTIALS } from '../rotation.ts'
 import { defineRequest } from './request.ts'
 
 /** A request to rotate a cluster's certificates, tokens or keys. */
@@ -8,7 +8,7 @@ export const rotateRequest = defineRequest({
   needsApproval: true,
   params: () =>
     z.strictObject({
-      what: z.enum(ROTATIONS),
+      what: z.enum(ROTATABLE_CREDENTIALS),
       revision: z.int().min(1).describe('the how many-eth of its kind in this cluster'),
       inWindow: z
         .literal(true)

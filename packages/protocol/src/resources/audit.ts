@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
-import { AuditHeadsSchema } from '../wire-messages/audit-heads.ts'
+import { AuditCheckpointsSchema } from '../wire-messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
 
@@ -30,16 +30,14 @@ export const AuditEntrySchema = z
   .meta({ id: 'AuditEntry' })
 export type AuditEntry = z.infer<typeof AuditEntrySchema>
 
-/**
- * The audit log checkpoints (number and hash of the newest entry) that a host has received since it enrolled.
- */
-export const HostAuditHeadsSchema = z
+/** The audit log checkpoints (number and hash of the newest entry) that a host has received since it enrolled. */
+export const HostAuditCheckpointsSchema = z
   .strictObject({
     host: z.string(),
-    heads: AuditHeadsSchema.nullable().describe("null: the host didn't respond"),
+    heads: AuditCheckpointsSchema.nullable().describe("null: the host didn't respond"),
   })
   .meta({ id: 'AuditWitness' })
-export type HostAuditHeads = z.infer<typeof HostAuditHeadsSchema>
+export type HostAuditCheckpoints = z.infer<typeof HostAuditCheckpointsSchema>
 
 /** Query of GET …/audit. */
 export const AuditQuerySchema = ListQuerySchema.extend({

@@ -3,7 +3,7 @@ import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { ETCD_QUOTA_MB } from '../k3s/etcd.ts'
 import { ConfigValueSchema } from '../k3s/config.ts'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
-import { WindowSchema } from '../schedule/window.ts'
+import { TimeWindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { DEFAULT_NETWORK_RANGES } from '../net/default-ranges.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
@@ -77,7 +77,7 @@ const UpgradeSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('true: drain each node before k3s restarts; default: pods keep running'),
-  window: WindowSchema.optional().describe(
+  window: TimeWindowSchema.optional().describe(
     'when hosts may be upgraded and expiring certificates renewed; default: upgrades at any time, certificate renewal only on request',
   ),
   timeZone: TimeZoneSchema.default('UTC').describe("the window's time zone"),

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { ClusterNameSchema, PlanIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
-import { Key32Schema } from '../order.ts'
+import { Base64Url32BytesSchema } from '../order.ts'
 import { type RequestKind, REQUESTS } from '../requests/index.ts'
-import { ROTATIONS } from '../rotation.ts'
+import { ROTATABLE_CREDENTIALS } from '../rotation.ts'
 import { MessageSchema } from '../message.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
 import { EtcdResponseSchema } from './etcd.ts'
@@ -107,7 +107,7 @@ export const PlanQuerySchema = z.strictObject({
 /** Body of POST …/adoption: names of the hosts on which the cluster runs. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })
 /** A generated spec, as commented YAML, that describes the k3s already running on the hosts. */
-export const AdoptionSchema = z.strictObject({ spec: z.string() }).meta({ id: 'Adoption' })
+export const AdoptionResponseSchema = z.strictObject({ spec: z.string() }).meta({ id: 'Adoption' })
 /** Body of POST …/deletion: the cluster's name as confirmation, and the unreachable hosts to skip. */
 export const DeletionBodySchema = z.strictObject({
   confirm: z.string().max(64),
@@ -121,10 +121,15 @@ export const DeletionBodySchema = z.strictObject({
  * Body of POST …/kubeconfig: the base64url X25519 key to encrypt the kubeconfig to, and optionally a server
  * to use instead of the API endpoint.
  */
-export const KubeconfigBodySchema = z.strictObject({ sealTo: Key32Schema, server: NameSchema.optional() })
+export const KubeconfigBodySchema = z.strictObject({
+  sealTo: Base64Url32BytesSchema,
+  server: NameSchema.optional(),
+})
 /** Body of POST …/rotation. */
 export const RotationBodySchema = z.strictObject({
-  what: z.enum(ROTATIONS).describe('certificates: the leaf certificates of k3s on each host, not the CAs'),
+  what: z
+    .enum(ROTATABLE_CREDENTIALS)
+    .describe('certificates: the leaf certificates of k3s on each host, not the CAs'),
 })
 /** Body of POST …/approve. */
 export const ApproveBodySchema = z.strictObject({ hash: z.string().regex(/^[0-9a-f]{64}$/) })

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
-import { WindowSchema } from '../schedule/window.ts'
+import { TimeWindowSchema } from '../schedule/window.ts'
 
 /** The formats in which Drover can send alerts. */
 export const NOTIFICATION_FORMATS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
@@ -16,7 +16,7 @@ export const NotificationChannelBodySchema = z
     form: z.enum(NOTIFICATION_FORMATS).default('webhook'),
     to: z.string().max(2000).describe('a URL, or an e-mail address'),
     cluster: ClusterNameSchema.optional().describe('only alerts about this cluster'),
-    quiet: WindowSchema.optional().describe(
+    quiet: TimeWindowSchema.optional().describe(
       'quiet hours, such as 22:00-07:00, in which only urgent alerts are sent',
     ),
     timeZone: TimeZoneSchema.default('UTC'),

@@ -53,7 +53,7 @@ export const PortsResponseSchema = z
 export type PortsResponse = z.infer<typeof PortsResponseSchema>
 
 /** A host's desired firewall rules, and whether they are in force. */
-export const HostRulesSchema = z
+export const HostFirewallRulesSchema = z
   .strictObject({
     ruleset: RulesetSchema.nullable().describe('null: its spec has no firewall'),
     inForce: z.boolean(),

@@ -12,7 +12,7 @@ const DifferenceSchema = z.strictObject({
  * Reports whether the coordinator has suspended automatic actions after a database restore, and what an admin
  * should check.
  */
-export const RecoverySchema = z
+export const CoordinatorRecoverySchema = z
   .strictObject({
     held: z.boolean().describe('repair, catch-up, certificate renewal and pruning are off'),
     since: TimeSchema.nullable().describe('when the last restore was noticed; null: there was none'),
@@ -39,7 +39,7 @@ export const RecoverySchema = z
     ),
   })
   .meta({ id: 'Recovery' })
-export type Recovery = z.infer<typeof RecoverySchema>
+export type CoordinatorRecovery = z.infer<typeof CoordinatorRecoverySchema>
 
 /** Body of POST …/recovery/confirmation. */
 export const RecoveryConfirmationSchema = z.strictObject({

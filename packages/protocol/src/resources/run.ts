@@ -41,7 +41,7 @@ const DialRequestSchema = z.strictObject({
   ip: z.string(),
   ports: z.array(z.int()),
 })
-export type DialRequest = z.infer<typeof DialRequestSchema>
+export type PortProbeRequest = z.infer<typeof DialRequestSchema>
 
 /**
  * The execution of a plan (a run) as the API returns it: its state, the steps sent to hosts so far, and what

@@ -3,7 +3,7 @@ import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { CertificatesResponseSchema } from '../resources/certificates.ts'
 import {
   AdoptionBodySchema,
-  AdoptionSchema,
+  AdoptionResponseSchema,
   ClusterResponseSchema,
   DeletionBodySchema,
   KubeconfigBodySchema,
@@ -25,7 +25,7 @@ import { PlanSchema } from '../resources/plan.ts'
 import { PortsQuerySchema, PortsResponseSchema } from '../resources/ports.ts'
 import { TopologySchema } from '../resources/topology.ts'
 import { VersionResponseSchema } from '../resources/versions.ts'
-import { NEW_PLAN, type Routes } from './route.ts'
+import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const CLUSTER_ROUTES = {
   'cluster.list': {
@@ -120,7 +120,7 @@ export const CLUSTER_ROUTES = {
     query: PlanQuerySchema,
     body: PlanBodySchema,
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: ['spec.invalid'],
   },
   'cluster.adopt': {
@@ -133,7 +133,7 @@ export const CLUSTER_ROUTES = {
     allowsWebSession: true,
     params: { name: ClusterNameSchema },
     body: AdoptionBodySchema,
-    response: AdoptionSchema,
+    response: AdoptionResponseSchema,
     returns: 'The spec; plan it with `adopt=yes`',
     errors: ['resource.unknown', 'k3s.adopt'],
   },
@@ -149,7 +149,7 @@ export const CLUSTER_ROUTES = {
     params: { name: ClusterNameSchema },
     body: DeletionBodySchema,
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict'],
   },
   'cluster.rotate': {
@@ -164,7 +164,7 @@ export const CLUSTER_ROUTES = {
     params: { name: ClusterNameSchema },
     body: RotationBodySchema,
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict'],
   },
   'cluster.kubeconfig': {

@@ -7,10 +7,10 @@ import {
 } from '../resources/api-level.ts'
 import { HealthSchema } from '../resources/event.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import { RecoveryConfirmationSchema, RecoverySchema } from '../resources/recovery.ts'
+import { RecoveryConfirmationSchema, CoordinatorRecoverySchema } from '../resources/recovery.ts'
 import { TaskResponseSchema } from '../resources/task.ts'
 import { TokenIdSchema } from '../resources/token.ts'
-import { SuccessionSchema } from '../wire/handshake.ts'
+import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
 import type { Routes } from './route.ts'
 
 export const COORDINATOR_ROUTES = {
@@ -98,7 +98,7 @@ export const COORDINATOR_ROUTES = {
     right: 'read',
     about: 'site',
     summary: "After a restore of the coordinator's database, list how the hosts differ from the backup",
-    response: RecoverySchema,
+    response: CoordinatorRecoverySchema,
     returns: 'The report',
   },
   'recovery.confirm': {
@@ -108,7 +108,7 @@ export const COORDINATOR_ROUTES = {
     about: 'site',
     summary: 'Confirm the restore, which turns repair, catch-up, certificate renewal and pruning back on',
     body: RecoveryConfirmationSchema,
-    response: RecoverySchema,
+    response: CoordinatorRecoverySchema,
     returns: 'The report, confirmed',
     errors: ['resource.conflict'],
   },
@@ -117,7 +117,7 @@ export const COORDINATOR_ROUTES = {
     path: '/succession',
     right: 'public',
     summary: "Get the signed pin of the coordinator's certificate, for clients that trust an older one",
-    response: SuccessionSchema,
+    response: KeyRotationRecordsSchema,
     returns: 'The signed records in base64url, oldest first',
   },
 } as const satisfies Routes

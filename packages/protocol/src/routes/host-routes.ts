@@ -9,8 +9,8 @@ import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-check
 import { HostResponseSchema, LogsQuerySchema, LogsSchema, ReplacementBodySchema } from '../resources/host.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
-import { HostRulesSchema } from '../resources/ports.ts'
-import { NEW_PLAN, type Routes } from './route.ts'
+import { HostFirewallRulesSchema } from '../resources/ports.ts'
+import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const HOST_ROUTES = {
   'host.list': {
@@ -70,7 +70,7 @@ export const HOST_ROUTES = {
     params: { name: NameSchema },
     body: ReplacementBodySchema,
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict'],
   },
   'host.checks': {
@@ -116,7 +116,7 @@ export const HOST_ROUTES = {
     summary: 'Get the firewall rules of a host',
     allowsWebSession: true,
     params: { name: NameSchema },
-    response: HostRulesSchema,
+    response: HostFirewallRulesSchema,
     returns: 'The rules',
   },
 } as const satisfies Routes

@@ -4,5 +4,5 @@
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from '../roles.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from '../api-level.ts'
 export type { Route } from './route.ts'
-export type { JsonRoute, PageRoute, RouteInput, RouteResponse } from './table.ts'
+export type { JsonRoute, WebSessionRoute, RouteInput, RouteResponse } from './table.ts'
 export { fillPath, type UrlParts } from './fill-path.ts'

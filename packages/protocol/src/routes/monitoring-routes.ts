@@ -5,7 +5,7 @@ import {
   ActivityLogSchema,
   AuditEntrySchema,
   AuditQuerySchema,
-  HostAuditHeadsSchema,
+  HostAuditCheckpointsSchema,
 } from '../resources/audit.ts'
 import { EventQuerySchema } from '../resources/event.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
@@ -106,7 +106,7 @@ export const MONITORING_ROUTES = {
     about: 'site',
     summary: 'Query up to five hosts for the audit log digests that they have stored',
     query: ListQuerySchema,
-    response: z.array(HostAuditHeadsSchema),
+    response: z.array(HostAuditCheckpointsSchema),
     returns: 'The queried hosts, each with its stored digests',
   },
   'metrics.read': {

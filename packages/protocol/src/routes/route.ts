@@ -23,7 +23,7 @@ export type RouteSubject =
   | 'site'
 
 /** A route's rate-limit class. Each class has its own budget. */
-export type RateClass =
+export type RateLimitClass =
   | 'general'
   | 'download'
   | 'plan'
@@ -51,7 +51,7 @@ export type Route = AccessRule & {
   /** The HTTP status on success. Defaults to 200. */
   readonly status?: 201 | 202
   /** The rate-limit budget that a request uses in addition to the general one. */
-  readonly rate?: RateClass
+  readonly rate?: RateLimitClass
   /** The maximum body size in bytes. Defaults to the coordinator's global limit. */
   readonly bodyLimit?: number
   /** The body is a streamed file, and the upload doesn't time out while data keeps arriving. */
@@ -88,7 +88,7 @@ export type Route = AccessRule & {
 export type Routes = Readonly<Record<string, Route>>
 
 /** The `returns` text of the routes that create a plan. */
-export const NEW_PLAN = 'The plan; nothing changes until you approve it'
+export const NEW_PLAN_DESCRIPTION = 'The plan; nothing changes until you approve it'
 
 /** The errors that any route can return. */
 const COMMON_ERRORS = [

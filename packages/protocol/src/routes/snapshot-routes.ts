@@ -12,7 +12,7 @@ import {
   SnapshotResponseSchema,
 } from '../resources/snapshot.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
-import { NEW_PLAN, type Routes } from './route.ts'
+import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const SNAPSHOT_ROUTES = {
   'snapshot.list': {
@@ -49,7 +49,7 @@ export const SNAPSHOT_ROUTES = {
     allowsWebSession: true,
     params: { name: ClusterNameSchema, snapshot: SnapshotNameSchema },
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: ['snapshot.unknown', 'resource.conflict'],
   },
   'snapshot.restore': {
@@ -64,7 +64,7 @@ export const SNAPSHOT_ROUTES = {
     params: { name: ClusterNameSchema },
     body: RestoreBodySchema,
     response: PlanSchema,
-    returns: NEW_PLAN,
+    returns: NEW_PLAN_DESCRIPTION,
     errors: [
       'snapshot.unknown',
       'snapshot.cluster',

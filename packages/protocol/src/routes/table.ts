@@ -54,10 +54,10 @@ type RouteWith<Fields> = { [K in RouteName]: RouteOf<K> extends Fields ? K : nev
 export type JsonRoute = RouteWith<{ readonly response: unknown }>
 
 /** The routes whose body is a file. */
-export type FileRoute = RouteWith<{ readonly takes: 'file' }> & JsonRoute
+export type FileUploadRoute = RouteWith<{ readonly takes: 'file' }> & JsonRoute
 
 /** The routes that a web session may call. */
-export type PageRoute = RouteWith<{ readonly allowsWebSession: true }>
+export type WebSessionRoute = RouteWith<{ readonly allowsWebSession: true }>
 
 type InputPart<K extends RouteName> = Extract<keyof RouteOf<K>, 'params' | 'query' | 'body'>
 type Parsed<S> = S extends z.ZodType ? z.output<S> : { readonly [Name in keyof S]: Parsed<S[Name]> }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { wallClockOf } from './wall-clock.ts'
-import { nextWindowOpening, parseWindow, WindowSchema } from './window.ts'
+import { nextWindowOpening, parseTimeWindow, TimeWindowSchema } from './window.ts'
 
 const next = (window: string, at: string, zone = 'UTC'): string => {
   const clock = wallClockOf(zone)
@@ -47,7 +47,7 @@ describe('time windows', () => {
     'Sat 02:00-05:00 UTC',
     'Sat, Sun 02:00-05:00',
   ])('the time window %j is rejected as invalid', (text) => {
-    expect(parseWindow(text)).toBeNull()
-    expect(WindowSchema.safeParse(text).success).toBe(false)
+    expect(parseTimeWindow(text)).toBeNull()
+    expect(TimeWindowSchema.safeParse(text).success).toBe(false)
   })
 })

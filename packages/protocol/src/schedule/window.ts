@@ -28,7 +28,7 @@ const timeOf = (hour: string | undefined, minute: string | undefined): string =>
  * Parses `Sat 02:00-05:00`, `Mon-Fri 22:00-04:00` or, for every day, `02:00-05:00`. Returns null if the text
  * is invalid. An end time before the start time is on the next day, and 24:00 is midnight.
  */
-export const parseWindow = (text: string): Window | null => {
+export const parseTimeWindow = (text: string): Window | null => {
   const found = WINDOW_PATTERN.exec(text)
   if (found === null) return null
   const [, days, hour, minute, lastHour, lastMinute] = found
@@ -39,16 +39,16 @@ export const parseWindow = (text: string): Window | null => {
 }
 
 /** A recurring weekly time window, such as the window in which upgrades may start. */
-export const WindowSchema = z
+export const TimeWindowSchema = z
   .string()
   .refine(
-    (text) => parseWindow(text) !== null,
+    (text) => parseTimeWindow(text) !== null,
     'must be a span of hours, with days or without, such as Sat 02:00-05:00 or Mon-Fri 22:00-04:00',
   )
 
 /** Returns when a window next opens in the given time zone, or null if it is open now. */
 export const nextWindowOpening = (text: string, clock: WallClock, now: Time): Time | null => {
-  const window = parseWindow(text)
+  const window = parseTimeWindow(text)
   if (window === null) return null
   const opened = previousCronTime(window.opens, clock, now)
   const closed = opened === null ? null : nextCronTime(window.closes, clock, opened)

@@ -11,7 +11,7 @@ const ImageSchema = z.strictObject({
 })
 
 /** Installs the k3s binary and air-gap images, verified by hash, without starting anything. */
-export const binaryInstall = defineStep({
+export const binaryInstallStep = defineStep({
   kind: 'binary.install',
   summary:
     'Downloads the k3s binary and air-gap images from the given origin, checks the SHA-256 of each, and moves them into place. Beside a k3s that has run already, the binary waits for its next k3s.start.',

@@ -3,10 +3,10 @@ import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
-import { k3sWithoutData } from './k3s-set-aside.ts'
+import { predictK3sWithoutData } from './k3s-set-aside.ts'
 
 /** Discards the etcd member of a server whose address has changed, so that it can rejoin with the new address. */
-export const etcdLeave = defineStep({
+export const etcdLeaveStep = defineStep({
   kind: 'etcd.leave',
   summary:
     "Stops k3s on a server that no longer has the address of its etcd member, and sets that member's data aside; pods and volumes stay. Refuses while the host has that address.",
@@ -27,7 +27,7 @@ export const etcdLeave = defineStep({
     { what: 'file', name: DROVER_LAYOUT.wasActive, how: 'removed' },
   ],
   effect: (view, host, { incarnation }) => ({
-    hosts: { [host]: { etcd: 'none', ...k3sWithoutData(view.hosts[host]?.own.k3s, incarnation) } },
+    hosts: { [host]: { etcd: 'none', ...predictK3sWithoutData(view.hosts[host]?.own.k3s, incarnation) } },
   }),
   secrets: () => [],
   timeout: 600_000,

@@ -7,7 +7,7 @@ import { defineStep } from '../step.ts'
  * Promotes a joining server's etcd learner as soon as etcd allows it, instead of waiting for the 15 s timer
  * of k3s.
  */
-export const etcdPromote = defineStep({
+export const etcdPromoteStep = defineStep({
   kind: 'etcd.promote',
   summary:
     "Promotes the learner of a joining server to voter, through etcd's own API on a server that is already a voter.",

@@ -4,7 +4,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes another server's etcd member. The step runs on a voting server. */
-export const etcdRemove = defineStep({
+export const etcdRemoveStep = defineStep({
   kind: 'etcd.remove',
   summary:
     "Removes from the cluster the etcd member of a server that is leaving, or a learner that is stuck, through etcd's own API on a server that is a voter; refuses if the remaining members wouldn't have a quorum.",

@@ -7,7 +7,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Makes the staged firewall rules permanent, and loads them before k3s at every boot. */
-export const firewallCommit = defineStep({
+export const firewallCommitStep = defineStep({
   kind: 'firewall.commit',
   summary:
     'Keeps the rules on trial that have this digest: cancels both rollback timers and saves the rules, with a unit that loads them before the network and k3s start.',

@@ -2,19 +2,19 @@ import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
-import { MEMBER_PARAMS, toMembersRef } from '../firewall/members-ref.ts'
+import { FIREWALL_MEMBER_PARAMS, toMemberListDigest } from '../firewall/members-ref.ts'
 import { RulesetDigestsSchema, rulesDigest } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Adds and removes individual member addresses in the firewall, without changing the rules. */
-export const firewallMembers = defineStep({
+export const firewallMembersStep = defineStep({
   kind: 'firewall.members',
   summary:
     'Adds and removes single member addresses in the active rules, closes the connections of members that have left, and saves the result.',
   params: () =>
-    z.strictObject({ rules: Sha256Schema.describe('digest of the active rules'), ...MEMBER_PARAMS }),
+    z.strictObject({ rules: Sha256Schema.describe('digest of the active rules'), ...FIREWALL_MEMBER_PARAMS }),
   result: () => RulesetDigestsSchema,
   class: () => 'prepare',
   consent: 'allow',
@@ -39,7 +39,7 @@ export const firewallMembers = defineStep({
   undo: 'undoes',
   example: {
     rules: rulesDigest(EXAMPLE_RULESET),
-    members: toMembersRef(EXAMPLE_RULESET),
+    members: toMemberListDigest(EXAMPLE_RULESET),
     list: { nodes: EXAMPLE_RULESET.nodes, servers: EXAMPLE_RULESET.servers },
   },
 })

@@ -5,7 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes Drover's firewall completely, leaving every port as it was before. */
-export const firewallRemove = defineStep({
+export const firewallRemoveStep = defineStep({
   kind: 'firewall.remove',
   summary:
     'Deletes the table, the unit and the files; everything else is as it was before Drover set up a firewall.',

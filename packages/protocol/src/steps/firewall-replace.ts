@@ -1,16 +1,16 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
+import { DISTRO_FIREWALLS } from '../firewall/front-ends.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Disables ufw or firewalld on a host that has Drover's committed rules, or enables it again. */
-export const firewallReplace = defineStep({
+export const firewallReplaceStep = defineStep({
   kind: 'firewall.replace',
   summary:
     "Turns ufw or firewalld off, also for the next boot, on a host that keeps Drover's rules; or turns on again what Drover has turned off. Its own rules stay as they are.",
-  params: () => z.strictObject({ frontEnd: z.enum(FRONT_END_NAMES), turn: z.enum(['off', 'on']) }),
+  params: () => z.strictObject({ frontEnd: z.enum(DISTRO_FIREWALLS), turn: z.enum(['off', 'on']) }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',

@@ -2,20 +2,20 @@ import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
-import { MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
+import { FIREWALL_MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
 import { RulesetDigestsSchema, rulesDigest, FirewallRulesSchema } from '../firewall/ruleset.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time. */
-export const firewallStage = defineStep({
+export const firewallStageStep = defineStep({
   kind: 'firewall.stage',
   summary:
     'Starts two rollback timers (one in systemd, one in the kernel), then puts the rules in force; unless they are committed in time, the host rolls back by itself.',
   params: () =>
     z.strictObject({
       ruleset: FirewallRulesSchema,
-      ...MEMBER_PARAMS,
+      ...FIREWALL_MEMBER_PARAMS,
       windowMs: z.int().min(2_000).max(600_000).describe('how long the rules last without a commit'),
       keep: z
         .array(z.strictObject({ proto: z.literal('tcp'), port: z.int().min(1).max(65_535) }))

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClaimSchema } from '../claim.ts'
+import { ClusterClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
@@ -9,14 +9,14 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
-export const k3sAdopt = defineStep({
+export const k3sAdoptStep = defineStep({
   kind: 'k3s.adopt',
   summary:
     "Takes over a k3s that someone else installed: moves its settings from its service, environment and config files to Drover's files, and leaves it running.",
   params: () =>
     z.strictObject({
       role: z.enum(['server', 'agent']),
-      claim: ClaimSchema,
+      claim: ClusterClaimSchema,
       config: K3sConfigSchema.describe('what the spec gives the host'),
       kept: K3sConfigSchema.describe("what k3s runs with beside that, in a file of the host's own"),
       running: ExistingK3sSchema.shape.flags

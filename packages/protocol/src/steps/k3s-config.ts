@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { Capability } from '../capability.ts'
-import { type Claim, ClaimSchema } from '../claim.ts'
+import { type ClusterClaim, ClusterClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import {
   type K3sConfig,
@@ -19,7 +19,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
 
-const exampleClaim: Claim = {
+const exampleClaim: ClusterClaim = {
   cluster: ClusterNameSchema.parse('home'),
   incarnation: 1,
   seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
@@ -28,7 +28,7 @@ const exampleClaim: Claim = {
 type K3s = NonNullable<HostView['own']['k3s']>
 type Params = {
   readonly role: 'server' | 'agent'
-  readonly claim: Claim
+  readonly claim: ClusterClaim
   readonly config: K3sConfig
   readonly held?: CredentialGenerations | undefined
 }
@@ -65,14 +65,14 @@ const k3sAfterConfigChange = (
  * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record, without
  * starting anything.
  */
-export const k3sConfig = defineStep({
+export const k3sConfigStep = defineStep({
   kind: 'k3s.config',
   summary:
     'Writes the k3s config drop-in, the token files, the unit, the killall and uninstall scripts as upstream has them, and the claim.',
   params: () =>
     z.strictObject({
       role: z.enum(['server', 'agent']),
-      claim: ClaimSchema,
+      claim: ClusterClaimSchema,
       config: K3sConfigSchema,
       held: CredentialGenerationsSchema.optional().describe(
         'which tokens and keys it gets; absent: the first of each',

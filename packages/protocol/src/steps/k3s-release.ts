@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
-import { NO_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
+import { EMPTY_SYSCTL_STATE } from '../k3s/kubelet-sysctls.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
@@ -10,7 +10,7 @@ import { defineStep } from '../step.ts'
  * Releases k3s from Drover's management by moving its settings into the standard k3s files and removing
  * Drover's own.
  */
-export const k3sRelease = defineStep({
+export const k3sReleaseStep = defineStep({
   kind: 'k3s.release',
   summary:
     "Moves the settings of k3s from Drover's files to those that k3s's own installer and docs use, removes what Drover noted about it, and leaves it running.",
@@ -35,7 +35,7 @@ export const k3sRelease = defineStep({
   ],
   effect: (view, host) => {
     const own = view.hosts[host]?.own
-    const was = own?.sysctls ?? NO_SYSCTLS
+    const was = own?.sysctls ?? EMPTY_SYSCTL_STATE
     return {
       hosts: {
         [host]: {

@@ -5,7 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Restores k3s settings that Drover 0.1.0 wrote wrongly when it took over an existing cluster. */
-export const k3sRepairSettings = defineStep({
+export const k3sRepairSettingsStep = defineStep({
   kind: 'k3s.repair-settings',
   summary:
     'Restores keys of 60-adopted.yaml that Drover 0.1.0 wrote wrongly, from the files in before-drover. Restarts nothing.',

@@ -9,7 +9,7 @@ import { defineStep } from '../step.ts'
  * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
  * (incarnation). A separate step starts k3s.
  */
-export const k3sRestore = defineStep({
+export const k3sRestoreStep = defineStep({
   kind: 'k3s.restore',
   summary:
     "Checks a snapshot, stops k3s, sets its datastore aside, puts the snapshot in its place, and records the new incarnation; doesn't start anything.",

@@ -19,7 +19,7 @@ const CHANGED_FILES = {
 } as const
 
 /** Rotates a token or key that the datastore holds for all servers. The step runs on one running server. */
-export const k3sRotate = defineStep({
+export const k3sRotateStep = defineStep({
   kind: 'k3s.rotate',
   summary:
     "Has a running server replace a token or key that the datastore keeps for all servers, and gives it to this server for its next start; doesn't restart anything.",

@@ -6,7 +6,7 @@ import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 
 /** Predicts a server's k3s fact after k3s is stopped and its data is moved away. */
-export const k3sWithoutData = (
+export const predictK3sWithoutData = (
   known: HostFacts['k3s'] | undefined,
   incarnation: number,
 ): Partial<Pick<HostFacts, 'k3s'>> => {
@@ -19,7 +19,7 @@ export const k3sWithoutData = (
  * Stops k3s on a server and moves its data from before a restore to a rollback copy, so that the server can
  * join the restored cluster.
  */
-export const k3sSetAside = defineStep({
+export const k3sSetAsideStep = defineStep({
   kind: 'k3s.set-aside',
   summary:
     "Stops k3s on a server whose data is from an earlier incarnation, sets that data aside, and records the new incarnation; doesn't start anything.",
@@ -46,7 +46,7 @@ export const k3sSetAside = defineStep({
   ],
   effect: (view, host, params) => {
     const { cluster, incarnation, seed } = params
-    const stopped = k3sWithoutData(view.hosts[host]?.own.k3s, incarnation)
+    const stopped = predictK3sWithoutData(view.hosts[host]?.own.k3s, incarnation)
     return {
       hosts: { [host]: { claim: { cluster, incarnation, seed }, etcd: 'none', listed: 'none', ...stopped } },
     }

@@ -33,7 +33,7 @@ const runningK3s = (
 }
 
 /** Starts the k3s unit, or restarts it if its settings are outdated, and waits until it is up. */
-export const k3sStart = defineStep({
+export const k3sStartStep = defineStep({
   kind: 'k3s.start',
   summary:
     'Enables and starts the k3s service, restarts it if its settings have changed, and repairs a first start that was interrupted; gives k3s new certificates if asked to.',

@@ -6,7 +6,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts. */
-export const k3sToEtcd = defineStep({
+export const k3sToEtcdStep = defineStep({
   kind: 'k3s.to-etcd',
   summary:
     'Stops k3s, copies its SQLite datastore, writes the settings for etcd, starts k3s so that it moves the objects, and compares their number; if anything fails, goes back to the copy.',

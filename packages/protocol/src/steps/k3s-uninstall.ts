@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { NO_SYSCTLS, sysctlsToRestore } from '../k3s/kubelet-sysctls.ts'
+import { EMPTY_SYSCTL_STATE, sysctlsToRestore } from '../k3s/kubelet-sysctls.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
 import { VIP_SETTINGS } from '../k3s/vip.ts'
 import { FALLBACK_ROUTE } from '../k3s/route.ts'
@@ -9,7 +9,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Uninstalls k3s and verifies that nothing is left behind. */
-export const k3sUninstall = defineStep({
+export const k3sUninstallStep = defineStep({
   kind: 'k3s.uninstall',
   summary:
     'Stops k3s and its containers, unmounts what they used, removes links, files and units, and checks that everything else is as it was before.',
@@ -46,7 +46,7 @@ export const k3sUninstall = defineStep({
   ],
   effect: (view, host, { request }) => {
     const own = view.hosts[host]?.own
-    const was = own?.sysctls ?? NO_SYSCTLS
+    const was = own?.sysctls ?? EMPTY_SYSCTL_STATE
     const sysctls = {
       now: { ...was.now, ...sysctlsToRestore(was) },
       kept: {},

@@ -4,7 +4,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the requester's key. */
-export const kubeconfigRead = defineStep({
+export const kubeconfigReadStep = defineStep({
   kind: 'kubeconfig.read',
   summary:
     'Reads the admin kubeconfig of a server, puts the API endpoint into it, and encrypts it with the key of whoever asked.',

@@ -9,7 +9,7 @@ import { textDigest } from '../text/text-digest.ts'
 const EMPTY_MANIFEST_DIGEST = textDigest(EMPTY_MANIFEST)
 
 /** Writes or removes the listed Drover manifests on a server, leaving all others unchanged. */
-export const manifestsSet = defineStep({
+export const manifestsSetStep = defineStep({
   kind: 'manifests.set',
   summary:
     "Writes or removes Drover's own files among the manifests that k3s applies; it fetches their content from the coordinator by its digest.",

@@ -4,7 +4,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Deletes the Node of a host that no longer runs k3s. The step runs on a working server. */
-export const nodeDelete = defineStep({
+export const nodeDeleteStep = defineStep({
   kind: 'node.delete',
   summary:
     "Deletes the Node of a host that has left, and the secret with its node password, and waits until it is gone and doesn't come back. For a server, k3s also removes its etcd member.",

@@ -7,7 +7,7 @@ import { defineStep } from '../step.ts'
  * Drains a Node before its host leaves the cluster or is upgraded. The step runs on a working server, and
  * `node.uncordon` follows after an upgrade.
  */
-export const nodeDrain = defineStep({
+export const nodeDrainStep = defineStep({
   kind: 'node.drain',
   summary:
     'Cordons the Node of a host that is leaving or being upgraded and evicts its pods, within their disruption budgets; DaemonSet pods stay, and emptyDir data is lost.',

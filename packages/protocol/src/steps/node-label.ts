@@ -8,7 +8,7 @@ import { defineStep } from '../step.ts'
  * Applies the spec's labels and taints to a Node, and removes those from earlier specs. The step runs on a
  * working server.
  */
-export const nodeLabel = defineStep({
+export const nodeLabelStep = defineStep({
   kind: 'node.label',
   summary:
     'Gives a Node the labels and taints that the spec has for it, and removes those that an earlier spec had. What others have set stays. k3s keeps running.',

@@ -4,7 +4,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Uncordons a Node that Drover drained. A Node that was cordoned by anything else stays cordoned. */
-export const nodeUncordon = defineStep({
+export const nodeUncordonStep = defineStep({
   kind: 'node.uncordon',
   summary:
     'Uncordons a Node that Drover has drained for an upgrade, and removes the label that says so. A Node that someone else has cordoned stays cordoned.',

@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { PACKAGE_SETS, PackageSetSchema, packagesMarkerPath } from '../k3s/packages.ts'
+import { ADDON_OS_PACKAGES, PackageSetSchema, packagesMarkerPath } from '../k3s/packages.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Installs the OS packages that an add-on needs. */
-export const packagesInstall = defineStep({
+export const packagesInstallStep = defineStep({
   kind: 'packages.install',
   summary:
     "Installs the packages that an add-on needs with apt, dnf or zypper, from the host's own sources; enables their service and loads their kernel module.",
@@ -15,11 +15,11 @@ export const packagesInstall = defineStep({
   consent: 'allow',
   describe: ({ addon }) =>
     createMessage('step.packages.install', {
-      programs: PACKAGE_SETS[addon].programs.join(' and '),
-      unit: PACKAGE_SETS[addon].unit,
+      programs: ADDON_OS_PACKAGES[addon].programs.join(' and '),
+      unit: ADDON_OS_PACKAGES[addon].unit,
     }),
   touches: ({ addon }) => [
-    { what: 'unit', name: `${PACKAGE_SETS[addon].unit}.service`, how: 'changed' },
+    { what: 'unit', name: `${ADDON_OS_PACKAGES[addon].unit}.service`, how: 'changed' },
     { what: 'file', name: packagesMarkerPath(addon), how: 'made' },
   ],
   effect: (view, host, { addon }) => ({

@@ -7,7 +7,7 @@ import { defineStep } from '../step.ts'
  * Adds a persistent default route on a dedicated link if the host has none. Existing routes are never
  * changed.
  */
-export const routeKeep = defineStep({
+export const ensureDefaultRouteStep = defineStep({
   kind: 'route.keep',
   summary: `If there is no IPv4 default route, adds one on the link ${FALLBACK_ROUTE.link} and a route to the service addresses, in a unit that works without the Drover agent; if there is one, does nothing.`,
   params: () =>

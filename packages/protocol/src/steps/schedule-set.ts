@@ -6,7 +6,7 @@ import { ScheduleSchema, serializeSchedules } from '../schedule/schedule.ts'
 import { defineStep } from '../step.ts'
 
 /** Replaces all of a host's schedules. The host keeps running them while the coordinator is unreachable. */
-export const scheduleSet = defineStep({
+export const scheduleSetStep = defineStep({
   kind: 'schedule.set',
   summary:
     "Replaces the schedules of the host, which runs them itself, even while it can't reach the coordinator; an empty list removes them.",

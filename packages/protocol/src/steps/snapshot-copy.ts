@@ -5,7 +5,7 @@ import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
 /** Uploads a snapshot to the coordinator as a backup. */
-export const snapshotCopy = defineStep({
+export const snapshotCopyStep = defineStep({
   kind: 'snapshot.copy',
   summary:
     'Checks a snapshot on the host, encrypts it piece by piece and uploads it to the coordinator, continuing where an earlier attempt ended; changes nothing on the host.',

@@ -6,7 +6,7 @@ import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
 /** Deletes one snapshot, unless it is the last restorable one. */
-export const snapshotDelete = defineStep({
+export const snapshotDeleteStep = defineStep({
   kind: 'snapshot.delete',
   summary: 'Deletes a snapshot of a cluster from the host; never the last good one.',
   params: () => z.strictObject({ name: SnapshotNameSchema, cluster: ClusterNameSchema }),

@@ -6,7 +6,7 @@ import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
 /** Downloads a snapshot from its backup on the coordinator. */
-export const snapshotFetch = defineStep({
+export const snapshotFetchStep = defineStep({
   kind: 'snapshot.fetch',
   summary:
     'Downloads a snapshot that the host no longer has from its copy on the coordinator, and checks its SHA-256.',

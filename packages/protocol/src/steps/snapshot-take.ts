@@ -7,7 +7,7 @@ import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
 /** Takes a complete, verified snapshot of a running server's datastore and stores it on the host. */
-export const snapshotTake = defineStep({
+export const snapshotTakeStep = defineStep({
   kind: 'snapshot.take',
   summary:
     'Copies the datastore of a running server (SQLite through its backup API, etcd through its member), checks the copy, and keeps it with its size, SHA-256, k3s version and object count; for etcd also with revision, leader and members.',

@@ -8,7 +8,7 @@ import { defineStep } from '../step.ts'
  * Deletes the snapshots and rollback copies that Drover made around changes, once they are old and newer ones
  * exist.
  */
-export const snapshotTidy = defineStep({
+export const snapshotTidyStep = defineStep({
   kind: 'snapshot.tidy',
   summary:
     'Removes snapshots that Drover took before and after changes, and data that restores set aside, once they are old and there are newer ones. The host runs this by itself.',

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import {
   KUBELET_SYSCTLS,
-  NO_SYSCTLS,
+  EMPTY_SYSCTL_STATE,
   sysctlEntries,
   originalSysctls,
   SysctlValuesSchema,
@@ -11,7 +11,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Sets the sysctls that the kubelet requires, now and at every boot. */
-export const sysctlSet = defineStep({
+export const sysctlSetStep = defineStep({
   kind: 'sysctl.set',
   summary:
     'Saves the present kernel values, writes the new ones to a file of its own that is read at every boot, sets them now, and reads them back.',
@@ -44,7 +44,7 @@ export const sysctlSet = defineStep({
     })),
   ],
   effect: (view, host, { values }) => {
-    const was = view.hosts[host]?.own.sysctls ?? NO_SYSCTLS
+    const was = view.hosts[host]?.own.sysctls ?? EMPTY_SYSCTL_STATE
     return {
       hosts: {
         [host]: {

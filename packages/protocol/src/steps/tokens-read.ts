@@ -5,7 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a coordinator that was restored from an older backup the tokens that a running server uses. */
-export const tokensRead = defineStep({
+export const tokensReadStep = defineStep({
   kind: 'tokens.read',
   summary:
     'Reads the server token and the agent token that a running server uses, and encrypts them for the coordinator.',

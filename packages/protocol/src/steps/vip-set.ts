@@ -7,7 +7,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /** Configures or removes the virtual IP service on a server. */
-export const vipSet = defineStep({
+export const vipSetStep = defineStep({
   kind: 'vip.set',
   summary: `Has keepalived, in a service of Drover's own (${VIP_SETTINGS.unit}), keep the shared address on one of the servers whose API answers; without an address it removes that service, and the address from the interface.`,
   params: () =>

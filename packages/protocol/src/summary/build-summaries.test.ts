@@ -3,14 +3,14 @@ import {
   buildOverviewCluster,
   buildOverviewHost,
   buildOverviewServer,
-  OVERVIEW_TIME,
+  TEST_OVERVIEW_TIMESTAMP,
 } from '@drover/test/kit/builders/overview.ts'
 import { expect, it } from 'vitest'
 import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
 import { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 import { createMessage } from '../messages/format-message.ts'
 
-const SILENT = { silentSince: OVERVIEW_TIME - 480_000 } as const
+const SILENT = { silentSince: TEST_OVERVIEW_TIMESTAMP - 480_000 } as const
 const DOWN = { ...SILENT, others: { node: 'notReady', reached: false } } as const
 const UNREADY = { others: { node: 'notReady', reached: true } } as const
 const RUN = {
@@ -25,7 +25,7 @@ const RUN = {
 const PLAN = {
   forecast: 'f',
   does: [createMessage('outline.add', { hosts: '2 servers' })],
-  since: OVERVIEW_TIME - 420_000,
+  since: TEST_OVERVIEW_TIMESTAMP - 420_000,
 }
 const up = (count: number, of = 3): Partial<ClusterOverview> => ({
   votes: { of, up: count, needed: Math.floor(of / 2) + 1 },
@@ -39,7 +39,7 @@ const alone = (patch: Partial<HostOverview>, count: number): Overview => ({
   hosts: [buildOverviewServer('s1', { member: null, ...patch })],
 })
 const headlines = (live: Overview): readonly string[] =>
-  buildSummaries(live, { clock: utcTimeFormatter(OVERVIEW_TIME) }, OVERVIEW_TIME).map(
+  buildSummaries(live, { clock: utcTimeFormatter(TEST_OVERVIEW_TIMESTAMP) }, TEST_OVERVIEW_TIMESTAMP).map(
     ({ mark, sentence: expected }) => `${mark}: ${expected}`,
   )
 
@@ -105,15 +105,20 @@ it.each<[string, Overview]>([
   ],
   [
     'wait: Waiting for s2 to reconnect.',
-    buildTestOverview({}, servers({ silentSince: OVERVIEW_TIME - 44_000 }, 's2')),
+    buildTestOverview({}, servers({ silentSince: TEST_OVERVIEW_TIMESTAMP - 44_000 }, 's2')),
   ],
   [
     'wait: Waiting for s1, s2, s3 to reconnect.',
-    { ...buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')), startedAt: OVERVIEW_TIME - 5_000 },
+    {
+      ...buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')),
+      startedAt: TEST_OVERVIEW_TIMESTAMP - 5_000,
+    },
   ],
   [
     'well: home is healthy: 3/4 nodes Ready, 3 servers (tolerates 1 failure).',
-    buildTestOverview({}, [buildOverviewHost('old', { ...DOWN, silentSince: OVERVIEW_TIME - 86_400_000 })]),
+    buildTestOverview({}, [
+      buildOverviewHost('old', { ...DOWN, silentSince: TEST_OVERVIEW_TIMESTAMP - 86_400_000 }),
+    ]),
   ],
   [
     'well: home is healthy: 3 servers (tolerates 1 failure).',
@@ -125,7 +130,7 @@ it.each<[string, Overview]>([
   ],
   [
     'well: home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure).',
-    buildTestOverview({ restorePoint: null, snapshotDueAt: OVERVIEW_TIME - 60_000 }),
+    buildTestOverview({ restorePoint: null, snapshotDueAt: TEST_OVERVIEW_TIMESTAMP - 60_000 }),
   ],
   ['well: home is healthy: 1/1 node Ready, 1 server (no redundancy).', alone({}, 1)],
   [
@@ -133,10 +138,12 @@ it.each<[string, Overview]>([
     { ...buildTestOverview(), clusters: [buildOverviewCluster(), buildOverviewCluster({ name: 'shop' })] },
   ],
   ['next: 3 hosts are free. Describe the cluster you want.', { ...buildTestOverview(), clusters: [] }],
-])('the only status summary for the given cluster state is: %s', (expected, live) => expect(headlines(live)).toEqual([expected]))
+])('the only status summary for the given cluster state is: %s', (expected, live) =>
+  expect(headlines(live)).toEqual([expected]),
+)
 
 it('the status summary still reports a long-dead server while fault tolerance is reduced', () => {
-  const old = { ...DOWN, silentSince: OVERVIEW_TIME - 9 * 86_400_000 }
+  const old = { ...DOWN, silentSince: TEST_OVERVIEW_TIMESTAMP - 9 * 86_400_000 }
   expect(headlines(buildTestOverview(up(2), servers(old, 's2')))).toEqual([
     expect.stringContaining('down since 2026-12-05 07:12 UTC'),
   ])
@@ -149,7 +156,7 @@ it('buildSummaries sorts status summaries by severity and can filter them by clu
     clusters: [...live.clusters, buildOverviewCluster({ name: 'shop', pending: PLAN, restorePoint: null })],
   }
   const kinds = (cluster?: string): readonly string[] =>
-    buildSummaries(both, { cluster, clock: String }, OVERVIEW_TIME).map(({ kind }) => kind)
+    buildSummaries(both, { cluster, clock: String }, TEST_OVERVIEW_TIMESTAMP).map(({ kind }) => kind)
   expect([kinds(), kinds('shop')]).toEqual([
     ['no-restore-point', 'silent', 'plan', 'run'],
     ['no-restore-point', 'plan'],

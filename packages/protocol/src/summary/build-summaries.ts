@@ -2,28 +2,28 @@ import type { Overview, ClusterOverview, HostOverview } from '../resources/overv
 import { pluralize, formatDuration } from '../messages/format-text.ts'
 import {
   type Summary,
-  type Concern,
-  CONCERN_KINDS,
-  type ConcernContext,
+  type ClusterStatusCheck,
+  SUMMARY_KINDS,
+  type StatusCheckContext,
   formatServerCount,
   spareVoters,
 } from './concern.ts'
 import { isHostUnreachable } from './host-status.ts'
 import {
-  allUnreachableConcern,
-  failedHostsConcern,
-  noRedundancyConcern,
-  quorumLostConcern,
-  unreachableHostsConcern,
-  unreadyHostsConcern,
+  summarizeAllUnreachable,
+  summarizeFailedHosts,
+  summarizeNoRedundancy,
+  summarizeLostQuorum,
+  summarizeUnreachableHosts,
+  summarizeUnreadyHosts,
 } from './host-concerns.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import {
-  findingsConcern,
-  noRestorePointConcern,
-  pendingPlanConcern,
-  stoppedRunConcern,
-  activeRunConcern,
+  summarizeFindings,
+  summarizeNoRestorePoint,
+  summarizePendingPlan,
+  summarizeBlockedRun,
+  summarizeRunInProgress,
 } from './work-concerns.ts'
 
 /**
@@ -32,8 +32,8 @@ import {
  */
 export type SummaryOptions = {
   readonly cluster?: string | undefined
-  readonly clock: ConcernContext['clock']
-  readonly remedy?: ConcernContext['remedy']
+  readonly clock: StatusCheckContext['clock']
+  readonly remedy?: StatusCheckContext['remedy']
   readonly newsMs?: number
 }
 
@@ -41,23 +41,23 @@ export type SummaryOptions = {
  * The checks for problems with a cluster's hosts, most serious first. Each one reports only hosts that no
  * earlier check has mentioned.
  */
-const HOST_CONCERNS: readonly Concern[] = [
-  quorumLostConcern,
-  allUnreachableConcern,
-  noRedundancyConcern,
-  unreachableHostsConcern,
-  failedHostsConcern,
-  unreadyHostsConcern,
+const HOST_CONCERNS: readonly ClusterStatusCheck[] = [
+  summarizeLostQuorum,
+  summarizeAllUnreachable,
+  summarizeNoRedundancy,
+  summarizeUnreachableHosts,
+  summarizeFailedHosts,
+  summarizeUnreadyHosts,
 ]
-const WORK_CONCERNS: readonly Concern[] = [
-  noRestorePointConcern,
-  stoppedRunConcern,
-  pendingPlanConcern,
-  activeRunConcern,
-  findingsConcern,
+const WORK_CONCERNS: readonly ClusterStatusCheck[] = [
+  summarizeNoRestorePoint,
+  summarizeBlockedRun,
+  summarizePendingPlan,
+  summarizeRunInProgress,
+  summarizeFindings,
 ]
 
-const summarizeCluster = (context: ConcernContext): readonly Summary[] => {
+const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
   const mentioned = new Set<string>()
   const isNew = ({ name }: HostOverview): boolean => !mentioned.has(name)
   const ofHosts = HOST_CONCERNS.flatMap((concern) => {
@@ -118,7 +118,7 @@ const summarizeReconnectingHosts = (
  */
 const describeLastBackup = (
   { restorePoint, backupAt = restorePoint }: ClusterOverview,
-  clock: ConcernContext['clock'],
+  clock: StatusCheckContext['clock'],
   now: number,
 ): string => {
   if (restorePoint === null) return 'It has no snapshot to restore yet.'
@@ -138,7 +138,7 @@ const describeHealthyCluster = (cluster: ClusterOverview, hosts: readonly HostOv
 const healthySummary = (
   { hosts }: Overview,
   clusters: readonly ClusterOverview[],
-  { clock, now }: Pick<ConcernContext, 'clock' | 'now'>,
+  { clock, now }: Pick<StatusCheckContext, 'clock' | 'now'>,
 ): Summary => {
   const [only] = clusters
   if (only === undefined)
@@ -180,7 +180,7 @@ export const buildSummaries = (
     ...summarizeReconnectingHosts(live, shown, now),
   ].toSorted(
     (a, b) =>
-      CONCERN_KINDS.indexOf(a.kind) - CONCERN_KINDS.indexOf(b.kind) ||
+      SUMMARY_KINDS.indexOf(a.kind) - SUMMARY_KINDS.indexOf(b.kind) ||
       compareNames(a.cluster ?? '', b.cluster ?? ''),
   )
   return [first, ...rest]
@@ -188,7 +188,7 @@ export const buildSummaries = (
 
 /** Formats times for a reader whose time zone is unknown: `07:04 UTC`, with the date unless it is today. */
 export const utcTimeFormatter =
-  (now: number): ConcernContext['clock'] =>
+  (now: number): StatusCheckContext['clock'] =>
   (at) => {
     const [text, today] = [new Date(at).toISOString(), new Date(now).toISOString().slice(0, 10)]
     return `${text.startsWith(today) ? '' : `${text.slice(0, 10)} `}${text.slice(11, 16)} UTC`

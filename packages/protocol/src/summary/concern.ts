@@ -3,10 +3,10 @@ import type { Message } from '../message.ts'
 import { pluralize } from '../messages/format-text.ts'
 
 /** The status icon shown next to a summary. */
-export type StatusMark = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' | 'lost' | 'silent'
+export type StatusIconKind = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' | 'lost' | 'silent'
 
 /** The kinds of status summary, most serious first. */
-export const CONCERN_KINDS = [
+export const SUMMARY_KINDS = [
   'no-writes',
   'all-silent',
   'no-restore-point',
@@ -24,8 +24,8 @@ export const CONCERN_KINDS = [
 
 /** A human-readable summary of one problem or activity. */
 export type Summary = {
-  readonly kind: (typeof CONCERN_KINDS)[number]
-  readonly mark: StatusMark
+  readonly kind: (typeof SUMMARY_KINDS)[number]
+  readonly mark: StatusIconKind
   readonly cluster: string | null
   /** The summary's subjects: host names, a plan, a run, or a finding code. */
   readonly about: readonly string[]
@@ -40,7 +40,7 @@ export type Summary = {
  * The input of a cluster status check: one cluster and its hosts at a point in time. `clock` formats times
  * for the reader.
  */
-export type ConcernContext = {
+export type StatusCheckContext = {
   readonly live: Overview
   readonly cluster: ClusterOverview
   readonly hosts: readonly HostOverview[]
@@ -54,7 +54,7 @@ export type ConcernContext = {
 }
 
 /** Checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
-export type Concern = (context: ConcernContext) => readonly Omit<Summary, 'cluster'>[]
+export type ClusterStatusCheck = (context: StatusCheckContext) => readonly Omit<Summary, 'cluster'>[]
 
 /** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */
 export const spareVoters = ({ votes }: Pick<ClusterOverview, 'votes'>): number => votes.up - votes.needed

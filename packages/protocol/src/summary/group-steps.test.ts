@@ -47,7 +47,9 @@ describe('groupSteps', () => {
       '1 a let, 1 c let, 2 a let, 2 b let, 3 c GO, 4 a let, 4 b let',
       ['let c', 'GO3 c', 'let aabab'],
     ],
-  ])("when a plan's steps are grouped for display, equal steps %s", (_what, text, lines) => expect(groupsOf(text)).toEqual(lines))
+  ])("when a plan's steps are grouped for display, equal steps %s", (_what, text, lines) =>
+    expect(groupsOf(text)).toEqual(lines),
+  )
 
   it("groupSteps preserves the order of each host's steps", () => {
     const text = '1 a get, 1 b get, 2 a set, 3 a GO, 4 c get, 5 c set, 5 b set, 6 b GO, 7 c GO'

@@ -1,14 +1,14 @@
 import type { HostOverview } from '../resources/overview.ts'
 import { ensureFullStop, pluralize } from '../messages/format-text.ts'
 import { type Outage, groupIntoOutages } from './outages.ts'
-import { type Summary, type Concern, type ConcernContext, spareVoters } from './concern.ts'
+import { type Summary, type ClusterStatusCheck, type StatusCheckContext, spareVoters } from './concern.ts'
 import { hasK3sFailed, isHostDown, isK3sStillRunning } from './host-status.ts'
 import { formatNameList } from '../messages/host-names.ts'
 
 const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
 
 const linkTo = (
-  { cluster }: ConcernContext,
+  { cluster }: StatusCheckContext,
   hosts: readonly HostOverview[],
   differs: string,
 ): Summary['to'] => {
@@ -30,14 +30,14 @@ const isOutOfService = (host: HostOverview): boolean =>
  * Returns the servers that are not voting. A server that only just disconnected is excluded, because its
  * Drover agent may simply be restarting.
  */
-const lostServers = ({ hosts, silent }: ConcernContext): readonly HostOverview[] =>
+const lostServers = ({ hosts, silent }: StatusCheckContext): readonly HostOverview[] =>
   hosts.filter(
     (host) =>
       host.role === 'server' &&
       (isOutOfService(host) || (silent.includes(host) && host.others.reached !== true)),
   )
 
-const hasOnlineServer = ({ hosts }: ConcernContext): boolean =>
+const hasOnlineServer = ({ hosts }: StatusCheckContext): boolean =>
   hosts.some(({ role, silentSince }) => role === 'server' && silentSince === null)
 
 const fatalLines = (hosts: readonly HostOverview[]): readonly string[] =>
@@ -54,7 +54,7 @@ const describeRemainingServers = (
       votes: { of, needed },
     },
     hosts,
-  }: ConcernContext,
+  }: StatusCheckContext,
   gone: readonly HostOverview[],
 ): string => {
   const left = hosts.filter(({ role }) => role === 'server').length - gone.length
@@ -68,7 +68,7 @@ const describeRemainingServers = (
  * Reports a lost etcd quorum, as seen by an online server. Without a quorum, k3s also exits on the remaining
  * servers.
  */
-export const quorumLostConcern: Concern = (context) => {
+export const summarizeLostQuorum: ClusterStatusCheck = (context) => {
   const [{ name }, lost] = [context.cluster, lostServers(context)]
   if (spareVoters(context.cluster) >= 0 || lost.length === 0 || !hasOnlineServer(context)) return []
   const gone = lost.filter(
@@ -93,7 +93,7 @@ export const quorumLostConcern: Concern = (context) => {
 }
 
 /** Reports that all of a cluster's hosts are unreachable, so its state is unknown. */
-export const allUnreachableConcern: Concern = ({ cluster: { name }, hosts, silent, clock }) =>
+export const summarizeAllUnreachable: ClusterStatusCheck = ({ cluster: { name }, hosts, silent, clock }) =>
   hosts.length === 0 || silent.length < hosts.length
     ? []
     : [
@@ -109,7 +109,7 @@ export const allUnreachableConcern: Concern = ({ cluster: { name }, hosts, silen
         },
       ]
 
-const describeLostHosts = ({ clock }: ConcernContext, lost: readonly HostOverview[]): string => {
+const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOverview[]): string => {
   const [names, since] = [formatNameList(namesOf(lost)), lost.flatMap(({ silentSince }) => silentSince ?? [])]
   if (lost.every(hasK3sFailed)) return `k3s isn't running on ${names}`
   if (since.length < lost.length) return `${names} ${lost.length === 1 ? "isn't" : "aren't"} voting`
@@ -118,7 +118,7 @@ const describeLostHosts = ({ clock }: ConcernContext, lost: readonly HostOvervie
 }
 
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
-export const noRedundancyConcern: Concern = (context) => {
+export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const { name, votes } = context.cluster
   const lost = lostServers(context)
   if (votes.of < 3 || spareVoters(context.cluster) !== 0 || lost.length === 0) return []
@@ -147,7 +147,7 @@ const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
 }
 
 const summarizeOutage = (
-  context: ConcernContext,
+  context: StatusCheckContext,
   { hosts, since, shared }: Outage,
 ): Omit<Summary, 'cluster'> => {
   const isDown = hosts.every(isHostDown)
@@ -170,7 +170,7 @@ const summarizeOutage = (
 }
 
 /** Reports hosts that recently became unreachable. */
-export const unreachableHostsConcern: Concern = (context) => {
+export const summarizeUnreachableHosts: ClusterStatusCheck = (context) => {
   const { live, silent, now, newsMs } = context
   const recent = silent.filter(({ silentSince }) => now - (silentSince ?? 0) < newsMs)
   if (recent.length === 0) return []
@@ -179,7 +179,7 @@ export const unreachableHostsConcern: Concern = (context) => {
 }
 
 /** Reports hosts where k3s stopped unexpectedly, and servers that are cut off from the others. */
-export const failedHostsConcern: Concern = (context) => {
+export const summarizeFailedHosts: ClusterStatusCheck = (context) => {
   const failed = context.hosts.filter(isOutOfService)
   if (failed.length === 0 || context.cluster.run !== null) return []
   return [
@@ -195,7 +195,7 @@ export const failedHostsConcern: Concern = (context) => {
 }
 
 /** Reports hosts where k3s is running or starting but the Node is not Ready. */
-export const unreadyHostsConcern: Concern = (context) => {
+export const summarizeUnreadyHosts: ClusterStatusCheck = (context) => {
   const unready = context.hosts.filter(
     (host) =>
       host.silentSince === null &&

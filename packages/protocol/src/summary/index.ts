@@ -10,8 +10,8 @@ export {
   type Summary,
   formatFaultTolerance,
   formatServerCount,
-  CONCERN_KINDS,
-  type StatusMark,
+  SUMMARY_KINDS,
+  type StatusIconKind,
   spareVoters,
 } from './concern.ts'
 export { auditActionOf, formatAuditAction } from '../messages/audit-actions.ts'
@@ -26,8 +26,8 @@ export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { fillTemplate, formatMessage, createMessage } from '../messages/format-message.ts'
 export { isInformational } from '../messages/informational-findings.ts'
-export { type StepLine, buildStepLines } from './step-lines.ts'
-export { isUnsuccessful } from './step-states.ts'
+export { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
+export { isStepUnsuccessful } from './step-states.ts'
 export { stepRisks } from './step-risks.ts'
 export { countDoneSteps, countTotalSteps } from './step-counts.ts'
-export { formatWaitLimit, informativeWaits, formatWait } from '../messages/format-wait.ts'
+export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'

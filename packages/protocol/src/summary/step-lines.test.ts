@@ -6,7 +6,7 @@ import type { OrderResponse, RunResponse } from '../resources/run.ts'
 import type { Message } from '../message.ts'
 import { formatMessage, createMessage } from '../messages/format-message.ts'
 import { formatNameList } from '../messages/host-names.ts'
-import { type StepLine, buildStepLines } from './step-lines.ts'
+import { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
 import { stepRisks } from './step-risks.ts'
 
 type Planned = PlanResponse['phases'][number]['lines'][number]
@@ -42,11 +42,11 @@ const planOf = (...rounds: readonly (readonly Planned[])[]): Pick<PlanResponse, 
   })),
 })
 
-const textOf = ({ hosts, does }: StepLine): string => `${formatNameList(hosts)}: ${formatMessage(does)}`
+const textOf = ({ hosts, does }: PlanStepGroup): string => `${formatNameList(hosts)}: ${formatMessage(does)}`
 
 describe('step lines of a plan', () => {
   it('a displayed plan merges steps that differ only by host, and shows the resulting etcd size', () => {
-    const lines = buildStepLines(THREE, null)
+    const lines = buildPlanStepGroups(THREE, null)
     expect(lines.map(textOf).slice(0, 3)).toEqual([
       'node-1 to node-5: install k3s v1.36.2+k3s1 (origin: release)',
       'node-1, node-2, node-3: write the k3s server settings for cluster home',
@@ -65,7 +65,7 @@ describe('step lines of a plan', () => {
   it('a merged drain step names both the server that runs it and the hosts that it drains', () => {
     const drain = (host: string): Planned =>
       step('s', createMessage('step.node.drain', { host }), { kind: 'node.drain', class: 'disrupt' })
-    const [line, ...more] = buildStepLines(planOf([drain('a')], [drain('b')]), null)
+    const [line, ...more] = buildPlanStepGroups(planOf([drain('a')], [drain('b')]), null)
     expect(line === undefined ? '' : textOf(line)).toBe('s: drain a, b: cordon its Node and evict its pods')
     expect([line?.rounds, more]).toEqual([2, []])
   })
@@ -78,13 +78,13 @@ describe('step lines of a plan', () => {
     const agent = step('a', createMessage('step.k3s.start.agent', { cluster: 'home' }), {
       why: createMessage('why.restart', { host: 'a' }) as Planned['why'],
     })
-    const lines = buildStepLines(planOf([server], [agent]), null)
+    const lines = buildPlanStepGroups(planOf([server], [agent]), null)
     expect(lines.map(textOf)).toEqual([
       's: restart the k3s server of cluster home',
       'a: restart the k3s agent of cluster home',
     ])
     expect(stepRisks(lines).map(formatMessage)).toEqual(['the API is unavailable while k3s restarts on s'])
-    expect(stepRisks(buildStepLines(THREE, null))).toEqual([])
+    expect(stepRisks(buildPlanStepGroups(THREE, null))).toEqual([])
   })
 })
 
@@ -115,7 +115,7 @@ describe('step lines of a run', () => {
   const runOf = (orders: readonly OrderResponse[], state: RunResponse['state'] = 'running'): RunResponse =>
     ({ state, orders }) as RunResponse
   const progressOf = (run: RunResponse): readonly string[] =>
-    buildStepLines(plan, run).map(({ done, steps, orders }) =>
+    buildPlanStepGroups(plan, run).map(({ done, steps, orders }) =>
       `${String(done)}/${String(steps)} ${orders.map(({ state }) => state).join()}`.trim(),
     )
 
@@ -141,18 +141,18 @@ describe('step lines of a run', () => {
   it("a step that wasn't in the plan is listed until it is done", () => {
     const learner = createMessage('step.etcd.remove.learner', { host: 'c' }) as OrderResponse['does']
     const extra = order('s', 'sent', { kind: 'etcd.remove', does: learner })
-    expect(buildStepLines(plan, runOf([extra])).at(-1)).toMatchObject({
+    expect(buildPlanStepGroups(plan, runOf([extra])).at(-1)).toMatchObject({
       class: null,
       hosts: ['s'],
       orders: [extra],
     })
-    expect(buildStepLines(plan, runOf([{ ...extra, state: 'done' }]))).toHaveLength(2)
+    expect(buildPlanStepGroups(plan, runOf([{ ...extra, state: 'done' }]))).toHaveLength(2)
   })
 
   it('when a host has the same step planned twice, one execution completes only one of them', () => {
     const twice = planOf([step('a', start)], [step('s', install, { class: 'disrupt' })], [step('a', start)])
     const begun = order('a', 'done', { kind: 'k3s.start', does: start as OrderResponse['does'] })
-    const lines = buildStepLines(twice, runOf([begun]))
+    const lines = buildPlanStepGroups(twice, runOf([begun]))
     expect(lines.map(({ hosts, done }) => `${hosts.join()} ${String(done)}`)).toEqual(['s 0', 'a 1'])
   })
 })

@@ -17,7 +17,7 @@ export type QuorumAfterStep = Pick<Planned, 'members' | 'voters' | 'tolerates'> 
 }
 
 /** One displayed line of a plan: a step, merged across all hosts that run it. */
-export type StepLine = {
+export type PlanStepGroup = {
   readonly kind: string
   /** How disruptive the step is. Null for a step that is being executed although it was not in the plan. */
   readonly class: Planned['class'] | null
@@ -127,7 +127,7 @@ const mergeStepMessages = (steps: readonly [Step, ...Step[]]): Message => {
 
 const isDone = ({ state }: Step): boolean => state === 'skipped' || state?.state === 'done'
 
-const lineOf = (steps: readonly [Step, ...Step[]], after: QuorumAfterStep | null): StepLine => {
+const lineOf = (steps: readonly [Step, ...Step[]], after: QuorumAfterStep | null): PlanStepGroup => {
   const [{ planned }] = steps
   return {
     kind: planned.kind,
@@ -174,7 +174,7 @@ const quorumAfterEachLine = (
   })
 }
 
-const unplannedLines = (orders: readonly OrderResponse[]): readonly StepLine[] =>
+const unplannedLines = (orders: readonly OrderResponse[]): readonly PlanStepGroup[] =>
   groupSimilar(orders, ({ does, host }) => ({ said: does, on: [host] })).map(
     ({ said: message, on, all }) => ({
       kind: all[0].kind,
@@ -195,10 +195,10 @@ const unplannedLines = (orders: readonly OrderResponse[]): readonly StepLine[] =
  * Turns a plan into a readable list, merging steps that differ only by host into one line. If a run is given,
  * each line includes its progress.
  */
-export const buildStepLines = (
+export const buildPlanStepGroups = (
   plan: Pick<PlanResponse, 'phases' | 'roles'>,
   run: RunResponse | null,
-): readonly StepLine[] => {
+): readonly PlanStepGroup[] => {
   const { steps, others } = flattenSteps(plan, run)
   const lines = groupSteps(steps)
   const afters = quorumAfterEachLine(lines, steps[0]?.planned)

@@ -1,7 +1,7 @@
 import type { Message, MessageCode } from '../message.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { formatNameList } from '../messages/host-names.ts'
-import type { StepLine } from './step-lines.ts'
+import type { PlanStepGroup } from './step-lines.ts'
 
 /** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
 const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
@@ -12,7 +12,7 @@ const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
 }
 
 /** Returns the warnings that a user should see before approving a plan, beyond its findings. */
-export const stepRisks = (lines: readonly StepLine[]): readonly Message[] =>
+export const stepRisks = (lines: readonly PlanStepGroup[]): readonly Message[] =>
   [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
     const hosts = lines
       .filter(({ why }) => why.some(({ said: message }) => RISK_BY_REASON[message.code] === risk))

@@ -18,7 +18,7 @@ export type StepState = OrderResponse | 'skipped' | null
 export type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderResponse[] }
 
 /** True for a step that failed, was refused or was abandoned. */
-export const isUnsuccessful = ({ state }: Pick<OrderResponse, 'state'>): boolean =>
+export const isStepUnsuccessful = ({ state }: Pick<OrderResponse, 'state'>): boolean =>
   state === 'failed' || state === 'refused' || state === 'abandoned'
 
 type StepIdentity = { readonly kind: string; readonly host: string; readonly does: Message }
@@ -37,7 +37,7 @@ const latestAttemptsByStep = (orders: readonly OrderResponse[]): ReadonlyMap<str
 }
 
 /** Returns the latest attempt at each step that a run has started. */
-export const lastAttempts = (orders: readonly OrderResponse[]): readonly OrderResponse[] =>
+export const latestStepAttempts = (orders: readonly OrderResponse[]): readonly OrderResponse[] =>
   [...latestAttemptsByStep(orders).values()].flat()
 
 /** Marks a step as skipped if it never started although a later step on its host did. */

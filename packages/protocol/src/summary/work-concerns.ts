@@ -1,20 +1,21 @@
 import { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 import { ensureFullStop, formatList } from '../messages/format-text.ts'
-import type { Concern, ConcernContext } from './concern.ts'
+import type { ClusterStatusCheck, StatusCheckContext } from './concern.ts'
 import { formatNameList } from '../messages/host-names.ts'
 import { formatMessage } from '../messages/format-message.ts'
-import { informativeWaits, formatWait } from '../messages/format-wait.ts'
+import { withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 
 /** A snapshot may start up to an hour after its planned time. */
 const SNAPSHOT_GRACE_MS = 3_600_000
 
-const planPath = ({ cluster }: ConcernContext, planId: string): string => `/c/${cluster.name}/plan/${planId}`
+const planPath = ({ cluster }: StatusCheckContext, planId: string): string =>
+  `/c/${cluster.name}/plan/${planId}`
 
 const remedyLines = (next: string | null): readonly string[] =>
   next === null ? [] : [`Next: ${ensureFullStop(next)}`]
 
 /** Reports a cluster that has no restore point although its first snapshot is overdue. */
-export const noRestorePointConcern: Concern = ({
+export const summarizeNoRestorePoint: ClusterStatusCheck = ({
   cluster: { name, restorePoint, snapshotDueAt, votes },
   now,
 }) =>
@@ -32,7 +33,7 @@ export const noRestorePointConcern: Concern = ({
       ]
 
 /** Reports a run that is paused or needs the operator's attention. */
-export const stoppedRunConcern: Concern = (context) => {
+export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
   const { name, run } = context.cluster
   if (run === null || run.said === null) return []
   const what = run.state === 'paused' ? 'is waiting to be resumed' : 'needs attention'
@@ -49,7 +50,7 @@ export const stoppedRunConcern: Concern = (context) => {
 }
 
 /** Reports a plan that is waiting for approval. */
-export const pendingPlanConcern: Concern = (context) => {
+export const summarizePendingPlan: ClusterStatusCheck = (context) => {
   const { name, pending } = context.cluster
   if (pending === null) return []
   const does = formatList(pending.does.map(formatMessage))
@@ -66,7 +67,7 @@ export const pendingPlanConcern: Concern = (context) => {
 }
 
 /** Reports a run that is progressing normally. */
-export const activeRunConcern: Concern = (context) => {
+export const summarizeRunInProgress: ClusterStatusCheck = (context) => {
   const { name, run, waits } = context.cluster
   if (run === null || run.said !== null) return []
   const steps = context.hosts.flatMap(({ name: host, does }) =>
@@ -75,7 +76,7 @@ export const activeRunConcern: Concern = (context) => {
   const doing = groupSimilar(steps, (step) => step).map(
     ({ said: message, on }) => `${formatNameList(on)}: ${formatMessage(message)}.`,
   )
-  const waiting = informativeWaits(waits).map(
+  const waiting = withoutRunningStepWaits(waits).map(
     (wait) => `${formatNameList(wait.on)}: ${formatWait(wait, context.now)}.`,
   )
   return [
@@ -91,7 +92,7 @@ export const activeRunConcern: Concern = (context) => {
 }
 
 /** Reports the cluster's errors and warnings, grouping similar ones. Informational findings are left out. */
-export const findingsConcern: Concern = ({ cluster, remedy }) =>
+export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
   groupSimilar(
     cluster.findings.filter(({ level }) => level !== 'note'),
     (finding) => finding,

@@ -15,7 +15,9 @@ describe('normalizePastedYaml', () => {
     ['tabs for levels', 'a:\n\tb:\n\t\tc: 1', 'a:\n  b:\n    c: 1'],
     ['the fence of a code block', '```yaml\na: 1\n```', '\na: 1\n'],
     ['an empty document at the end', 'a: 1\n--- # end\n\n', 'a: 1\n'],
-  ])('normalizePastedYaml cleans up %s', (_what, text, plain) => expect(normalizePastedYaml(text)).toBe(plain))
+  ])('normalizePastedYaml cleans up %s', (_what, text, plain) =>
+    expect(normalizePastedYaml(text)).toBe(plain),
+  )
 
   it.each([
     ['quotes within quotes', 'a: "he said “no”"'],

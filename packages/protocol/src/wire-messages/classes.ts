@@ -1,4 +1,4 @@
-import type { MessageClass } from '../wire/limits.ts'
+import type { MessageLimitCategory } from '../wire/limits.ts'
 import type { ToAgentName } from './to-agent.ts'
 import type { ToCoordinatorName } from './to-coordinator.ts'
 
@@ -6,7 +6,7 @@ import type { ToCoordinatorName } from './to-coordinator.ts'
  * The category that determines the size and rate limits of each message from an agent. Messages that aren't
  * listed are `control`.
  */
-export const MESSAGE_CLASSES: Readonly<Partial<Record<ToCoordinatorName, MessageClass>>> = {
+export const MESSAGE_LIMIT_CATEGORIES: Readonly<Partial<Record<ToCoordinatorName, MessageLimitCategory>>> = {
   inventory: 'inventory',
   'logs.chunk': 'log',
   'logs.found': 'log',

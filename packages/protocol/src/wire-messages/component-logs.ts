@@ -19,7 +19,7 @@ export const MAX_LOG_LINES = 9_999
  * Requests a component's latest log lines, up to `lines` lines and `bytes` of text. `sinceS` limits their age
  * by the host's clock, and null means no limit.
  */
-export const SearchLogsSchema = z.strictObject({
+export const LogSearchRequestSchema = z.strictObject({
   id: z.string().max(64),
   component: z.enum(LOG_COMPONENTS),
   sinceS: z.int().min(1).nullable(),
@@ -52,7 +52,7 @@ export type LogStart = z.infer<typeof LogStartSchema>
  * One chunk of log search results, oldest first. The last chunk has `end`, where `more` means that older
  * lines in the requested range were not searched or not sent.
  */
-export const LogsFoundSchema = z.strictObject({
+export const LogSearchResultSchema = z.strictObject({
   re: z.string().max(64),
   lines: z.array(LogLineSchema).max(1000),
   end: z.strictObject({ more: z.boolean(), begins: LogStartSchema.nullable() }).nullable(),

@@ -5,7 +5,7 @@ import { LabelsAndTaintsSchema } from '../k3s/labels-and-taints.ts'
  * Limits for one listing of a cluster's Nodes: the number of parts, Nodes per part, and JSON bytes per part.
  * The byte limit leaves room for the rest of a control message.
  */
-export const NODES_LIMITS = { parts: 64, perPart: 1_024, partBytes: 49_152 } as const
+export const NODE_LIST_LIMITS = { parts: 64, perPart: 1_024, partBytes: 49_152 } as const
 
 /** One Node, as returned by its cluster's Kubernetes API. */
 export const ObservedNodeSchema = z.lazy(() =>
@@ -28,14 +28,14 @@ export type ObservedNode = z.infer<typeof ObservedNodeSchema>
  * One part (numbered from 0) of a server's Node listing. The listing takes effect once all parts have arrived
  * and a `facts` message refers to it.
  */
-export const NodesMessageSchema = z.lazy(() =>
+export const NodeListReportSchema = z.lazy(() =>
   z
     .strictObject({
       reading: z.int().min(1),
       part: z.int().min(0),
-      parts: z.int().min(1).max(NODES_LIMITS.parts),
-      nodes: z.array(ObservedNodeSchema).max(NODES_LIMITS.perPart),
+      parts: z.int().min(1).max(NODE_LIST_LIMITS.parts),
+      nodes: z.array(ObservedNodeSchema).max(NODE_LIST_LIMITS.perPart),
     })
     .refine(({ part, parts }) => part < parts, { error: 'is not below parts', path: ['part'] }),
 )
-export type NodesMessage = z.infer<typeof NodesMessageSchema>
+export type NodeListReport = z.infer<typeof NodeListReportSchema>

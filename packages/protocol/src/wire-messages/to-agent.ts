@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { AuditHeadSchema } from './audit-heads.ts'
-import { SearchLogsSchema } from './component-logs.ts'
+import { AuditCheckpointSchema } from './audit-heads.ts'
+import { LogSearchRequestSchema } from './component-logs.ts'
 import { ListenForProbesSchema, ProbePathsSchema } from './network-paths.ts'
 import { ProbeRequestSchema } from './probe.ts'
 
@@ -19,10 +19,10 @@ export const TO_AGENT_SCHEMAS = {
     lines: z.int().min(1).max(1000),
   }),
   probe: ProbeRequestSchema,
-  'logs.search': SearchLogsSchema,
+  'logs.search': LogSearchRequestSchema,
   'paths.listen': ListenForProbesSchema,
   'paths.probe': ProbePathsSchema,
-  'audit.keep': AuditHeadSchema,
+  'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
 } as const
 export type ToAgentName = keyof typeof TO_AGENT_SCHEMAS

@@ -1,9 +1,9 @@
 import * as z from 'zod'
 import { INVENTORY_SECTIONS, InventorySchema } from '../inventory/index.ts'
-import { AuditHeadsSchema } from './audit-heads.ts'
-import { LogsFoundSchema } from './component-logs.ts'
+import { AuditCheckpointsSchema } from './audit-heads.ts'
+import { LogSearchResultSchema } from './component-logs.ts'
 import { HostFactsMessageSchema } from './facts.ts'
-import { NodesMessageSchema } from './nodes.ts'
+import { NodeListReportSchema } from './nodes.ts'
 import { OrderReportSchema } from './order-report.ts'
 import { ProbeListenersSchema, PathProbeResultsSchema } from './network-paths.ts'
 import { ProbeReportSchema } from './probe.ts'
@@ -16,7 +16,7 @@ const ages = Object.fromEntries(
 export const TO_COORDINATOR_SCHEMAS = {
   heartbeat: z.strictObject({ uptimeS: z.int().min(0), wallTime: z.int(), openOrders: z.int().min(0) }),
   facts: HostFactsMessageSchema,
-  nodes: NodesMessageSchema,
+  nodes: NodeListReportSchema,
   inventory: z.strictObject({ ageMs: z.strictObject(ages), sections: InventorySchema }),
   report: OrderReportSchema,
   'logs.chunk': z.strictObject({
@@ -25,10 +25,10 @@ export const TO_COORDINATOR_SCHEMAS = {
     end: z.boolean(),
   }),
   probed: ProbeReportSchema,
-  'logs.found': LogsFoundSchema,
+  'logs.found': LogSearchResultSchema,
   'paths.listening': ProbeListenersSchema,
   'paths.probed': PathProbeResultsSchema,
-  'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditHeadsSchema }),
+  'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditCheckpointsSchema }),
 } as const
 export type ToCoordinatorName = keyof typeof TO_COORDINATOR_SCHEMAS
 export type ToCoordinatorBody<T extends ToCoordinatorName> = z.infer<(typeof TO_COORDINATOR_SCHEMAS)[T]>

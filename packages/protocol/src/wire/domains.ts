@@ -25,4 +25,7 @@ export const SIGNATURE_DOMAINS = {
 export type SignatureDomain = (typeof SIGNATURE_DOMAINS)[keyof typeof SIGNATURE_DOMAINS]
 
 /** The prefixes of the handshake's transcript hash and session id hash. They are only hashed, never signed. */
-export const HASH_PREFIXES = { transcript: 'drover1 transcript', session: 'drover1 session' } as const
+export const HANDSHAKE_HASH_PREFIXES = {
+  transcript: 'drover1 transcript',
+  session: 'drover1 session',
+} as const

@@ -39,18 +39,18 @@ export type SignedEnrolment = z.infer<typeof signedEnrolmentSchema>
  * A key rotation record announces the coordinator's signing key and certificate pin. `serial` is the
  * coordinator's start counter (epoch) when it was issued, and the record with the highest one applies.
  */
-export const successionRecordSchema = z.strictObject({
+export const keyRotationRecordSchema = z.strictObject({
   serial: z.int().min(1),
   key: base64UrlOfLength(32),
   pin: tlsPinSchema,
 })
-export type SuccessionRecord = z.infer<typeof successionRecordSchema>
+export type KeyRotationRecord = z.infer<typeof keyRotationRecordSchema>
 
 /**
  * The coordinator's signed key rotation records, oldest first. They are public, so that a client that pins an
  * older certificate can verify the new one.
  */
-export const SuccessionSchema = z.strictObject({ succession: z.array(base64UrlUpTo(1_024)).max(64) })
+export const KeyRotationRecordsSchema = z.strictObject({ succession: z.array(base64UrlUpTo(1_024)).max(64) })
 
 /**
  * Hashes that distinguish machines without revealing their identifiers. A value is null if the host doesn't
@@ -100,14 +100,14 @@ export const helloBodySchema = z.strictObject({
 export type HelloBody = z.infer<typeof helloBodySchema>
 
 /** A host's admission state. A pending host is connected but receives no orders. */
-const nodeStateSchema = z.enum(['pending', 'active', 'suspended', 'retiring'])
-export type NodeState = z.infer<typeof nodeStateSchema>
+const hostAdmissionStateSchema = z.enum(['pending', 'active', 'suspended', 'retiring'])
+export type HostAdmissionState = z.infer<typeof hostAdmissionStateSchema>
 
 /** Body of ACCEPT, signed by the coordinator together with the transcript. */
 export const acceptSchema = z.strictObject({
   sessionId: base64UrlOfLength(32),
   nodeId: idText,
-  state: nodeStateSchema,
+  state: hostAdmissionStateSchema,
   enrolment: signedEnrolmentSchema,
   endpoints: z
     .array(

@@ -7,7 +7,7 @@ export {
   SESSION_TIMEOUTS_MS,
   SUBPROTOCOL,
   WIRE_LIMITS,
-  type MessageClass,
+  type MessageLimitCategory,
 } from './limits.ts'
 export { FRAME_MAGIC, FRAME_OFFSETS, SIGNATURE_LENGTH, ackBodySchema, byeBodySchema } from './frame-layout.ts'
 export { HANDSHAKE_MAGIC, HELLO_OFFSETS } from './hello-layout.ts'
@@ -19,7 +19,7 @@ export {
   type HelloBody,
   type HelloFacts,
   type MachineIdentity,
-  type NodeState,
+  type HostAdmissionState,
   type RefuseCode,
   type SignedEnrolment,
 } from './handshake.ts'

@@ -7,9 +7,9 @@ import {
 } from '../../../../packages/agent/src/steps/rotation/cross-signed-ca.ts'
 import type { Host } from '../../../lab/host.ts'
 import { curl } from '../curl.ts'
-import { configureAgent, writeConfig } from '../install.ts'
+import { configureAgent, writeK3sConfigFile } from '../install.ts'
 import { waitForReadyNode } from '../nodes.ts'
-import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
 import { runK3sOnce } from '../run-k3s-once.ts'
 
 const SERVER = '/var/lib/rancher/k3s/server'
@@ -43,7 +43,7 @@ const stage = async (server: Host, old: (name: string) => Promise<CaBundle>): Pr
 const rotate = (server: Host): ReturnType<Host['sh']> =>
   server.sh(`k3s certificate rotate-ca --path=${NEXT}`, { timeoutMs: 60_000 })
 
-const taken: K3sFact = {
+const taken: K3sCheck = {
   name: "new CAs that the old ones have signed are served after the next start, and the token has their root's hash",
   check: async ({ server }) => {
     const before = await served(server)
@@ -58,7 +58,7 @@ const taken: K3sFact = {
   },
 }
 
-const refused: K3sFact = {
+const refused: K3sCheck = {
   name: 'new CAs that an unrelated CA has signed are rejected',
   check: async ({ server }) => {
     const before = await served(server)
@@ -70,7 +70,7 @@ const refused: K3sFact = {
   },
 }
 
-const newer: K3sFact = {
+const newer: K3sCheck = {
   name: "a server doesn't start if a CA on disk is newer than its datastore's, and restores a missing one from the datastore",
   check: async ({ server }) => {
     const before = await served(server)
@@ -87,23 +87,23 @@ const newer: K3sFact = {
   },
 }
 
-const followed: K3sFact = {
+const followed: K3sCheck = {
   name: "an agent whose token has the new root's hash reconnects",
   check: async ({ server, agent }) => {
-    await writeConfig(agent, 'agent-token', await server.must(`cat ${SERVER}/agent-token`))
+    await writeK3sConfigFile(agent, 'agent-token', await server.must(`cat ${SERVER}/agent-token`))
     await restart(agent, 'k3s-agent')
     await waitForReadyNode(server, agent.name)
   },
 }
 
-const prepare = async (site: K3sContractSite): Promise<void> => {
+const prepare = async (site: K3sTestHosts): Promise<void> => {
   await configureAgent(site)
   await site.agent.must('systemctl daemon-reload')
   await restart(site.agent, 'k3s-agent')
 }
 
 /** Checks how k3s handles CA rotation. */
-export const caRotationChapter: K3sChapter = {
+export const caRotationChecks: K3sCheckGroup = {
   title: 'CA rotation',
   prepare,
   facts: [taken, refused, newer, followed],

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
 import { waitForReadyNode } from '../nodes.ts'
-import type { K3sChapter, K3sFact } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck } from '../site.ts'
 
 const DATA = '/var/lib/rancher/k3s'
 const AGENT_SERVICE_FLAGS = ['kubelet', 'kube-proxy', 'k3s-controller']
@@ -30,7 +30,7 @@ const rotate = async (
   return [before, await read(host, file)]
 }
 
-const ofServer: K3sFact = {
+const ofServer: K3sCheck = {
   name: 'a stopped server issues new certificates at its next start, signed by the same CA',
   check: async ({ server }) => {
     const file = 'server/tls/serving-kube-apiserver.crt'
@@ -41,7 +41,7 @@ const ofServer: K3sFact = {
   },
 }
 
-const ofAgent: K3sFact = {
+const ofAgent: K3sCheck = {
   name: 'an agent gets new certificates from its server when each service has its own --service flag',
   check: async ({ server, agent }) => {
     const file = 'agent/client-kubelet.crt'
@@ -53,7 +53,7 @@ const ofAgent: K3sFact = {
 }
 
 /** Checks how k3s certificates are rotated before they expire. */
-export const certificateRotationChapter: K3sChapter = {
+export const certificateRotationChecks: K3sCheckGroup = {
   title: 'certificate rotation',
   facts: [ofServer, ofAgent],
 }

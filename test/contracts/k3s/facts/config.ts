@@ -1,21 +1,21 @@
 import { expect } from 'vitest'
 import { findNode, type Node } from '../nodes.ts'
-import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
 
-const serverNode = async ({ server }: K3sContractSite): Promise<Node> => {
+const serverNode = async ({ server }: K3sTestHosts): Promise<Node> => {
   const node = await findNode(server, server.name)
   if (node === undefined) throw new Error('the server has no Node')
   return node
 }
 
-const last: K3sFact = {
+const last: K3sCheck = {
   name: 'config.yaml and config.yaml.d/*.yaml are read in name order and the last value wins; other suffixes are ignored',
   check: async (site) => {
     expect((await serverNode(site)).metadata.name).toBe(site.server.name)
   },
 }
 
-const appended: K3sFact = {
+const appended: K3sCheck = {
   name: 'a key with + appends to the list of an earlier file',
   check: async (site) => {
     expect((await serverNode(site)).metadata.labels).toMatchObject({
@@ -26,7 +26,7 @@ const appended: K3sFact = {
   },
 }
 
-const unknown: K3sFact = {
+const unknown: K3sCheck = {
   name: 'an unknown key is only warned about',
   check: async ({ server }) => {
     expect(await server.journal('k3s')).toContain(
@@ -35,7 +35,7 @@ const unknown: K3sFact = {
   },
 }
 
-const shown: K3sFact = {
+const shown: K3sCheck = {
   name: "the Node's node-args annotation shows the merged options, without the secrets",
   check: async (site) => {
     const text = (await serverNode(site)).metadata.annotations['k3s.io/node-args'] ?? ''
@@ -45,7 +45,7 @@ const shown: K3sFact = {
 }
 
 /** Checks how k3s merges the config files in /etc/rancher/k3s. */
-export const configChapter: K3sChapter = {
+export const configFileChecks: K3sCheckGroup = {
   title: 'configuration files',
   facts: [last, appended, unknown, shown],
 }

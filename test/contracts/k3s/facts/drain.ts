@@ -9,7 +9,7 @@ import {
 } from '../../../../packages/agent/src/core/k3s/nodes/drain-blockers.ts'
 import { podWithDisruptionBudget } from '../../../kit/builders/pod-with-budget.ts'
 import type { Host } from '../../../lab/host.ts'
-import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
 import { pollUntil } from '../poll.ts'
 
 const kubectl = (server: Host, args: readonly string[], stdin?: string): ReturnType<Host['exec']> =>
@@ -21,7 +21,7 @@ const read = async (server: Host, args: readonly string[]): Promise<string> => {
   return stdout
 }
 
-const prepare = async ({ server, subject }: K3sContractSite): Promise<void> => {
+const prepare = async ({ server, subject }: K3sTestHosts): Promise<void> => {
   const owner = ['get', 'configmap', 'kube-root-ca.crt', '-o', 'jsonpath={.metadata.uid}']
   const made = await kubectl(
     server,
@@ -47,7 +47,7 @@ const drain = (server: Host, ...more: readonly string[]): ReturnType<Host['exec'
     ...more,
   ])
 
-const blocked: K3sFact = {
+const blocked: K3sCheck = {
   name: 'an exhausted disruption budget blocks an eviction: kubectl names the pod, and the details can be queried',
   check: async ({ server }) => {
     const { code, stderr } = await drain(server)
@@ -67,7 +67,7 @@ const blocked: K3sFact = {
   },
 }
 
-const forced: K3sFact = {
+const forced: K3sCheck = {
   name: '--force with --disable-eviction deletes the pod anyway',
   check: async ({ server }) => {
     const { code, stderr } = await drain(server, '--force', '--disable-eviction')
@@ -79,4 +79,4 @@ const forced: K3sFact = {
 }
 
 /** Checks how `kubectl drain` reports pods blocked by a PodDisruptionBudget, and what forcing it does. */
-export const drainChapter: K3sChapter = { title: 'a drain', prepare, facts: [blocked, forced] }
+export const drainChecks: K3sCheckGroup = { title: 'a drain', prepare, facts: [blocked, forced] }

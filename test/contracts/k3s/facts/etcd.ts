@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { curl } from '../curl.ts'
 import {
   callEtcdGateway,
-  findHostMember,
+  findEtcdMemberOfHost,
   readEtcdHealth,
   readEtcdMembers,
   readEtcdStatus,
@@ -11,19 +11,19 @@ import {
 import {
   readK3sActiveState,
   configureEtcdServer,
-  type EtcdChapter,
-  type EtcdFact,
-  type EtcdSite,
+  type EtcdCheckGroup,
+  type EtcdCheck,
+  type EtcdTestHosts,
 } from '../etcd-site.ts'
-import { findInOrder } from '../find-in-order.ts'
+import { findSubstringsInOrder } from '../find-in-order.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
-import { SECRETS } from '../site.ts'
+import { K3S_TOKEN_SECRETS } from '../site.ts'
 import { resetK3sHost, journalOf } from '../run-k3s-once.ts'
 import { pollUntil } from '../poll.ts'
 
 const DB = '/var/lib/rancher/k3s/server/db'
 
-const started: EtcdFact = {
+const started: EtcdCheck = {
   name: 'systemctl start returns when the server is up; its Node gets the roles control-plane and etcd',
   check: async ({ first }) => {
     expect(await readK3sActiveState(first)).toBe('active')
@@ -50,14 +50,14 @@ const ORDER = [
   'msg="k3s is up and running"',
 ]
 
-const order: EtcdFact = {
+const order: EtcdCheck = {
   name: 'the server logs these lines in this order',
   check: async ({ first }) => {
-    expect(findInOrder(await first.journal('k3s'), ORDER)).toEqual(ORDER)
+    expect(findSubstringsInOrder(await first.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
-const files: EtcdFact = {
+const files: EtcdCheck = {
   name: "etcd's data, configuration and name are below server/db/etcd; etcd-arg wins over k3s's own timing; there is no state.db",
   check: async ({ first }) => {
     await first.must(
@@ -75,7 +75,7 @@ const files: EtcdFact = {
   },
 }
 
-const health: EtcdFact = {
+const health: EtcdCheck = {
   name: 'port 2381 serves health and metrics, on loopback only',
   check: async ({ first, second }) => {
     expect(await readEtcdHealth(first)).toMatch(/^\{"health":"true"[,}]/)
@@ -86,7 +86,7 @@ const health: EtcdFact = {
   },
 }
 
-const members: EtcdFact = {
+const members: EtcdCheck = {
   name: 'the gateway on 2382 reports members and leader with string IDs, requires a client certificate, and listens on loopback only',
   check: async ({ first, second }) => {
     const list = await readEtcdMembers(first)
@@ -116,7 +116,7 @@ const members: EtcdFact = {
   },
 }
 
-const info: EtcdFact = {
+const info: EtcdCheck = {
   name: '/db/info returns numeric IDs, and requires the server token except from the server itself',
   check: async ({ first, second }) => {
     const [own] = await readEtcdMembers(first)
@@ -126,25 +126,25 @@ const info: EtcdFact = {
       expect.stringMatching(new RegExp(`"ID": ?${own?.ID}[,}]`)),
     ])
     const there = `https://${first.address}:6443/db/info`
-    expect((await curl(second, there, { user: `server:${SECRETS.server}` })).body.trim()).toBe(
+    expect((await curl(second, there, { user: `server:${K3S_TOKEN_SECRETS.server}` })).body.trim()).toBe(
       here.body.trim(),
     )
     expect((await curl(second, there)).status).toBe(403)
-    expect((await curl(second, there, { user: `node:${SECRETS.agent}` })).status).toBe(403)
+    expect((await curl(second, there, { user: `node:${K3S_TOKEN_SECRETS.agent}` })).status).toBe(403)
   },
 }
 
-const bootstrapData: EtcdFact = {
+const bootstrapData: EtcdCheck = {
   name: '/v1-k3s/server-bootstrap returns the CAs only with the server token',
   check: async ({ first, second }) => {
     const url = `https://${first.address}:6443/v1-k3s/server-bootstrap`
-    const answer = await curl(second, url, { user: `server:${SECRETS.server}` })
+    const answer = await curl(second, url, { user: `server:${K3S_TOKEN_SECRETS.server}` })
     expect([answer.status, answer.body.length > 1000]).toEqual([200, true])
-    expect((await curl(second, url, { user: `node:${SECRETS.agent}` })).status).toBe(403)
+    expect((await curl(second, url, { user: `node:${K3S_TOKEN_SECRETS.agent}` })).status).toBe(403)
   },
 }
 
-const restarted: EtcdFact = {
+const restarted: EtcdCheck = {
   name: 'a restarted server keeps its member and its data',
   check: async ({ first }) => {
     const before = await readEtcdMembers(first)
@@ -164,7 +164,7 @@ const ALL = {
   count_only: true,
 }
 
-const agreed: EtcdFact = {
+const agreed: EtcdCheck = {
   name: 'the gateway counts objects as strings, for linearizable and serializable reads',
   check: async ({ first }) => {
     for (const range of [ALL, { ...ALL, serializable: true }]) {
@@ -194,7 +194,7 @@ const joinChunks = (lines: string): Buffer =>
       ),
   )
 
-const copied: EtcdFact = {
+const copied: EtcdCheck = {
   name: 'the gateway streams a snapshot as lines of base64 chunks: complete pages followed by their SHA-256',
   check: async ({ first }) => {
     const { status, body } = await callEtcdGateway(first, '/v3/maintenance/snapshot')
@@ -214,7 +214,7 @@ const copied: EtcdFact = {
   },
 }
 
-const noSuchMember: EtcdFact = {
+const noSuchMember: EtcdCheck = {
   name: 'the gateway returns 404 for the promotion of an unknown member',
   check: async ({ first }) => {
     const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', { ID: '1234567890123456789' })
@@ -222,7 +222,7 @@ const noSuchMember: EtcdFact = {
       404,
       expect.stringContaining('etcdserver: member not found'),
     ])
-    expect(findHostMember(await readEtcdMembers(first), first)).toBeDefined()
+    expect(findEtcdMemberOfHost(await readEtcdMembers(first), first)).toBeDefined()
   },
 }
 
@@ -230,7 +230,7 @@ const REFUSED =
   /level=fatal msg="Error: preparing server: failed to bootstrap cluster data: failed to reconcile with local datastore: (no bootstrap data found in datastore - check server token value and verify datastore integrity|failed to create temporary datastore client: failed to read consistent index)"/
 
 /** Kills a first start after etcd has written data but before k3s has saved its bootstrap data. */
-async function interruptFirstStart({ subject, agent }: EtcdSite): Promise<void> {
+async function interruptFirstStart({ subject, agent }: EtcdTestHosts): Promise<void> {
   await resetK3sHost(agent)
   await configureEtcdServer(agent, 'cluster-init: true')
   await agent.must(
@@ -250,7 +250,7 @@ async function interruptFirstStart({ subject, agent }: EtcdSite): Promise<void> 
   )
 }
 
-const interrupted: EtcdFact = {
+const interrupted: EtcdCheck = {
   name: 'after a first start is interrupted before saving bootstrap data, every start fails until server/db and server/tls are moved away',
   check: async (site) => {
     const { agent } = site
@@ -268,7 +268,7 @@ const interrupted: EtcdFact = {
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
-const counted: EtcdFact = {
+const counted: EtcdCheck = {
   name: "the gateway counts keys by prefix, now and at a revision, and reports a key's creation revision",
   check: async ({ first }) => {
     const range = async (body: object): Promise<unknown> =>
@@ -298,7 +298,7 @@ const counted: EtcdFact = {
   },
 }
 
-const migrated: EtcdFact = {
+const migrated: EtcdCheck = {
   name: 'cluster-init on a SQLite server migrates every object to etcd, renames state.db and adds the etcd role',
   check: async ({ agent }) => {
     const count = 'kubectl get configmaps,namespaces,nodes -A -o name | sort'
@@ -326,7 +326,7 @@ const migrated: EtcdFact = {
 }
 
 /** Checks the behaviour that Drover relies on in the first server of an etcd cluster. */
-export const firstEtcdServerChapter: EtcdChapter = {
+export const firstEtcdServerChecks: EtcdCheckGroup = {
   title: 'the first server on etcd',
   prepare: async ({ first }) => {
     await configureEtcdServer(first, 'cluster-init: true')

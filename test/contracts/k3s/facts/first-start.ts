@@ -1,8 +1,8 @@
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import { standaloneConfig, k3sUnitText, writeConfig } from '../install.ts'
-import { findInOrder } from '../find-in-order.ts'
-import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
+import { standaloneServerConfig, k3sUnitText, writeK3sConfigFile } from '../install.ts'
+import { findSubstringsInOrder } from '../find-in-order.ts'
+import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
 import { resetK3sHost, journalOf } from '../run-k3s-once.ts'
 import { pollUntil } from '../poll.ts'
 
@@ -14,9 +14,9 @@ const lastStartLog = async (host: Host): Promise<string> =>
   (await journalOf(host, 'k3s')).split('Starting k3s.service').at(-1) ?? ''
 
 /** Kills a first start after the datastore and CAs are created but before the bootstrap data is saved. */
-async function interruptFirstStart({ subject, spare }: K3sContractSite): Promise<void> {
+async function interruptFirstStart({ subject, spare }: K3sTestHosts): Promise<void> {
   await resetK3sHost(spare)
-  await writeConfig(spare, 'config.yaml', `${standaloneConfig(spare)}token: spare-secret\n`)
+  await writeK3sConfigFile(spare, 'config.yaml', `${standaloneServerConfig(spare)}token: spare-secret\n`)
   await spare.writeFile(
     '/etc/systemd/system/k3s.service',
     k3sUnitText('server').replace('Restart=always', 'Restart=no'),
@@ -42,7 +42,7 @@ async function interruptFirstStart({ subject, spare }: K3sContractSite): Promise
   if (subject.kind === 'stand-in') await spare.writeFile('/etc/k3s-double.json', '{"lockWaitMs":500}')
 }
 
-const waits: K3sFact = {
+const waits: K3sCheck = {
   name: 'after an interrupted start on SQLite, the next start waits for the stale lock, takes it over and succeeds',
   check: async (site) => {
     await interruptFirstStart(site)
@@ -56,7 +56,7 @@ const waits: K3sFact = {
   },
 }
 
-const setAside: K3sFact = {
+const setAside: K3sCheck = {
   name: 'after an interrupted start, moving server/db and server/tls away makes the next start a first start',
   check: async (site) => {
     await interruptFirstStart(site)
@@ -69,7 +69,7 @@ const setAside: K3sFact = {
   },
 }
 
-const copyIsEnough: K3sFact = {
+const copyIsEnough: K3sCheck = {
   name: 'state.db and the token are enough to restore the same CAs into an empty server folder',
   check: async ({ spare }) => {
     const before = await spare.must('cat /var/lib/rancher/k3s/server/token')
@@ -81,7 +81,7 @@ const copyIsEnough: K3sFact = {
   },
 }
 
-const otherToken: K3sFact = {
+const otherToken: K3sCheck = {
   name: "a token that doesn't match the datastore causes exit code 1, and correcting it loses nothing",
   check: async ({ spare }) => {
     await spare.must(
@@ -100,7 +100,7 @@ const otherToken: K3sFact = {
   },
 }
 
-const kernel: K3sFact = {
+const kernel: K3sCheck = {
   name: 'with protect-kernel-defaults and a wrong sysctl, a server starts, then exits with code 1 and names the sysctl',
   check: async ({ spare }) => {
     await spare.must(
@@ -121,7 +121,7 @@ const kernel: K3sFact = {
       )
       expect(await spare.must('systemctl show k3s -p ExecMainStatus')).toBe('ExecMainStatus=1\n')
       expect(
-        findInOrder(await lastStartLog(spare), ['k3s is up and running', 'invalid kernel flag']),
+        findSubstringsInOrder(await lastStartLog(spare), ['k3s is up and running', 'invalid kernel flag']),
       ).toHaveLength(2)
     } finally {
       await spare.must('systemctl stop k3s || :; umount /proc/sys/kernel/panic')
@@ -129,7 +129,7 @@ const kernel: K3sFact = {
   },
 }
 
-const portUsed: K3sFact = {
+const portUsed: K3sCheck = {
   name: 'port 6443 is taken: exit code 1, before anything is saved',
   check: async ({ spare }) => {
     await spare.must(
@@ -152,7 +152,7 @@ const portUsed: K3sFact = {
  * Checks how k3s recovers from an interrupted first start, and how it starts from a datastore without the
  * rest of its server directory.
  */
-export const firstStartChapter: K3sChapter = {
+export const failedFirstStartChecks: K3sCheckGroup = {
   title: 'failed first starts',
   facts: [waits, setAside, copyIsEnough, otherToken, kernel, portUsed],
 }

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
 import { curl, type CurlOptions } from '../curl.ts'
-import { SECRETS, type K3sChapter, type K3sFact } from '../site.ts'
+import { K3S_TOKEN_SECRETS, type K3sCheckGroup, type K3sCheck } from '../site.ts'
 
 type RouteCase = readonly [
   path: string,
@@ -9,8 +9,8 @@ type RouteCase = readonly [
   body: RegExp,
 ]
 
-const NODE = { user: `node:${SECRETS.agent}` }
-const SERVER = { user: `server:${SECRETS.server}` }
+const NODE = { user: `node:${K3S_TOKEN_SECRETS.agent}` }
+const SERVER = { user: `server:${K3S_TOKEN_SECRETS.server}` }
 const ADMIN = { admin: true }
 
 const ROUTE_CASES: readonly RouteCase[] = [
@@ -24,7 +24,7 @@ const ROUTE_CASES: readonly RouteCase[] = [
   ['/v1-k3s/readyz', {}, 403, /"message": "forbidden"/],
   ['/v1-k3s/readyz', NODE, 200, /^ok$/],
   ['/v1-k3s/readyz', { user: 'node:wrong' }, 401, /"message": "not authorized"/],
-  ['/v1-k3s/readyz', { user: `node:${SECRETS.server}` }, 401, /"message": "not authorized"/],
+  ['/v1-k3s/readyz', { user: `node:${K3S_TOKEN_SECRETS.server}` }, 401, /"message": "not authorized"/],
   ['/v1-k3s/readyz', SERVER, 403, /"message": "forbidden"/],
   ['/v1-k3s/config', NODE, 200, /"ClusterIPRange"/],
   ['/v1-k3s/apiservers', NODE, 200, /^\["[0-9.]+:6443"\]\n?$/],
@@ -51,7 +51,7 @@ const describeCaller = (request: RouteCase[1]): string => {
   return `${who}${wrong}${request.from === 'agent' ? ' from another host' : ''}`
 }
 
-const asFact = ([path, request, status, body]: RouteCase): K3sFact => ({
+const asFact = ([path, request, status, body]: RouteCase): K3sCheck => ({
   name: `${path} as ${describeCaller(request)}: ${status}`,
   check: async ({ server, agent }) => {
     const from = request.from === 'agent' ? agent : server
@@ -61,7 +61,7 @@ const asFact = ([path, request, status, body]: RouteCase): K3sFact => ({
   },
 })
 
-const names: K3sFact = {
+const names: K3sCheck = {
   name: 'the certificate on 6443 has the node name, its address, every tls-san and the fixed names',
   check: async ({ server }) => {
     const text = await server.must(
@@ -80,7 +80,7 @@ const names: K3sFact = {
   },
 }
 
-const patch: K3sFact = {
+const patch: K3sCheck = {
   name: 'the administrator can apply a merge patch to a Node',
   check: async ({ server }) => {
     const url = `https://127.0.0.1:6443/api/v1/nodes/${server.name}`
@@ -96,7 +96,7 @@ const patch: K3sFact = {
 }
 
 /** Checks the routes and status codes that k3s serves on port 6443. */
-export const httpChapter: K3sChapter = {
+export const httpRouteChecks: K3sCheckGroup = {
   title: 'port 6443',
   facts: [...ROUTE_CASES.map(asFact), names, patch],
 }

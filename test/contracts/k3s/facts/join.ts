@@ -3,13 +3,13 @@ import {
   checkAddLearner,
   checkPromoteLearner,
   checkRemoveMember,
-  type LeaderViewMember,
+  type MemberSeenByLeader,
 } from '../../../kit/etcd-model/membership-changes.ts'
 import type { EtcdRefusal } from '../../../kit/etcd-model/refusals.ts'
 import {
   callEtcdGateway,
-  type GatewayMember,
-  findHostMember,
+  type EtcdGatewayMember,
+  findEtcdMemberOfHost,
   promoteLearner,
   readEtcdHealth,
   readEtcdMembers,
@@ -19,23 +19,23 @@ import {
 import {
   readK3sActiveState,
   configureEtcdServer,
-  type EtcdChapter,
-  type EtcdFact,
-  type EtcdSite,
+  type EtcdCheckGroup,
+  type EtcdCheck,
+  type EtcdTestHosts,
   joinConfigFor,
 } from '../etcd-site.ts'
-import { findInOrder } from '../find-in-order.ts'
-import { k3sUnitText, writeConfig } from '../install.ts'
+import { findSubstringsInOrder } from '../find-in-order.ts'
+import { k3sUnitText, writeK3sConfigFile } from '../install.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
-import { SECRETS } from '../site.ts'
+import { K3S_TOKEN_SECRETS } from '../site.ts'
 import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
 import { pollUntil } from '../poll.ts'
 
 const TIMEOUT_MS = 180_000
-const waitUntilActive = (host: EtcdSite['first']) =>
+const waitUntilActive = (host: EtcdTestHosts['first']) =>
   pollUntil(`${host.name} is up`, async () => (await readK3sActiveState(host)) === 'active', TIMEOUT_MS)
 
-const seenAs = ({ ID, name, isLearner }: GatewayMember, self: string): LeaderViewMember => ({
+const seenAs = ({ ID, name, isLearner }: EtcdGatewayMember, self: string): MemberSeenByLeader => ({
   id: ID,
   name,
   learner: isLearner,
@@ -43,7 +43,7 @@ const seenAs = ({ ID, name, isLearner }: GatewayMember, self: string): LeaderVie
   connectedMs: ID === self ? Infinity : null,
 })
 
-const refusals: EtcdFact = {
+const refusals: EtcdCheck = {
   name: 'etcd rejects the same membership changes as the model, with the same codes and messages',
   check: async ({ first }) => {
     const url = (last: number): string => `https://10.0.0.${String(last)}:2380`
@@ -71,7 +71,7 @@ const refusals: EtcdFact = {
   },
 }
 
-const blockedByLearner: EtcdFact = {
+const blockedByLearner: EtcdCheck = {
   name: 'a learner blocks the next server, which logs why and joins once the learner is removed through the gateway',
   check: async ({ first, second }) => {
     const unknownMember = 'https://10.0.0.199:2380'
@@ -93,18 +93,18 @@ const blockedByLearner: EtcdFact = {
     expect((await callEtcdGateway(first, '/v3/cluster/member/remove', { ID: learner?.ID })).status).toBe(200)
     await pollUntil(
       'the second server is a member',
-      async () => findHostMember(await readEtcdMembers(first), second),
+      async () => findEtcdMemberOfHost(await readEtcdMembers(first), second),
       TIMEOUT_MS,
     )
   },
 }
 
-const promoted: EtcdFact = {
+const promoted: EtcdCheck = {
   name: "a learner that is promoted through a voter's gateway comes up with both roles",
   check: async ({ first, second }) => {
     const member = await promoteLearner(first, second)
     await waitUntilActive(second)
-    expect(findHostMember(await readEtcdMembers(second), second)?.ID).toBe(member.ID)
+    expect(findEtcdMemberOfHost(await readEtcdMembers(second), second)?.ID).toBe(member.ID)
     await waitForReadyNode(second, second.name)
     const labels = await pollUntil('both roles', async () => {
       const found = (await findNode(first, second.name))?.metadata.labels
@@ -125,18 +125,18 @@ const ORDER = [
   'msg="k3s is up and running"',
 ]
 
-const order: EtcdFact = {
+const order: EtcdCheck = {
   name: 'a joining server logs these lines in this order',
   check: async ({ second }) => {
-    expect(findInOrder(await second.journal('k3s'), ORDER)).toEqual(ORDER)
+    expect(findSubstringsInOrder(await second.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
-const again: EtcdFact = {
+const again: EtcdCheck = {
   name: 'the gateway refuses to promote a voter, and gives the reason',
   check: async ({ first, second }) => {
     const answer = await callEtcdGateway(first, '/v3/cluster/member/promote', {
-      ID: findHostMember(await readEtcdMembers(first), second)?.ID,
+      ID: findEtcdMemberOfHost(await readEtcdMembers(first), second)?.ID,
     })
     // etcd returns 400, or 412 before version 3.5.
     expect(answer.status).toBeGreaterThanOrEqual(400)
@@ -144,7 +144,7 @@ const again: EtcdFact = {
   },
 }
 
-const shared: EtcdFact = {
+const shared: EtcdCheck = {
   name: 'all servers serve the same objects and use the same CAs',
   check: async ({ first, second }) => {
     await second.must('kubectl create configmap by-second -n default --from-literal=a=b')
@@ -159,7 +159,7 @@ const shared: EtcdFact = {
   },
 }
 
-const byLeader: EtcdFact = {
+const byLeader: EtcdCheck = {
   name: 'the leader promotes a third server automatically',
   check: async ({ first, second, third }) => {
     await configureEtcdServer(third, joinConfigFor(second))
@@ -170,13 +170,13 @@ const byLeader: EtcdFact = {
   },
 }
 
-const duplicate: EtcdFact = {
+const duplicate: EtcdCheck = {
   name: "a joining server with a member's node name logs it, exits with code 0 and leaves the members unchanged",
   check: async ({ first, second, agent }) => {
     const before = await readEtcdMembers(first)
     await resetK3sHost(agent)
     await configureEtcdServer(agent, `${joinConfigFor(first)}\n`)
-    await writeConfig(agent, 'config.yaml.d/90-name.yaml', `node-name: ${second.name}\n`)
+    await writeK3sConfigFile(agent, 'config.yaml.d/90-name.yaml', `node-name: ${second.name}\n`)
     const trial = await runK3sOnce(agent, { args: 'server', until: 'its end' })
     expect(trial.text).toContain(
       'msg="Shutdown request received: \\"etcd cluster join failed: duplicate node name found, please use a unique name for this node\\""',
@@ -187,13 +187,13 @@ const duplicate: EtcdFact = {
   },
 }
 
-const different: EtcdFact = {
+const different: EtcdCheck = {
   name: 'a joining server with a mismatched critical option names it, exits with code 1 and leaves the members unchanged',
   check: async ({ first, agent }) => {
     const before = await readEtcdMembers(first)
     await resetK3sHost(agent)
     await configureEtcdServer(agent, `${joinConfigFor(first)}\n`)
-    await writeConfig(agent, 'config.yaml.d/90-other.yaml', 'disable-helm-controller: false\n')
+    await writeK3sConfigFile(agent, 'config.yaml.d/90-other.yaml', 'disable-helm-controller: false\n')
     const trial = await runK3sOnce(agent, { args: 'server', until: 'its end' })
     expect(trial.text).toContain(
       'level=warning msg="critical configuration mismatched: disable-helm-controller"',
@@ -207,7 +207,7 @@ const different: EtcdFact = {
   },
 }
 
-const rejoined: EtcdFact = {
+const rejoined: EtcdCheck = {
   name: "a restarted server keeps its member and doesn't join again",
   check: async ({ first, second }) => {
     const before = await readEtcdMembers(first)
@@ -219,11 +219,11 @@ const rejoined: EtcdFact = {
   },
 }
 
-const agentJoins: EtcdFact = {
+const agentJoins: EtcdCheck = {
   name: 'an agent joins through any server',
   check: async ({ first, second, agent }) => {
-    await writeConfig(agent, 'agent-token', `${SECRETS.agent}\n`)
-    await writeConfig(
+    await writeK3sConfigFile(agent, 'agent-token', `${K3S_TOKEN_SECRETS.agent}\n`)
+    await writeK3sConfigFile(
       agent,
       'config.yaml',
       `token-file: /etc/rancher/k3s/agent-token\nserver: https://${second.address}:6443\nnode-ip: ${agent.address}\nflannel-iface: eth0\n`,
@@ -240,7 +240,7 @@ const agentJoins: EtcdFact = {
   },
 }
 
-const power: EtcdFact = {
+const power: EtcdCheck = {
   name: 'when one of three servers loses power, the others elect a leader and accept writes, and it returns as the same member',
   check: async ({ first, second, third }) => {
     for (const host of [first, second, third]) await host.must('systemctl enable -q k3s')
@@ -258,7 +258,7 @@ const power: EtcdFact = {
     )
     expect([before.map((member) => member.ID), status.leader]).toEqual([
       expect.arrayContaining([status.leader]),
-      expect.not.stringMatching(`^(0|${findHostMember(before, first)?.ID})$`),
+      expect.not.stringMatching(`^(0|${findEtcdMemberOfHost(before, first)?.ID})$`),
     ])
     expect(await readEtcdHealth(third)).toMatch(/"true"/)
     expect(await readK3sActiveState(second)).toBe('active')
@@ -271,7 +271,7 @@ const power: EtcdFact = {
   },
 }
 
-const noQuorum: EtcdFact = {
+const noQuorum: EtcdCheck = {
   name: 'with two of three servers off, the third reports unhealthy on 2381 and /readyz and accepts no writes',
   check: async ({ first, second, third }) => {
     await Promise.all([first.powerCut(), second.powerCut()])
@@ -288,7 +288,7 @@ const noQuorum: EtcdFact = {
 }
 
 /** Checks the behaviour that Drover relies on when more servers join an etcd cluster. */
-export const etcdJoinChapter: EtcdChapter = {
+export const etcdJoinChecks: EtcdCheckGroup = {
   title: 'additional servers on etcd',
   facts: [
     refusals,

@@ -1,11 +1,11 @@
 import { expect } from 'vitest'
-import type { K3sChapter, K3sFact } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck } from '../site.ts'
 
 const commandFact = (
   name: string,
   command: string,
   wanted: { readonly code: number; readonly stdout?: RegExp; readonly stderr?: RegExp },
-): K3sFact => ({
+): K3sCheck => ({
   name,
   check: async ({ server }) => {
     const result = await server.sh(command)
@@ -19,7 +19,7 @@ const commandFact = (
 })
 
 /** Checks the `kubectl` that is bundled with k3s. */
-export const kubectlChapter: K3sChapter = {
+export const kubectlChecks: K3sCheckGroup = {
   title: 'kubectl',
   facts: [
     commandFact('k3s kubectl get nodes prints a table', 'k3s kubectl get nodes', {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import type { K3sChapter } from '../site.ts'
+import type { K3sCheckGroup } from '../site.ts'
 import { pollUntil } from '../poll.ts'
 
 const FOLDER = '/var/lib/rancher/k3s/server/manifests'
@@ -45,7 +45,7 @@ const listConfigMaps = async (host: Host): Promise<readonly string[]> =>
     .map((line) => line.replace('configmap/', ''))
 
 /** Checks the k3s auto-deploy manifests directory. */
-export const manifestsChapter: K3sChapter = {
+export const autoDeployManifestChecks: K3sCheckGroup = {
   title: 'manifests',
   facts: [
     {

@@ -1,10 +1,10 @@
 import { expect } from 'vitest'
-import { writeConfig } from '../install.ts'
-import type { K3sChapter, K3sContractSite } from '../site.ts'
+import { writeK3sConfigFile } from '../install.ts'
+import type { K3sCheckGroup, K3sTestHosts } from '../site.ts'
 import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
 
 /** Removes the spare host's default route, calls `run`, and restores the route. */
-const withoutDefaultRoute = async ({ spare }: K3sContractSite, run: () => Promise<void>): Promise<void> => {
+const withoutDefaultRoute = async ({ spare }: K3sTestHosts, run: () => Promise<void>): Promise<void> => {
   await resetK3sHost(spare)
   const [original = ''] = (await spare.must('ip -4 route show default')).split('\n')
   await spare.must('ip -4 route flush exact default')
@@ -22,14 +22,14 @@ const explicit = (ip: string): string =>
  * Checks k3s on a host without a default route. This is why Drover configures every address explicitly and
  * still adds a route.
  */
-export const noDefaultRouteChapter: K3sChapter = {
+export const noDefaultRouteChecks: K3sCheckGroup = {
   title: 'no default route',
   facts: [
     {
       name: 'a server without configured addresses exits with code 1',
       check: (site) =>
         withoutDefaultRoute(site, async () => {
-          await writeConfig(site.spare, 'config.yaml', 'token: x\n')
+          await writeK3sConfigFile(site.spare, 'config.yaml', 'token: x\n')
           const trial = await runK3sOnce(site.spare, { args: 'server', until: 'its end' })
           expect(trial.text).toContain(
             'no default routes found in \\"/proc/net/route\\" or \\"/proc/net/ipv6_route\\"',
@@ -41,7 +41,7 @@ export const noDefaultRouteChapter: K3sChapter = {
       name: 'a server with all addresses configured starts, but the host still has no route to Service addresses',
       check: (site) =>
         withoutDefaultRoute(site, async () => {
-          await writeConfig(site.spare, 'config.yaml', explicit(site.spare.address))
+          await writeK3sConfigFile(site.spare, 'config.yaml', explicit(site.spare.address))
           const trial = await runK3sOnce(site.spare, { args: 'server', until: /k3s is up and running/ })
           expect(trial.running).toBe(true)
           expect((await site.spare.exec(['ip', '-4', 'route', 'get', '10.43.0.1'])).stderr).toContain(

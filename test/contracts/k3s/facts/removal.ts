@@ -1,18 +1,18 @@
 import { expect } from 'vitest'
-import { findHostMember, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
-import { readK3sActiveState, type EtcdChapter, type EtcdFact } from '../etcd-site.ts'
+import { findEtcdMemberOfHost, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
+import { readK3sActiveState, type EtcdCheckGroup, type EtcdCheck } from '../etcd-site.ts'
 import { pollUntil } from '../poll.ts'
 
 const TIMEOUT_MS = 180_000
 const FOLDER = '/var/lib/rancher/k3s/server/db/etcd'
 
-const removed: EtcdFact = {
+const removed: EtcdCheck = {
   name: "deleting a running server's Node removes its member; its etcd logs that and leaves a tombstone, and its unit stays active",
   check: async ({ first, third }) => {
     expect(await first.must(`kubectl delete node ${third.name}`)).toMatch(/deleted/)
     await pollUntil(
       'the member is gone',
-      async () => findHostMember(await readEtcdMembers(first), third) === undefined,
+      async () => findEtcdMemberOfHost(await readEtcdMembers(first), third) === undefined,
       TIMEOUT_MS,
     )
     const logLine =
@@ -23,7 +23,7 @@ const removed: EtcdFact = {
   },
 }
 
-const rejoined: EtcdFact = {
+const rejoined: EtcdCheck = {
   name: 'restarted with the server option, it joins as a new member and moves its old data away',
   check: async ({ first, third }) => {
     const name = await third.must(`cat ${FOLDER}/name`)
@@ -37,7 +37,7 @@ const rejoined: EtcdFact = {
 }
 
 /** Checks what happens to a server after its etcd member is removed. */
-export const memberRemovalChapter: EtcdChapter = {
+export const etcdMemberRemovalChecks: EtcdCheckGroup = {
   title: 'member removal',
   facts: [removed, rejoined],
 }

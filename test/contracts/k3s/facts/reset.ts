@@ -1,9 +1,9 @@
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import { findHostMember, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
-import { configureEtcdServer, type EtcdChapter, type EtcdFact, type EtcdSite } from '../etcd-site.ts'
-import { findInOrder } from '../find-in-order.ts'
-import { writeConfig } from '../install.ts'
+import { findEtcdMemberOfHost, readEtcdMembers, waitForVoter } from '../etcd-members.ts'
+import { configureEtcdServer, type EtcdCheckGroup, type EtcdCheck, type EtcdTestHosts } from '../etcd-site.ts'
+import { findSubstringsInOrder } from '../find-in-order.ts'
+import { writeK3sConfigFile } from '../install.ts'
 import { saveSnapshot } from '../save-snapshot.ts'
 import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
 import { pollUntil } from '../poll.ts'
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 180_000
 const SERVER = '/var/lib/rancher/k3s/server'
 const SNAPSHOT_FILE = '/root/kept.db'
 
-const prepare = async ({ first }: EtcdSite): Promise<void> => {
+const prepare = async ({ first }: EtcdTestHosts): Promise<void> => {
   await resetK3sHost(first)
   await configureEtcdServer(first, 'cluster-init: true')
   await first.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
@@ -26,7 +26,7 @@ const reset = (host: Host, more: string) =>
   runK3sOnce(host, { args: `server --cluster-reset ${more}`, until: 'its end' })
 const restorePath = (path: string): string => `--cluster-reset-restore-path=${path}`
 
-const refusals: EtcdFact = {
+const refusals: EtcdCheck = {
   name: 'a reset exits with code 1 for a server option, a missing path, a truncated snapshot or a missing token file',
   check: async ({ first }) => {
     const failureLog = async (more: string): Promise<string> => {
@@ -57,7 +57,7 @@ const LOG_LINES = [
   'Managed etcd cluster membership has been reset, restart without --cluster-reset flag now',
 ]
 
-const restored: EtcdFact = {
+const restored: EtcdCheck = {
   name: 'a reset from a snapshot creates a one-member cluster in an empty folder and exits with 0; an empty --server= overrides config.yaml',
   check: async ({ first }) => {
     await first.must(`rm -rf ${SERVER}/db.aside; mv ${SERVER}/db ${SERVER}/db.aside`)
@@ -72,7 +72,7 @@ const restored: EtcdFact = {
   },
 }
 
-const again: EtcdFact = {
+const again: EtcdCheck = {
   name: 'a second reset without a snapshot is refused',
   check: async ({ first }) => {
     const { code, text } = await reset(first, '--server=')
@@ -83,13 +83,13 @@ const again: EtcdFact = {
   },
 }
 
-const goesOn: EtcdFact = {
+const goesOn: EtcdCheck = {
   name: "the next start runs as the only member with the snapshot's data, ignores the server option and removes reset-flag",
   check: async ({ first }) => {
     await first.must('systemctl start k3s', { timeoutMs: TIMEOUT_MS })
     await waitForVoter(first, first)
     expect(await readEtcdMembers(first)).toHaveLength(1)
-    expect(findHostMember(await readEtcdMembers(first), first)?.peerURLs).toEqual([
+    expect(findEtcdMemberOfHost(await readEtcdMembers(first), first)?.peerURLs).toEqual([
       `https://${first.address}:2380`,
     ])
     await pollUntil(
@@ -104,19 +104,19 @@ const goesOn: EtcdFact = {
   },
 }
 
-const otherToken: EtcdFact = {
+const otherToken: EtcdCheck = {
   name: 'a snapshot that was taken with another token is refused',
   check: async ({ first }) => {
     await first.must(`systemctl stop k3s; rm -rf ${SERVER}/db`)
-    await writeConfig(first, 'server-token', 'another-secret\n')
+    await writeK3sConfigFile(first, 'server-token', 'another-secret\n')
     const { code, text } = await reset(first, `--server= ${restorePath(SNAPSHOT_FILE)}`)
     expect(code).toBe(1)
-    expect(findInOrder(text, ['encrypted with different token'])).toHaveLength(1)
+    expect(findSubstringsInOrder(text, ['encrypted with different token'])).toHaveLength(1)
   },
 }
 
 /** Checks restoring a cluster from a snapshot with `--cluster-reset`. */
-export const clusterResetChapter: EtcdChapter = {
+export const clusterResetChecks: EtcdCheckGroup = {
   title: 'restoring etcd from a snapshot',
   prepare,
   facts: [refusals, restored, again, goesOn, otherToken],

@@ -3,10 +3,10 @@ import { CERTIFICATE_FILES } from '../../../../packages/agent/src/core/k3s/certi
 import { findNode, waitForReadyNode } from '../nodes.ts'
 import { pollUntil } from '../poll.ts'
 import { configureServer, writeStaticPod } from '../install.ts'
-import type { K3sChapter, K3sFact, K3sContractSite } from '../site.ts'
-import { SECRETS } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
+import { K3S_TOKEN_SECRETS } from '../site.ts'
 import { curl } from '../curl.ts'
-import { findInOrder } from '../find-in-order.ts'
+import { findSubstringsInOrder } from '../find-in-order.ts'
 import { createHash } from 'node:crypto'
 
 const MODES: readonly (readonly [mode: string, path: string])[] = [
@@ -24,53 +24,55 @@ const MODES: readonly (readonly [mode: string, path: string])[] = [
   ['600', 'server/cred/passwd'],
 ]
 
-const paths: K3sFact = {
+const paths: K3sCheck = {
   name: 'files below server/ have these modes',
-  check: async ({ server }) => {
-    const found = await server.must(
+  check: async ({ server: sqliteServerChecks }) => {
+    const found = await sqliteServerChecks.must(
       `cd /var/lib/rancher/k3s && stat -c '%a %n' ${MODES.map(([, path]) => path).join(' ')}`,
     )
     expect(found.trim().split('\n')).toEqual(MODES.map(([mode, path]) => `${mode} ${path}`))
   },
 }
 
-const certificates: K3sFact = {
+const certificates: K3sCheck = {
   name: 'every certificate whose expiry Drover reports exists, in PEM',
-  check: async ({ server }) => {
+  check: async ({ server: sqliteServerChecks }) => {
     const { leaves, authorities } = CERTIFICATE_FILES.server
-    await server.must(
+    await sqliteServerChecks.must(
       `cd /var/lib/rancher/k3s && for f in ${[...leaves, ...authorities].join(' ')}; do grep -q 'BEGIN CERTIFICATE' $f || exit 1; done`,
     )
   },
 }
 
-const links: K3sFact = {
+const links: K3sCheck = {
   name: 'node-token is a link to token; agent-token is a file of its own when the agent token is',
-  check: async ({ server }) => {
-    const found = await server.must(
+  check: async ({ server: sqliteServerChecks }) => {
+    const found = await sqliteServerChecks.must(
       'cd /var/lib/rancher/k3s/server && readlink node-token && stat -c %F agent-token',
     )
     expect(found).toBe('/var/lib/rancher/k3s/server/token\nregular file\n')
   },
 }
 
-const tokens: K3sFact = {
+const tokens: K3sCheck = {
   name: 'both tokens are in the secure form, and its hash is the SHA-256 of the PEM that /cacerts gives',
-  check: async ({ server }) => {
-    const { body } = await curl(server, 'https://127.0.0.1:6443/cacerts')
+  check: async ({ server: sqliteServerChecks }) => {
+    const { body } = await curl(sqliteServerChecks, 'https://127.0.0.1:6443/cacerts')
     const hash = createHash('sha256').update(body).digest('hex')
-    const text = await server.must(
+    const text = await sqliteServerChecks.must(
       'cat /var/lib/rancher/k3s/server/token /var/lib/rancher/k3s/server/agent-token',
     )
-    expect(text).toBe(`K10${hash}::server:${SECRETS.server}\nK10${hash}::node:${SECRETS.agent}\n`)
+    expect(text).toBe(
+      `K10${hash}::server:${K3S_TOKEN_SECRETS.server}\nK10${hash}::node:${K3S_TOKEN_SECRETS.agent}\n`,
+    )
   },
 }
 
-const kubeconfig: K3sFact = {
+const kubeconfig: K3sCheck = {
   name: 'k3s.yaml is 0600, names https://127.0.0.1:6443, and holds one client certificate in this shape',
-  check: async ({ server }) => {
-    expect(await server.must('stat -c %a /etc/rancher/k3s/k3s.yaml')).toBe('600\n')
-    const text = (await server.readFile('/etc/rancher/k3s/k3s.yaml')).replaceAll(
+  check: async ({ server: sqliteServerChecks }) => {
+    expect(await sqliteServerChecks.must('stat -c %a /etc/rancher/k3s/k3s.yaml')).toBe('600\n')
+    const text = (await sqliteServerChecks.readFile('/etc/rancher/k3s/k3s.yaml')).replaceAll(
       /(data: )[A-Za-z0-9+/=]+/g,
       '$1DATA',
     )
@@ -102,17 +104,17 @@ const ORDER = [
   'Started k3s.service',
 ]
 
-const order: K3sFact = {
+const order: K3sCheck = {
   name: 'a first start logs these lines in this order, and systemd logs Started only after "k3s is up and running"',
-  check: async ({ server }) => {
-    expect(findInOrder(await server.journal('k3s'), ORDER)).toEqual(ORDER)
+  check: async ({ server: sqliteServerChecks }) => {
+    expect(findSubstringsInOrder(await sqliteServerChecks.journal('k3s'), ORDER)).toEqual(ORDER)
   },
 }
 
-const unit: K3sFact = {
+const unit: K3sCheck = {
   name: 'systemctl start returns when the unit is active; the main process is the one that was started',
-  check: async ({ server }) => {
-    const state = await server.must('systemctl show k3s -p ActiveState,SubState,NRestarts,Result')
+  check: async ({ server: sqliteServerChecks }) => {
+    const state = await sqliteServerChecks.must('systemctl show k3s -p ActiveState,SubState,NRestarts,Result')
     expect(state.trim().split('\n').sort()).toEqual([
       'ActiveState=active',
       'NRestarts=0',
@@ -122,47 +124,47 @@ const unit: K3sFact = {
   },
 }
 
-const version: K3sFact = {
+const version: K3sCheck = {
   name: '--version names the release on the first line and Go on the second',
-  check: async ({ server }) => {
-    expect(await server.must('k3s --version')).toMatch(
+  check: async ({ server: sqliteServerChecks }) => {
+    expect(await sqliteServerChecks.must('k3s --version')).toMatch(
       /^k3s version v1\.36\.2\+k3s1 \([0-9a-f]{8}\)\ngo version go1\.\S+\n$/,
     )
   },
 }
 
-const datastore: K3sFact = {
+const datastore: K3sCheck = {
   name: 'server/db/state.db is SQLite in WAL mode with its -wal and -shm beside it; there is no server/db/etcd/member',
-  check: async ({ server }) => {
-    const head = await server.must(
+  check: async ({ server: sqliteServerChecks }) => {
+    const head = await sqliteServerChecks.must(
       'od -An -tu1 -N20 /var/lib/rancher/k3s/server/db/state.db | tr -s " \\n" " "',
     )
     expect(head.trim().split(' ').slice(18)).toEqual(['2', '2'])
-    await server.must(
+    await sqliteServerChecks.must(
       'test -f /var/lib/rancher/k3s/server/db/state.db-wal && test -f /var/lib/rancher/k3s/server/db/state.db-shm',
     )
-    await server.must('! test -e /var/lib/rancher/k3s/server/db/etcd/member')
+    await sqliteServerChecks.must('! test -e /var/lib/rancher/k3s/server/db/etcd/member')
   },
 }
 
-const node: K3sFact = {
+const node: K3sCheck = {
   name: 'its own Node becomes Ready with the address, the role and the release',
-  check: async ({ server }) => {
-    const own = await waitForReadyNode(server, server.name)
-    expect(own.metadata.labels).toMatchObject({ 'kubernetes.io/hostname': server.name })
+  check: async ({ server: sqliteServerChecks }) => {
+    const own = await waitForReadyNode(sqliteServerChecks, sqliteServerChecks.name)
+    expect(own.metadata.labels).toMatchObject({ 'kubernetes.io/hostname': sqliteServerChecks.name })
     expect(own.status.addresses).toEqual(
-      expect.arrayContaining([{ type: 'InternalIP', address: server.address }]),
+      expect.arrayContaining([{ type: 'InternalIP', address: sqliteServerChecks.address }]),
     )
     expect(own.status.nodeInfo.kubeletVersion).toBe('v1.36.2+k3s1')
     expect(own.metadata.labels).not.toHaveProperty('node-role.kubernetes.io/etcd')
   },
 }
 
-const resolved: K3sFact = {
+const resolved: K3sCheck = {
   name: 'the role label is added and the initial taints are removed some time after Ready',
-  check: async ({ server }) => {
+  check: async ({ server: sqliteServerChecks }) => {
     const own = await pollUntil('role and no taints', async () => {
-      const found = await findNode(server, server.name)
+      const found = await findNode(sqliteServerChecks, sqliteServerChecks.name)
       return (
         found?.metadata.labels['node-role.kubernetes.io/control-plane'] === 'true' &&
         found.spec.taints.length === 0 &&
@@ -173,9 +175,9 @@ const resolved: K3sFact = {
   },
 }
 
-const ports: K3sFact = {
+const ports: K3sCheck = {
   name: 'once fully started, it listens on 6443 and 10250 on all addresses, and on these loopback ports',
-  check: async ({ server }) => {
+  check: async ({ server: sqliteServerChecks }) => {
     const wanted = [
       '*:6443',
       '*:10250',
@@ -188,16 +190,16 @@ const ports: K3sFact = {
       '127.0.0.1:10259',
     ]
     await pollUntil(wanted.join(' '), async () => {
-      const open = (await server.must("ss -Hltn | awk '{print $4}'")).split('\n')
+      const open = (await sqliteServerChecks.must("ss -Hltn | awk '{print $4}'")).split('\n')
       return wanted.every((port) => open.includes(port))
     })
   },
 }
 
-const snapshot: K3sFact = {
+const snapshot: K3sCheck = {
   name: 'etcd-snapshot save fails on SQLite with exit code 1',
-  check: async ({ server }) => {
-    const result = await server.exec(['k3s', 'etcd-snapshot', 'save'])
+  check: async ({ server: sqliteServerChecks }) => {
+    const result = await sqliteServerChecks.exec(['k3s', 'etcd-snapshot', 'save'])
     expect(result.code).toBe(1)
     expect(result.stderr).toContain(
       'level=warning msg="Unknown flag --node-ip found in config.yaml, skipping\\n"',
@@ -208,21 +210,21 @@ const snapshot: K3sFact = {
   },
 }
 
-const password: K3sFact = {
+const password: K3sCheck = {
   name: '/etc/rancher/node/password is created with mode 0600',
-  check: async ({ server }) => {
-    expect(await server.must('stat -c %a /etc/rancher/node/password')).toBe('600\n')
+  check: async ({ server: sqliteServerChecks }) => {
+    expect(await sqliteServerChecks.must('stat -c %a /etc/rancher/node/password')).toBe('600\n')
   },
 }
 
-const prepare = async (site: K3sContractSite): Promise<void> => {
+const prepare = async (site: K3sTestHosts): Promise<void> => {
   await configureServer(site)
   await writeStaticPod(site.server)
   await site.server.must('systemctl daemon-reload && systemctl start k3s', { timeoutMs: 120_000 })
 }
 
 /** Checks a server's first start, the files it writes and its Node. */
-export const server: K3sChapter = {
+export const sqliteServerChecks: K3sCheckGroup = {
   title: 'a first server on SQLite',
   prepare,
   facts: [

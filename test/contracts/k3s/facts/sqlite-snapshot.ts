@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { absolutePath, copyDatabase } from '@drover/agent'
 import { expect } from 'vitest'
 import type { Host } from '../../../lab/host.ts'
-import type { K3sChapter, K3sFact } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck } from '../site.ts'
 
 const DB = '/var/lib/rancher/k3s/server/db'
 const COUNT = "SELECT count(*) FROM kine WHERE deleted = 0 AND name >= '/registry/' AND name < '/registry0'"
@@ -27,7 +27,7 @@ const copyOf = async ({ root }: Host): Promise<{ readonly bytes: Uint8Array; rea
   }
 }
 
-const startsOnCopy: K3sFact = {
+const startsOnCopy: K3sCheck = {
   name: 'a stopped server starts from a copy of its state.db, without -wal and -shm',
   check: async ({ server }) => {
     await server.must('kubectl create configmap contract-copy -n default --from-literal=a=b')
@@ -45,7 +45,7 @@ const startsOnCopy: K3sFact = {
   },
 }
 
-const writtenLast: K3sFact = {
+const writtenLast: K3sCheck = {
   name: 'the modification times of the moved files show when k3s last wrote to them',
   check: async ({ server }) => {
     const times = (await server.must(`stat -c %Y ${DB}.aside/state.db*`)).trim().split('\n').map(Number)
@@ -59,7 +59,7 @@ const writtenLast: K3sFact = {
 }
 
 /** Checks the k3s behaviour that SQLite snapshots and restores rely on. */
-export const sqliteSnapshotChapter: K3sChapter = {
+export const sqliteSnapshotChecks: K3sCheckGroup = {
   title: 'SQLite snapshots',
   facts: [startsOnCopy, writtenLast],
 }

@@ -1,21 +1,21 @@
 import { expect } from 'vitest'
-import { writeConfig } from '../install.ts'
-import { SECRETS, type K3sChapter, type K3sFact, type K3sContractSite } from '../site.ts'
+import { writeK3sConfigFile } from '../install.ts'
+import { K3S_TOKEN_SECRETS, type K3sCheckGroup, type K3sCheck, type K3sTestHosts } from '../site.ts'
 import { resetK3sHost, runK3sOnce } from '../run-k3s-once.ts'
 
 type Case = {
   readonly name: string
   readonly args: string
-  readonly config: (site: K3sContractSite) => string
+  readonly config: (site: K3sTestHosts) => string
   readonly logPattern: RegExp
   /** The expected exit code, or 'goes on' if k3s keeps running. */
   readonly exit: number | 'goes on'
 }
 
-const server = (site: K3sContractSite): string =>
+const server = (site: K3sTestHosts): string =>
   `server: https://${site.server.address}:6443\nnode-ip: ${site.spare.address}\nflannel-iface: eth0\n`
 const WRONG_HASH = `K10${'a'.repeat(64)}`
-const dead = (site: K3sContractSite): string => site.server.address.replace(/\d+$/, '199')
+const dead = (site: K3sTestHosts): string => site.server.address.replace(/\d+$/, '199')
 const FAILED = 'level=fatal msg="Error: preparing server: failed to bootstrap cluster data: '
 
 const CASES: readonly Case[] = [
@@ -44,14 +44,14 @@ const CASES: readonly Case[] = [
   {
     name: "an agent with the server's token, where agents have their own",
     args: 'agent',
-    config: (site) => `${server(site)}token: ${SECRETS.server}\n`,
+    config: (site) => `${server(site)}token: ${K3S_TOKEN_SECRETS.server}\n`,
     logPattern: /server is not ready: failed to retrieve configuration from server: not authorized"/,
     exit: 'goes on',
   },
   {
     name: 'an agent with a wrong CA hash',
     args: 'agent',
-    config: (site) => `${server(site)}token: ${WRONG_HASH}::node:${SECRETS.agent}\n`,
+    config: (site) => `${server(site)}token: ${WRONG_HASH}::node:${K3S_TOKEN_SECRETS.agent}\n`,
     logPattern:
       /level=error msg="Failed to validate connection to cluster at https:\/\/[0-9.]+:6443: token CA hash does not match the Cluster CA certificate hash: a{64} != [0-9a-f]{64}"/,
     exit: 'goes on',
@@ -90,7 +90,7 @@ const CASES: readonly Case[] = [
   {
     name: "a flannel-iface that doesn't exist",
     args: 'agent',
-    config: (site) => `${server(site).replace('eth0', 'nosuch')}token: ${SECRETS.agent}\n`,
+    config: (site) => `${server(site).replace('eth0', 'nosuch')}token: ${K3S_TOKEN_SECRETS.agent}\n`,
     logPattern:
       /level=fatal msg="Error: unable to find interface nosuch: route ip\+net: no such network interface"/,
     exit: 1,
@@ -98,7 +98,7 @@ const CASES: readonly Case[] = [
   {
     name: 'a joining server with a wrong CA hash',
     args: 'server',
-    config: (site) => `${server(site)}token: ${WRONG_HASH}::server:${SECRETS.server}\n`,
+    config: (site) => `${server(site)}token: ${WRONG_HASH}::server:${K3S_TOKEN_SECRETS.server}\n`,
     logPattern: new RegExp(
       `${FAILED}failed to check if bootstrap data has been initialized: failed to validate token: token CA hash does not match the Cluster CA certificate hash: a{64} != [0-9a-f]{64}"`,
     ),
@@ -116,7 +116,8 @@ const CASES: readonly Case[] = [
   {
     name: 'a label that kubelet may not set',
     args: 'agent',
-    config: (site) => `${server(site)}token: ${SECRETS.agent}\nnode-label: ["node-role.kubernetes.io/x=1"]\n`,
+    config: (site) =>
+      `${server(site)}token: ${K3S_TOKEN_SECRETS.agent}\nnode-label: ["node-role.kubernetes.io/x=1"]\n`,
     logPattern:
       /kubelet exited: failed to validate kubelet flags: unknown 'kubernetes\.io' or 'k8s\.io' labels specified with --node-labels: \[node-role\.kubernetes\.io\/x\]/,
     exit: 0,
@@ -144,11 +145,11 @@ const CASES: readonly Case[] = [
   },
 ]
 
-const asFact = (one: Case): K3sFact => ({
+const asFact = (one: Case): K3sCheck => ({
   name: `${one.name}: ${one.exit === 'goes on' ? 'logs the error and keeps running' : `exit code ${one.exit}`}`,
   check: async (site) => {
     await resetK3sHost(site.spare)
-    await writeConfig(site.spare, 'config.yaml', one.config(site))
+    await writeK3sConfigFile(site.spare, 'config.yaml', one.config(site))
     const trial = await runK3sOnce(site.spare, {
       args: one.args,
       until: one.exit === 'goes on' ? one.logPattern : 'its end',
@@ -159,4 +160,4 @@ const asFact = (one: Case): K3sFact => ({
 })
 
 /** Checks the log messages and exit codes of k3s when it can't start or join. */
-export const startupFailuresChapter: K3sChapter = { title: 'refusals', facts: CASES.map(asFact) }
+export const startupFailureChecks: K3sCheckGroup = { title: 'refusals', facts: CASES.map(asFact) }

@@ -1,12 +1,12 @@
 import { expect } from 'vitest'
 import { curl } from '../curl.ts'
 import { findNode, waitForReadyNode } from '../nodes.ts'
-import type { K3sChapter, K3sFact } from '../site.ts'
+import type { K3sCheckGroup, K3sCheck } from '../site.ts'
 import { pollUntil } from '../poll.ts'
 
 const SHIMS = "ps -e -o args= | grep -c '^/var/lib/rancher/k3s/data/[^/]*/bin/containerd-shim' || :"
 
-const survivors: K3sFact = {
+const survivors: K3sCheck = {
   name: 'systemctl stop leaves shims, links, mounts and folders; the exit code is 0',
   check: async ({ server }) => {
     await pollUntil('a pod', async () => Number(await server.must(SHIMS)) > 0, 90_000)
@@ -22,7 +22,7 @@ const survivors: K3sFact = {
   },
 }
 
-const closed: K3sFact = {
+const closed: K3sCheck = {
   name: 'on a stopped server, port 6443 is closed and kubectl exits with code 1',
   check: async ({ server }) => {
     await expect(curl(server, 'https://127.0.0.1:6443/ping')).rejects.toThrow(/exit 7/)
@@ -34,7 +34,7 @@ const closed: K3sFact = {
   },
 }
 
-const again: K3sFact = {
+const again: K3sCheck = {
   name: 'a restart keeps the CAs and the UID of kube-system and adds no Node, and the agent reconnects automatically',
   check: async ({ server, agent }) => {
     const token = await server.must('cat /var/lib/rancher/k3s/server/token')
@@ -56,4 +56,7 @@ const again: K3sFact = {
 }
 
 /** Checks what stopping k3s leaves behind, and how k3s starts again afterwards. */
-export const stopChapter: K3sChapter = { title: 'stop and start', facts: [survivors, closed, again] }
+export const stopAndRestartChecks: K3sCheckGroup = {
+  title: 'stop and start',
+  facts: [survivors, closed, again],
+}

@@ -3,15 +3,15 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { appendLedger, type LedgerEvent } from '../ledger.ts'
 import { writeAtomically } from './files.ts'
 import type { Log } from './log.ts'
-import type { Paths } from './paths.ts'
-import type { CrashPoint, StandInSettings } from './settings.ts'
+import type { K3sPaths } from './paths.ts'
+import type { CrashPoint, FakeK3sSettings } from './settings.ts'
 
 /** The context that is shared by all parts of a running fake k3s server or agent. */
-export type StandInContext = {
+export type FakeK3sContext = {
   readonly version: string
   readonly node: string
-  readonly paths: Paths
-  readonly settings: StandInSettings
+  readonly paths: K3sPaths
+  readonly settings: FakeK3sSettings
   readonly log: Log
   /** Appends an event to the fake k3s's event log and fsyncs it. */
   readonly note: (event: LedgerEvent) => void
@@ -32,7 +32,7 @@ export const K3S_COMMIT = 'af977adfe73957fa0dd678056876b9c18b201eab'
  */
 export const longVersion = (version: string): string => `${version} (${K3S_COMMIT.slice(0, 8)})`
 
-export function createStandInContext(from: Omit<StandInContext, 'note' | 'reached'>): StandInContext {
+export function createFakeK3sContext(from: Omit<FakeK3sContext, 'note' | 'reached'>): FakeK3sContext {
   const note = (event: LedgerEvent): void =>
     appendLedger(from.paths.ledger, { at: new Date().toISOString(), node: from.node, ...event })
   const reached = (point: CrashPoint): void => {
@@ -47,6 +47,6 @@ export function createStandInContext(from: Omit<StandInContext, 'note' | 'reache
 }
 
 /** Sleeps, but returns early when the process is stopping. */
-export async function pause(context: Pick<StandInContext, 'stopping'>, milliseconds: number): Promise<void> {
+export async function pause(context: Pick<FakeK3sContext, 'stopping'>, milliseconds: number): Promise<void> {
   await wait(milliseconds, undefined, { signal: context.stopping }).catch(() => undefined)
 }

@@ -30,9 +30,9 @@ const COMMANDS: Readonly<Record<string, Run>> = {
   server: async (from) => (await import('./cli/run-node.ts')).runNode('server', from),
   agent: async (from) => (await import('./cli/run-node.ts')).runNode('agent', from),
   kubectl: runKubectl,
-  token: async (from) => (await import('./cli/token.ts')).runToken(from),
-  'etcd-snapshot': async (from) => (await import('./cli/snapshot.ts')).runSnapshot(from),
-  certificate: async (from) => (await import('./cli/certificate.ts')).runCertificate(from),
+  token: async (from) => (await import('./cli/token.ts')).runTokenCommand(from),
+  'etcd-snapshot': async (from) => (await import('./cli/snapshot.ts')).runEtcdSnapshotCommand(from),
+  certificate: async (from) => (await import('./cli/certificate.ts')).runCertificateCommand(from),
 }
 
 async function dispatch(name: string, given: readonly string[]): Promise<number> {

@@ -2,13 +2,13 @@
  * All paths that the fake k3s uses. They are prefixed with `root`, which is empty on a container test host
  * and a temporary directory in local tests.
  */
-export type Paths = ReturnType<typeof makePaths>
+export type K3sPaths = ReturnType<typeof buildK3sPaths>
 
 /** k3s's default data folder. */
 export const DATA_DIR = '/var/lib/rancher/k3s'
 
 /** Builds the paths for a data directory (`/var/lib/rancher/k3s` unless `data-dir` is set). */
-export function makePaths(root: string, dataDir: string) {
+export function buildK3sPaths(root: string, dataDir: string) {
   const data = dataDir === DATA_DIR ? `${root}${DATA_DIR}` : dataDir
   return {
     root,

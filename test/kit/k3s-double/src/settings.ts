@@ -16,7 +16,7 @@ export const CRASH_POINTS = [
 export type CrashPoint = (typeof CRASH_POINTS)[number]
 
 /** Test settings for the fake k3s, read from `/etc/k3s-double.json`. Times are in milliseconds. */
-export type StandInSettings = {
+export type FakeK3sSettings = {
   readonly unpackMs: number
   readonly apiMs: number
   readonly kubeletMs: number
@@ -53,7 +53,7 @@ export type StandInSettings = {
   readonly sideEffects: boolean
 }
 
-const DEFAULTS: StandInSettings = {
+const DEFAULTS: FakeK3sSettings = {
   unpackMs: 50,
   apiMs: 150,
   kubeletMs: 100,
@@ -84,7 +84,7 @@ const readJson = (file: string): Record<string, unknown> => {
 }
 
 /** Reads the fake k3s's settings. Throws on an unknown key or wrong type, so typos in tests are noticed. */
-export function readSettings(file: string): StandInSettings {
+export function readSettings(file: string): FakeK3sSettings {
   const overrides = readJson(file)
   for (const [key, value] of Object.entries(overrides)) {
     if (!(key in DEFAULTS)) throw new Error(`${file}: unknown setting ${key}`)

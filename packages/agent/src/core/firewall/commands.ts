@@ -8,7 +8,7 @@ import {
 } from './generation.ts'
 import {
   nftAdd,
-  ARMED_SET,
+  TRIAL_TIMER_SET,
   nftChain,
   nftBaseChain,
   BASE_CHAIN,
@@ -24,14 +24,14 @@ import {
   NFT_TABLE,
 } from './nft.ts'
 
-const armedSet = nftSet(ARMED_SET, { type: 'nf_proto', flags: ['timeout'] })
+const armedSet = nftSet(TRIAL_TIMER_SET, { type: 'nf_proto', flags: ['timeout'] })
 
 /**
  * Returns the nft expression that sends packets to the firewall rules on trial. It stops matching when the
  * elements of the `armed` set time out, which ends the trial.
  */
-export const trialGotoExpr = (id: string) => [
-  nftMatch(nftMeta('nfproto'), `@${ARMED_SET}`),
+export const gotoTrialRulesExpr = (id: string) => [
+  nftMatch(nftMeta('nfproto'), `@${TRIAL_TIMER_SET}`),
   nftGoto(generationChainName(id)),
 ]
 
@@ -60,16 +60,16 @@ export const startTrialCommands = (
   const timeout = Math.ceil(windowMs / 1000)
   return [
     nftAdd(armedSet),
-    nftFlush(nftSet(ARMED_SET)),
+    nftFlush(nftSet(TRIAL_TIMER_SET)),
     nftAdd(nftBaseChain),
     nftFlush(nftChain(BASE_CHAIN.name)),
-    nftAdd(nftRule(BASE_CHAIN.name, trialGotoExpr(generationIdOf(rules)))),
+    nftAdd(nftRule(BASE_CHAIN.name, gotoTrialRulesExpr(generationIdOf(rules)))),
     ...(active === null
       ? []
       : [nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(generationIdOf(active)))]))]),
     nftAdd(
       nftElement(
-        ARMED_SET,
+        TRIAL_TIMER_SET,
         ['ipv4', 'ipv6'].map((val) => ({ elem: { val, timeout } })),
       ),
     ),
@@ -86,7 +86,7 @@ const dropGeneration = (id: string): readonly NftCommand[] => [
 export const commitGenerationCommands = (rules: string, others: readonly string[]): readonly NftCommand[] => [
   nftFlush(nftChain(BASE_CHAIN.name)),
   nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(generationIdOf(rules)))])),
-  nftFlush(nftSet(ARMED_SET)),
+  nftFlush(nftSet(TRIAL_TIMER_SET)),
   ...others.flatMap(dropGeneration),
 ]
 

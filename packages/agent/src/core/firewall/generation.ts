@@ -172,7 +172,7 @@ const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
  * Returns the nftables rules for a ruleset, in order and ending with a drop. The ruleset must be in canonical
  * form.
  */
-export const generationRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] => [
+export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] => [
   ...baseRules(ruleset),
   ...FAMILIES.flatMap((family) => {
     const mine = networksOf(ruleset.overlay, family)
@@ -215,6 +215,6 @@ export const createGenerationCommands = (ruleset: Ruleset): readonly NftCommand[
     }),
     nftAdd(nftChain(name)),
     nftFlush(nftChain(name)),
-    ...generationRules(ruleset, id).map((expr) => nftAdd(nftRule(name, expr))),
+    ...buildNftChainRules(ruleset, id).map((expr) => nftAdd(nftRule(name, expr))),
   ]
 }

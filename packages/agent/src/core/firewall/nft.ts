@@ -25,7 +25,7 @@ export const BASE_CHAIN = {
  * The name of the nftables set that acts as the timer of a firewall trial. The rules on trial apply only
  * until the set's elements time out.
  */
-export const ARMED_SET = 'armed'
+export const TRIAL_TIMER_SET = 'armed'
 
 export const nftAdd = (object: Json): NftCommand => ({ add: object })
 export const nftFlush = (object: Json): NftCommand => ({ flush: object })

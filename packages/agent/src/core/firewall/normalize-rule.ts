@@ -25,20 +25,20 @@ const isSetReference = (value: Json | undefined): value is string =>
   typeof value === 'string' && value.startsWith('@')
 
 /** Returns the values in the right operand of an nft match, which is a single value or an anonymous set. */
-export const operandValues = (right: Json | undefined): readonly Json[] => {
+export const nftOperandValues = (right: Json | undefined): readonly Json[] => {
   const members = jsonField(right, 'set')
   if (members !== undefined) return jsonArray(members)
   return right === undefined ? [] : [right]
 }
 
 /** Returns the merged CIDRs in the right operand of an nft address match. */
-export const operandNetworks = (right: Json | undefined): string[] =>
-  mergeCidrs(operandValues(right).flatMap(networkOf))
+export const nftOperandNetworks = (right: Json | undefined): string[] =>
+  mergeCidrs(nftOperandValues(right).flatMap(networkOf))
 
 /** Returns the merged ports in the right operand of an nft port match. */
-export const operandPorts = (right: Json | undefined): (number | string)[] =>
+export const nftOperandPorts = (right: Json | undefined): (number | string)[] =>
   mergePorts(
-    operandValues(right).flatMap((value) => {
+    nftOperandValues(right).flatMap((value) => {
       const [first, last] = jsonArray(jsonField(value, 'range'))
       if (typeof first === 'number' && typeof last === 'number')
         return [first === last ? first : `${String(first)}-${String(last)}`]
@@ -54,16 +54,16 @@ const operandString = (value: Json): string => {
 }
 
 /** Returns the values in the right operand of an nft match as sorted strings. */
-export const operandStrings = (right: Json | undefined): string[] => {
-  const values = Array.isArray(right) ? (right as readonly Json[]) : operandValues(right)
+export const nftOperandStrings = (right: Json | undefined): string[] => {
+  const values = Array.isArray(right) ? (right as readonly Json[]) : nftOperandValues(right)
   return values.map(operandString).toSorted()
 }
 
 const rightSide = (left: Json | undefined, right: Json | undefined): Json => {
   if (isSetReference(right)) return right
   const name = jsonField(left, 'payload', 'field')
-  if (name === 'saddr' || name === 'daddr') return operandNetworks(right)
-  return name === 'dport' || name === 'sport' ? operandPorts(right) : operandStrings(right)
+  if (name === 'saddr' || name === 'daddr') return nftOperandNetworks(right)
+  return name === 'dport' || name === 'sport' ? nftOperandPorts(right) : nftOperandStrings(right)
 }
 
 /** Newer nft versions print a single flag without an enclosing array. */

@@ -11,17 +11,17 @@ import {
   generationChainName,
   generationIdOf,
   MEMBER_SETS,
-  generationRules,
+  buildNftChainRules,
   VRRP_PROTOCOL,
 } from './generation.ts'
 import type { NftExpr } from './nft.ts'
 import {
   jsonField,
-  operandNetworks,
+  nftOperandNetworks,
   normalizeNftRule,
-  operandPorts,
-  operandValues,
-  operandStrings,
+  nftOperandPorts,
+  nftOperandValues,
+  nftOperandStrings,
 } from './normalize-rule.ts'
 import type { NftTable } from './table.ts'
 
@@ -59,45 +59,45 @@ const admitOf = (expr: NftExpr): ParsedAdmit | null => {
   if (port.protocol !== 'tcp' && port.protocol !== 'udp') return null
   const address = matches.find(({ field }) => field === 'saddr')
   const from = address === undefined ? 'anyone' : sourceOf(address.right)
-  const admins = from === 'admins' ? operandNetworks(address?.right) : []
-  return { admit: { from, proto: port.protocol, ports: operandPorts(port.right) }, admins }
+  const admins = from === 'admins' ? nftOperandNetworks(address?.right) : []
+  return { admit: { from, proto: port.protocol, ports: nftOperandPorts(port.right) }, admins }
 }
 
 const overlayOf = (rules: readonly NftExpr[]): readonly string[] =>
   rules.flatMap((expr) =>
-    matchesOf(expr).flatMap(({ field, right }) => (field === 'daddr' ? operandNetworks(right) : [])),
+    matchesOf(expr).flatMap(({ field, right }) => (field === 'daddr' ? nftOperandNetworks(right) : [])),
   )
 
 const guardedOf = (rules: readonly NftExpr[]): readonly string[] => {
   const first = rules
     .map(([part]) => part)
     .find((part) => jsonField(part, 'match', 'left', 'meta', 'key') === 'iifname')
-  return operandStrings(jsonField(first, 'match', 'right'))
+  return nftOperandStrings(jsonField(first, 'match', 'right'))
 }
 
-/**
- * Returns the public interfaces, on which the firewall doesn't trust the source addresses of cluster members.
- */
+/** Returns the public interfaces, on which the firewall doesn't trust the source addresses of cluster members. */
 const outsideOf = (rules: readonly NftExpr[]): readonly string[] => {
   const forMembers = rules.find((expr) =>
-    expr.some((part) => /^@(?:node|srv)/.test(operandStrings(jsonField(part, 'match', 'right')).join(' '))),
+    expr.some((part) =>
+      /^@(?:node|srv)/.test(nftOperandStrings(jsonField(part, 'match', 'right')).join(' ')),
+    ),
   )
   const nic = forMembers?.find((part) => jsonField(part, 'match', 'left', 'meta', 'key') === 'iifname')
-  return operandStrings(jsonField(nic, 'match', 'right'))
+  return nftOperandStrings(jsonField(nic, 'match', 'right'))
 }
 
 const admitsVrrp = (expr: NftExpr): boolean =>
   expr.some(
     (part) =>
       jsonField(part, 'match', 'left', 'meta', 'key') === 'l4proto' &&
-      operandStrings(jsonField(part, 'match', 'right')).includes(String(VRRP_PROTOCOL)),
+      nftOperandStrings(jsonField(part, 'match', 'right')).includes(String(VRRP_PROTOCOL)),
   )
 
 const membersOf = (table: NftTable, id: string): FirewallMembers => {
   const of = (list: 'nodes' | 'servers'): string[] =>
     MEMBER_SETS.filter((one) => one.list === list).flatMap(({ prefix }) =>
       (table.sets.get(prefix + id) ?? []).flatMap((one) =>
-        operandValues(one).filter((value) => typeof value === 'string'),
+        nftOperandValues(one).filter((value) => typeof value === 'string'),
       ),
     )
   return { nodes: of('nodes'), servers: of('servers') }
@@ -120,7 +120,7 @@ export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null 
     ...(outside.length === 0 ? {} : { outside }),
     ...(rules.some(admitsVrrp) ? { vrrp: true } : {}),
   })
-  const wanted = generationRules(ruleset, id).map(normalizeNftRule)
+  const wanted = buildNftChainRules(ruleset, id).map(normalizeNftRule)
   const isExact =
     wanted.length === rules.length && rules.every((expr, index) => normalizeNftRule(expr) === wanted[index])
   return isExact && generationIdOf(rulesDigest(ruleset)) === id ? ruleset : null

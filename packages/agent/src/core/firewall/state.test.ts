@@ -9,7 +9,7 @@ import {
   replaceTableCommands,
 } from './commands.ts'
 import { renderNftTransaction } from './nft.ts'
-import { NO_TABLE, firewallStateOf } from './state.ts'
+import { EMPTY_FIREWALL_STATE, firewallStateOf } from './state.ts'
 import { parseNftTable } from './table.ts'
 
 const BASE = EXAMPLE_RULESET
@@ -87,10 +87,13 @@ describe('reading the nftables table', () => {
     ['another generation', /"goto"/, ['gen_', 'gen_f']],
     ['another hook', /"hook"/, ['-110', '-90']],
     ['another policy', /"hook"/, ['"policy":"accept"', '"policy":"drop"']],
-  ])("an nftables table with %s no longer matches the digests of Drover's ruleset", (_what, find, [from = '', to = '']) => {
-    const state = read(changed(find, (text) => text.replace(from, to)))
-    expect(state.active?.digests).not.toEqual(rulesetDigests(RULES))
-  })
+  ])(
+    "an nftables table with %s no longer matches the digests of Drover's ruleset",
+    (_what, find, [from = '', to = '']) => {
+      const state = read(changed(find, (text) => text.replace(from, to)))
+      expect(state.active?.digests).not.toEqual(rulesetDigests(RULES))
+    },
+  )
 
   it("removing a node address from the nftables set changes the ruleset's digests to match", () => {
     const less = read(
@@ -100,7 +103,7 @@ describe('reading the nftables table', () => {
   })
 
   it('no rules are active when the nftables table is missing or its new chain gets no traffic yet', () => {
-    expect(read('{"nftables":[]}')).toEqual(NO_TABLE)
+    expect(read('{"nftables":[]}')).toEqual(EMPTY_FIREWALL_STATE)
     expect(read(renderNftTransaction(prepareGenerationCommands(RULES)))).toMatchObject({
       active: null,
       staged: null,

@@ -1,7 +1,7 @@
 import { type RulesetDigests, rulesetDigests, type Ruleset } from '@drover/protocol'
-import { trialGotoExpr } from './commands.ts'
+import { gotoTrialRulesExpr } from './commands.ts'
 import { generationChainName } from './generation.ts'
-import { ARMED_SET, BASE_CHAIN, type NftExpr, nftGoto } from './nft.ts'
+import { TRIAL_TIMER_SET, BASE_CHAIN, type NftExpr, nftGoto } from './nft.ts'
 import { jsonField, normalizeNftRule } from './normalize-rule.ts'
 import { reconstructRuleset } from './read-ruleset.ts'
 import type { NftTable } from './table.ts'
@@ -27,7 +27,12 @@ export type FirewallState = {
 }
 
 /** The state when Drover's nftables table doesn't exist. */
-export const NO_TABLE: FirewallState = { active: null, staged: null, expired: false, generations: [] }
+export const EMPTY_FIREWALL_STATE: FirewallState = {
+  active: null,
+  staged: null,
+  expired: false,
+  generations: [],
+}
 
 /** Placeholder digests that match no ruleset, used for rules modified outside Drover. */
 const MODIFIED_DIGESTS: RulesetDigests = { rules: '0'.repeat(64), members: '0'.repeat(64) }
@@ -55,7 +60,7 @@ const dispatchOf = (rules: readonly NftExpr[]): Dispatch => {
   const first = rules[0]
   const id = targetOf(first)
   const isArmed =
-    id !== null && first !== undefined && normalizeNftRule(first) === normalizeNftRule(trialGotoExpr(id))
+    id !== null && first !== undefined && normalizeNftRule(first) === normalizeNftRule(gotoTrialRulesExpr(id))
   const staged = isArmed ? id : null
   const rest = isArmed ? rules.slice(1) : rules
   const active = targetOf(rest[0])
@@ -76,11 +81,11 @@ export const firewallStateOf = (table: NftTable): FirewallState => {
   const generations = [...table.chains.keys()]
     .filter((name) => name.startsWith(PREFIX))
     .map((name) => name.slice(PREFIX.length))
-  if (!table.chains.has(BASE_CHAIN.name)) return { ...NO_TABLE, generations }
+  if (!table.chains.has(BASE_CHAIN.name)) return { ...EMPTY_FIREWALL_STATE, generations }
   const { staged, active, isIntact } = dispatchOf(table.rules.get(BASE_CHAIN.name) ?? [])
   if (!hasExpectedBaseChain(table) || !isIntact)
     return { active: { digests: MODIFIED_DIGESTS, ruleset: null }, staged: null, expired: false, generations }
-  const isArmed = (table.sets.get(ARMED_SET) ?? []).length > 0
+  const isArmed = (table.sets.get(TRIAL_TIMER_SET) ?? []).length > 0
   return {
     active: active === null ? null : loadedGeneration(table, active),
     staged: staged !== null && isArmed ? loadedGeneration(table, staged) : null,

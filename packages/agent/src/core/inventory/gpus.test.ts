@@ -34,10 +34,13 @@ it.each([
     [],
   ],
   ['a Jetson', [], 'nvidia,p3450-0000\0nvidia,jetson-nano\0nvidia,tegra210', ['nvidia']],
-])('gpuVendors lists only the vendors of compute-capable GPUs (%s)', (...[, devices, compatible, vendors]) => {
-  const pci = devices.map(([kind = '', vendor = '']) => ({ class: kind, vendor }))
-  expect(gpuVendors(pci, compatible)).toEqual(vendors)
-})
+])(
+  'gpuVendors lists only the vendors of compute-capable GPUs (%s)',
+  (...[, devices, compatible, vendors]) => {
+    const pci = devices.map(([kind = '', vendor = '']) => ({ class: kind, vendor }))
+    expect(gpuVendors(pci, compatible)).toEqual(vendors)
+  },
+)
 
 it('parsePageSizeKb finds the same memory page size in /proc/self/auxv as `getconf PAGESIZE`', () => {
   const bytes = Number(execFileSync('getconf', ['PAGESIZE'], { encoding: 'utf8' }))

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
-import { KERNEL_DEFAULTS, sysctlPath } from './kernel-defaults.ts'
+import { PROTECTED_KERNEL_SYSCTLS, sysctlPath } from './kernel-defaults.ts'
 
 it('maps a sysctl name to its /proc/sys path', () => {
-  expect(Object.keys(KERNEL_DEFAULTS).map(sysctlPath)).toContain('/proc/sys/kernel/keys/root_maxkeys')
+  expect(Object.keys(PROTECTED_KERNEL_SYSCTLS).map(sysctlPath)).toContain(
+    '/proc/sys/kernel/keys/root_maxkeys',
+  )
 })

@@ -1,7 +1,7 @@
 import { KUBELET_SYSCTLS } from '@drover/protocol'
 
 /** The sysctl values that the kubelet's container manager requires under protect-kernel-defaults. */
-export const KERNEL_DEFAULTS = {
+export const PROTECTED_KERNEL_SYSCTLS = {
   ...KUBELET_SYSCTLS,
   'kernel.keys.root_maxkeys': 1_000_000,
   'kernel.keys.root_maxbytes': 25_000_000,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { K3S_MODULES, kernelModuleStates } from './kernel-modules.ts'
+import { K3S_KERNEL_MODULES, kernelModuleStates } from './kernel-modules.ts'
 
 const builtin = 'kernel/fs/overlayfs/overlay.ko\nkernel/net/netfilter/nf_conntrack.ko\n'
 const available =
@@ -29,7 +29,7 @@ it('classifies kernel modules as loaded, built in, available or missing', () => 
 })
 
 it("reports only detected modules when the kernel's module lists are unreadable", () => {
-  const signs = new Set([K3S_MODULES['overlay'] ?? ''])
+  const signs = new Set([K3S_KERNEL_MODULES['overlay'] ?? ''])
   expect(kernelModuleStates({ loaded: null, builtin: null, available: null, existingPaths: signs })).toEqual({
     overlay: 'builtin',
   })

@@ -4,7 +4,7 @@ import type { HostStateSection } from '@drover/protocol'
  * The kernel modules that k3s and add-ons need, each with a path that exists when the module is loaded or
  * built in.
  */
-export const K3S_MODULES: Readonly<Record<string, string>> = {
+export const K3S_KERNEL_MODULES: Readonly<Record<string, string>> = {
   overlay: '/sys/module/overlay',
   br_netfilter: '/proc/sys/net/bridge/bridge-nf-call-iptables',
   nf_conntrack: '/proc/sys/net/netfilter/nf_conntrack_max',
@@ -23,7 +23,7 @@ export const K3S_MODULES: Readonly<Record<string, string>> = {
  * The contents of /proc/modules, modules.builtin and modules.dep (null if unreadable), and which of the /sys
  * and /proc paths that reveal a module exist.
  */
-export type ModuleSources = {
+export type KernelModuleSources = {
   readonly loaded: string | null
   readonly builtin: string | null
   readonly available: string | null
@@ -34,10 +34,10 @@ export type ModuleSources = {
  * Returns the state of each required kernel module. A module is only reported missing if modules.dep was
  * readable.
  */
-export const kernelModuleStates = (sources: ModuleSources): HostStateSection['modules'] => {
+export const kernelModuleStates = (sources: KernelModuleSources): HostStateSection['modules'] => {
   const loaded = new Set((sources.loaded ?? '').split('\n').map((line) => line.split(' ')[0] ?? ''))
   const found: HostStateSection['modules'] = {}
-  for (const [name, indicatorPath] of Object.entries(K3S_MODULES)) {
+  for (const [name, indicatorPath] of Object.entries(K3S_KERNEL_MODULES)) {
     const state = moduleState({ name, sign: indicatorPath, loaded, sources })
     if (state !== null) found[name] = state
   }
@@ -48,7 +48,7 @@ type ModuleQuery = {
   readonly name: string
   readonly sign: string
   readonly loaded: ReadonlySet<string>
-  readonly sources: ModuleSources
+  readonly sources: KernelModuleSources
 }
 
 const moduleState = ({

@@ -30,13 +30,16 @@ describe('parseAdminKubeconfig', () => {
     ).not.toBeNull()
   })
 
-  it.each(['0.0.0.0', '10.0.0.11', '[::]'])('parseAdminKubeconfig accepts the server address %s and returns only the credentials', (host) => {
-    expect(parseAdminKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
-      ca: 'Y2E=',
-      cert: 'Y2VydA==',
-      key: 'a2V5',
-    })
-  })
+  it.each(['0.0.0.0', '10.0.0.11', '[::]'])(
+    'parseAdminKubeconfig accepts the server address %s and returns only the credentials',
+    (host) => {
+      expect(parseAdminKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
+        ca: 'Y2E=',
+        cert: 'Y2VydA==',
+        key: 'a2V5',
+      })
+    },
+  )
 
   it.each([
     [

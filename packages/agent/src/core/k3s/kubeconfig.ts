@@ -2,7 +2,8 @@ const B64 = '([A-Za-z0-9+/]+=*)'
 
 /**
  * Matches k3s.yaml exactly as k3s writes it, which rules out credential plugins, insecure flags and extra
- * users. The server URL may name any host, because `bind-address` changes it and Drover doesn't use that URL.
+ * users. The server URL may name any host, because `bind-address` changes it and Drover doesn't use that
+ * URL.
  */
 const K3S_YAML_PATTERN = new RegExp(
   [

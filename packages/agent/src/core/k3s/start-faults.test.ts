@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { lastLogMessage, findStartFault } from './start-faults.ts'
+import { lastLogMessage, findK3sStartFault } from './start-faults.ts'
 
 const line = (level: string, text: string): string =>
   `time="2026-11-21T09:42:03Z" level=${level} msg="${text}"`
@@ -82,7 +82,7 @@ describe('findStartFault', () => {
     ],
     ['k3s.port', line('fatal', 'starting kubernetes: listen tcp :6443: bind: address already in use')],
   ] as const)('the k3s startup failure %s is detected from a single unambiguous log line', (code, fatal) => {
-    expect(findStartFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
+    expect(findK3sStartFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
   })
 
   it.each([
@@ -119,24 +119,30 @@ describe('findStartFault', () => {
       ),
     ],
     ['k3s.start', line('fatal', 'starting kubernetes: something new')],
-  ] as const)('the k3s startup failure %s is detected from an ambiguous log line only once it repeats', (code, vague) => {
-    expect(findStartFault([vague, ...NOISE, vague])).toBeNull()
-    expect(findStartFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
-  })
+  ] as const)(
+    'the k3s startup failure %s is detected from an ambiguous log line only once it repeats',
+    (code, vague) => {
+      expect(findK3sStartFault([vague, ...NOISE, vague])).toBeNull()
+      expect(findK3sStartFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
+    },
+  )
 
   it('a k3s component exiting counts as a startup failure only after it is logged twice', () => {
     const ended = line('error', String.raw`Shutdown request received: \"flannel exited: no such device\"`)
-    expect(findStartFault([...NOISE, ended])).toBeNull()
-    expect(findStartFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
+    expect(findK3sStartFault([...NOISE, ended])).toBeNull()
+    expect(findK3sStartFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
     expect(
-      findStartFault([line('info', 'Shutdown request received'), line('info', 'Shutdown request received')]),
+      findK3sStartFault([
+        line('info', 'Shutdown request received'),
+        line('info', 'Shutdown request received'),
+      ]),
     ).toBeNull()
     expect(lastLogMessage([ended])).toBe('Shutdown request received: "flannel exited: no such device"')
   })
 
   it("log lines of a k3s that is only waiting don't count as a startup failure", () => {
     expect(
-      findStartFault([
+      findK3sStartFault([
         ...NOISE,
         line('info', 'Waiting for API server to become available'),
         'I1121 09:40:03.388305 103 iptables.go:101] not authorized',
@@ -144,7 +150,7 @@ describe('findStartFault', () => {
     ).toBeNull()
     const joining = WAITING.map((text) => line('info', text))
     expect(
-      findStartFault([
+      findK3sStartFault([
         ...NOISE,
         ...Array.from({ length: 99 }, () => joining).flat(),
         line('warning', 'Skipping cluster configuration validation: not authorized'),
@@ -160,7 +166,7 @@ describe('findStartFault', () => {
       'fatal',
       `${prepare} failed to validate server configuration: critical configuration value mismatch between servers`,
     )
-    expect(findStartFault([...NOISE, ...warned, fatal])?.explanation).toBe(
+    expect(findK3sStartFault([...NOISE, ...warned, fatal])?.explanation).toBe(
       'settings differ that must be the same on all servers (disable-helm-controller, ClusterIPRange.IP.slice[13])',
     )
   })
@@ -170,8 +176,8 @@ describe('findStartFault', () => {
       'error',
       String.raw`Shutdown request received: \"etcd cluster join failed: rpc error: code = Unavailable\"`,
     )
-    expect(findStartFault([...NOISE, failed])).toBeNull()
-    expect(findStartFault([failed, ...NOISE, failed])).toMatchObject({
+    expect(findK3sStartFault([...NOISE, failed])).toBeNull()
+    expect(findK3sStartFault([failed, ...NOISE, failed])).toMatchObject({
       code: 'k3s.join',
       explanation: "etcd doesn't accept it as a member",
     })

@@ -4,7 +4,7 @@ import type { ErrorCode } from '@drover/protocol'
  * A k3s startup failure found in its log. `explanation` is for users, and is empty if the log line is clear
  * enough.
  */
-export type StartFault = { readonly code: ErrorCode; readonly line: string; readonly explanation: string }
+export type K3sStartFault = { readonly code: ErrorCode; readonly line: string; readonly explanation: string }
 
 /** `minOccurrences` is the number of matching lines needed before the fault is reported. */
 type FaultPattern = {
@@ -17,7 +17,7 @@ type FaultPattern = {
 const NEWER_FILES_ERROR = /newer than datastore and could cause/
 
 /** Returns true if k3s exited because files on disk are newer than the datastore and must be removed first. */
-export const isNewerFilesError = (message: string | null): boolean =>
+export const isNewerThanDatastoreError = (message: string | null): boolean =>
   message !== null && NEWER_FILES_ERROR.test(message)
 
 /** Error lines observed from k3s v1.36, ordered from most to least specific. */
@@ -109,7 +109,7 @@ const mismatchedSettings = (lines: readonly string[]): string => {
  * Returns the startup fault that a k3s log shows, or null if there is none yet. Less specific lines must
  * repeat before they count.
  */
-export const findStartFault = (lines: readonly string[]): StartFault | null => {
+export const findK3sStartFault = (lines: readonly string[]): K3sStartFault | null => {
   for (const { code, pattern, minOccurrences, explanation = '' } of FAULT_PATTERNS) {
     const found = lines.filter((line) => pattern.test(line))
     const line = found.at(-1)

@@ -55,9 +55,12 @@ const named = (writer: JournalWriter, text: string): string =>
   logComponentsOf({ at: 0, writer, text })?.join(' ') ?? 'none'
 
 describe('logComponentsOf', () => {
-  it.each([...SERVER, ...OTHERS])('logComponentsOf names the component(s) "%s" for the k3s server log line: %s', (component, text) => {
-    expect(named('server', text)).toBe(component)
-  })
+  it.each([...SERVER, ...OTHERS])(
+    'logComponentsOf names the component(s) "%s" for the k3s server log line: %s',
+    (component, text) => {
+      expect(named('server', text)).toBe(component)
+    },
+  )
 
   it('attributes unknown klog lines on an agent node to the kubelet', () => {
     const text = 'I1121 09:40:00.944340     103 shared_informer.go:402] "Waiting for caches to sync"'

@@ -17,9 +17,12 @@ describe('parseJournalEntry', () => {
     ['agent', { _SYSTEMD_UNIT: 'k3s-agent.service', SYSLOG_IDENTIFIER: 'k3s' }],
     ['systemd', { _SYSTEMD_UNIT: 'init.scope', SYSLOG_IDENTIFIER: 'systemd' }],
     ['journal', { _SYSTEMD_UNIT: 'systemd-journald.service', SYSLOG_IDENTIFIER: 'systemd-journald' }],
-  ])("parseJournalEntry recognises \"%s\" as an entry's writer from its unit and syslog identifier", (writer, fields) => {
-    expect(parseJournalEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
-  })
+  ])(
+    'parseJournalEntry recognises "%s" as an entry\'s writer from its unit and syslog identifier',
+    (writer, fields) => {
+      expect(parseJournalEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
+    },
+  )
 
   it('decodes a message that journalctl prints as a byte array', () => {
     expect(parseJournalEntry(entry({ MESSAGE: [...Buffer.from('\u001b[31mrød')] }))?.text).toBe(

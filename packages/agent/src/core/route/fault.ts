@@ -3,16 +3,16 @@ import { routeCidr, isDummyDefaultRoute, isDroverServiceRoute, defaultRouteState
 import type { DesiredServiceRoute } from './unit.ts'
 
 /** How Drover's dummy routes can be wrong. They should exist exactly when the host has no other default route. */
-export type RouteFault = 'not-needed' | 'gone' | 'service-route-gone'
+export type DummyRouteFault = 'not-needed' | 'gone' | 'service-route-gone'
 
 /**
  * Compares the routing table with the routes that Drover's unit should create. Returns null if they match or
  * there is no such unit.
  */
-export const findRouteFault = (
+export const findDummyRouteFault = (
   routes: readonly ProcRoute[],
   desired: DesiredServiceRoute | null,
-): RouteFault | null => {
+): DummyRouteFault | null => {
   if (desired === null) return null
   const state = defaultRouteState(routes)
   if (state === 'real')

@@ -21,8 +21,9 @@ describe('defaultRouteState', () => {
     ['real beside ours, whatever the metrics', [ours, route('eth0', { metric: 4_000_000_000 })], 'real'],
     ['real through a tunnel', [route('wg0')], 'real'],
     ['real where it refuses', [route('*')], 'real'],
-  ])("a host's default route is classified as real, Drover's dummy route or none: %s", (_name, routes, state) =>
-    expect(defaultRouteState(routes)).toBe(state),
+  ])(
+    "a host's default route is classified as real, Drover's dummy route or none: %s",
+    (_name, routes, state) => expect(defaultRouteState(routes)).toBe(state),
   )
 })
 
@@ -38,8 +39,9 @@ describe('findConflictingRoute', () => {
     ['a neighbour', route('eth0', { base: doc, mask: 0xffff_ff80 }), null],
     ['our own link', route(FALLBACK_ROUTE.link, { base: doc + 254, mask: 0xffff_fffe }), null],
     ['a default route', route('eth0'), null],
-  ])("a route conflicts with Drover's dummy interface only if it covers its addresses: %s", (_name, one, message) =>
-    expect(findConflictingRoute([lan, one])).toBe(message),
+  ])(
+    "a route conflicts with Drover's dummy interface only if it covers its addresses: %s",
+    (_name, one, message) => expect(findConflictingRoute([lan, one])).toBe(message),
   )
 })
 

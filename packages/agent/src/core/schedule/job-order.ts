@@ -1,5 +1,5 @@
 import {
-  type Claim,
+  type ClusterClaim,
   type Datastore,
   type ErrorCode,
   type ScheduledJob,
@@ -20,9 +20,7 @@ import type { JournalRecord } from '../journal-record.ts'
 /** The journal record written before a scheduled job starts. */
 export type ScheduledJobRecord = Extract<JournalRecord, { type: 'FIRED' }>
 
-/**
- * The only step kinds that a host may run on its own schedule, without a signed order from the coordinator.
- */
+/** The only step kinds that a host may run on its own schedule, without a signed order from the coordinator. */
 const JOB_STEP_KINDS = {
   sched: 'snapshot.take',
   prune: 'snapshot.delete',
@@ -33,7 +31,7 @@ const JOB_STEP_KINDS = {
  * Retention for the snapshots and rollback copies made around changes: keep the newest `keep` of each type,
  * and anything younger than `days`.
  */
-export const TIDY_RETENTION = { keep: 3, days: 7 } as const
+export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const
 
 /** Returns the name of the snapshot that a schedule takes for a planned time. */
 const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): string =>
@@ -41,7 +39,7 @@ const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): stri
 
 const paramsOf = (
   job: ScheduledJob,
-  claim: Claim,
+  claim: ClusterClaim,
   datastore: Datastore,
 ): StepParams<(typeof JOB_STEP_KINDS)[ScheduledJob['what']]> => {
   const { cluster, incarnation } = claim
@@ -52,7 +50,7 @@ const paramsOf = (
     case 'prune':
       return { name, cluster }
     case 'tidy':
-      return { cluster, ...TIDY_RETENTION }
+      return { cluster, ...AUTO_SNAPSHOT_RETENTION }
   }
 }
 
@@ -62,7 +60,12 @@ const paramsOf = (
  */
 export const createJobRecord = (
   job: ScheduledJob,
-  about: { readonly claim: Claim; readonly datastore: Datastore; readonly host: HostId; readonly at: number },
+  about: {
+    readonly claim: ClusterClaim
+    readonly datastore: Datastore
+    readonly host: HostId
+    readonly at: number
+  },
 ): { readonly id: OrderId; readonly record: ScheduledJobRecord } => {
   const { claim, datastore, host, at } = about
   const { cluster, incarnation } = claim
@@ -118,9 +121,9 @@ export const orderFromJobRecord = (
  * Returns an error if a scheduled job may no longer run, because the host has since joined another cluster or
  * been restored.
  */
-export const checkJobClaim = (
+export const checkJobClusterMembership = (
   order: Pick<Order, 'cluster' | 'incarnation'>,
-  claim: Claim | null | 'damaged',
+  claim: ClusterClaim | null | 'damaged',
 ): { readonly code: ErrorCode; readonly message: string } | null => {
   if (
     claim !== null &&

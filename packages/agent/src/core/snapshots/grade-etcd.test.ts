@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import { type SnapshotObservations, gradeEtcdSnapshot } from './grade-etcd.ts'
+import { type EtcdStatusAroundSnapshot, gradeEtcdSnapshot } from './grade-etcd.ts'
 
 const HEALTHY = { votes: true, leader: '7', healthy: true }
-const OBSERVATIONS: SnapshotObservations = { agreed: true, before: HEALTHY, after: HEALTHY }
+const OBSERVATIONS: EtcdStatusAroundSnapshot = { agreed: true, before: HEALTHY, after: HEALTHY }
 
 it('grades a snapshot consistent when the member was healthy and up to date under one leader', () => {
   expect(gradeEtcdSnapshot(OBSERVATIONS)).toBe('consistent')
 })
 
-it.each<[string, Partial<SnapshotObservations>]>([
+it.each<[string, Partial<EtcdStatusAroundSnapshot>]>([
   ['lagged, or its leader did not agree in time', { agreed: false }],
   ['was a learner', { before: { ...HEALTHY, votes: false } }],
   ['knew of no leader', { before: { ...HEALTHY, leader: null }, after: { ...HEALTHY, leader: null } }],

@@ -21,5 +21,7 @@ export const newestFirst = <S extends Pick<Snapshot, 'at' | 'name'>>(all: readon
  * Returns a cluster's restorable snapshots, newest first: those that are consistent and can be decrypted with
  * the host's token.
  */
-export const goodSnapshotsOf = (all: readonly SnapshotFact[], cluster: string): readonly SnapshotFact[] =>
-  newestFirst(all.filter((one) => isRestorableSnapshot(one, cluster)))
+export const restorableSnapshotsOf = (
+  all: readonly SnapshotFact[],
+  cluster: string,
+): readonly SnapshotFact[] => newestFirst(all.filter((one) => isRestorableSnapshot(one, cluster)))

@@ -1,5 +1,5 @@
 import { parseScheduledJobId, type SnapshotFact, type Time } from '@drover/protocol'
-import { goodSnapshotsOf, newestFirst } from './meta.ts'
+import { restorableSnapshotsOf, newestFirst } from './meta.ts'
 
 /** A data folder that a restore kept for rollback. `at` is when k3s last wrote to it, in ms. */
 export type RollbackCopy = { readonly name: string; readonly at: Time }
@@ -49,7 +49,7 @@ export const selectCleanup = (input: CleanupInput): CleanupSelection => {
     snapshots.filter((one) => one.cluster === cluster && isAutomaticSnapshot(one.name)),
     input,
   )
-  const good = goodSnapshotsOf(snapshots, cluster)
+  const good = restorableSnapshotsOf(snapshots, cluster)
   const last = good.every(({ name }) => expired.includes(name)) ? good[0]?.name : undefined
   return {
     snapshots: expired.filter((name) => name !== last),

@@ -18,7 +18,8 @@ describe('laterSysctlFiles', () => {
     ])
   })
 
-  it("the files that can override Drover's sysctls always include /etc/sysctl.conf", () => expect(laterSysctlFiles([])).toEqual(['/etc/sysctl.conf']))
+  it("the files that can override Drover's sysctls always include /etc/sysctl.conf", () =>
+    expect(laterSysctlFiles([])).toEqual(['/etc/sysctl.conf']))
 })
 
 describe('findSysctlOverrides', () => {

@@ -1,4 +1,4 @@
-import { latestBinaryPath, readInstalledMarker } from '../../host/read/k3s-markers.ts'
+import { latestBinaryPath, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
 import type { FactReader } from './reader.ts'
 
 /**
@@ -7,7 +7,7 @@ import type { FactReader } from './reader.ts'
  */
 export const readBinary: FactReader<'binary'> = async (host) => {
   const [marker, file] = await Promise.all([
-    readInstalledMarker(host),
+    readK3sInstallRecord(host),
     latestBinaryPath(host).then(host.files.stat),
   ])
   const isSame =

@@ -1,5 +1,5 @@
 import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
-import { overriddenKeys, type DropIn } from '../../core/k3s/settings/overridden-keys.ts'
+import { overriddenConfigKeys, type DropIn } from '../../core/k3s/settings/overridden-keys.ts'
 import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
 import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../../host/host.ts'
@@ -25,7 +25,7 @@ const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
  * Reads Drover's k3s config drop-in and whatever overrides it. Also reports errors in the settings taken over
  * from a pre-existing k3s, and which versions of the cluster's tokens and keys the host has.
  */
-export const readConfig: FactReader<'config'> = async (host) => {
+export const readK3sConfigFact: FactReader<'config'> = async (host) => {
   const text = await host.files.text(HOST_PATHS.dropIn)
   if (text === null) return null
   const files = fileSourceOf(host)
@@ -38,5 +38,5 @@ export const readConfig: FactReader<'config'> = async (host) => {
   )
   const [{ held }, role] = await Promise.all([readCredentialsMarker(host), readRole(host)])
   const faults = role === null ? {} : await readFaults(host, role)
-  return { text: text.slice(0, 32_768), overridden: overriddenKeys(ours, others), held, ...faults }
+  return { text: text.slice(0, 32_768), overridden: overriddenConfigKeys(ours, others), held, ...faults }
 }

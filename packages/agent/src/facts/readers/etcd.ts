@@ -1,12 +1,12 @@
 import type { EtcdFact } from '@drover/protocol'
-import type { EtcdSpace } from '../../core/parse/etcd/status.ts'
+import type { EtcdDatabaseSpace } from '../../core/parse/etcd/status.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
 
 const mb = (bytes: number): number => Math.round(bytes / MIB)
 
-const spaceOf = ({ used, disk, quota, full }: EtcdSpace): NonNullable<EtcdFact['space']> => ({
+const spaceOf = ({ used, disk, quota, full }: EtcdDatabaseSpace): NonNullable<EtcdFact['space']> => ({
   usedMb: mb(used),
   diskMb: mb(disk),
   ...(quota === null ? {} : { quotaMb: Math.max(1, mb(quota)) }),

@@ -1,16 +1,16 @@
 import { sqliteRollbackPath, type ReportedFacts, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
-import { isK3sStartCurrent, type StartedMarker } from '../../core/k3s/install/markers.ts'
-import { isNewerFilesError } from '../../core/k3s/start-faults.ts'
+import { isRunningK3sUpToDate, type K3sStartRecord } from '../../core/k3s/install/markers.ts'
+import { isNewerThanDatastoreError } from '../../core/k3s/start-faults.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
 import { redactSecrets } from '../../core/redact-secrets.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { readDatastore } from '../../host/read/datastore.ts'
-import { HOST_PATHS, readStartedMarker, settingsDigests } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sStartRecord, k3sSettingsDigests } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import { readBinary } from './binary.ts'
-import { readClaim } from './claim.ts'
+import { readClusterMembership } from './claim.ts'
 import type { FactReader } from './reader.ts'
 
 type K3sFact = NonNullable<ReportedFacts['k3s']>
@@ -56,7 +56,7 @@ const readDatastoreKind = async (
  */
 const startedWith = (
   role: Role,
-  started: StartedMarker | null,
+  started: K3sStartRecord | null,
 ): Pick<K3sFact, 'runs' | 'shared' | 'certificates'> => ({
   ...(started?.version === undefined ? {} : { runs: started.version }),
   ...(role === 'agent' ? { shared: started?.shared ?? 0 } : {}),
@@ -71,13 +71,13 @@ const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
  * unit file.
  */
 export const readK3s: FactReader<'k3s'> = async (host) => {
-  const [claim, role] = await Promise.all([readClaim(host), readRole(host)])
+  const [claim, role] = await Promise.all([readClusterMembership(host), readRole(host)])
   if (claim === null || role === null) return null
   const binary = (await readBinary(host))?.sha256 ?? null
   const [unit, started, settings] = await Promise.all([
     host.units.state(k3sUnitOf(role)),
-    readStartedMarker(host),
-    settingsDigests(host, role),
+    readK3sStartRecord(host),
+    k3sSettingsDigests(host, role),
   ])
   const observed = await readState(host, role, unit)
   // Only read the log if k3s has exited since it was started, because otherwise there is no fatal line.
@@ -86,9 +86,9 @@ export const readK3s: FactReader<'k3s'> = async (host) => {
     role,
     // Report k3s as failed if it has files newer than the datastore, because it restarts forever until a step
     // fixes them.
-    state: isNewerFilesError(lastFatal) ? 'failed' : observed,
+    state: isNewerThanDatastoreError(lastFatal) ? 'failed' : observed,
     wasActive: await host.files.has(HOST_PATHS.wasActive),
-    current: isK3sStartCurrent(started, { binary, ...settings, invocation: unit.invocation }),
+    current: isRunningK3sUpToDate(started, { binary, ...settings, invocation: unit.invocation }),
     incarnation: claim.incarnation,
     ...startedWith(role, started),
     ...(await readDatastoreKind(host, role, claim.incarnation)),

@@ -1,5 +1,5 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { newAuthority, signLeaf } from '@drover/test/kit/k3s-double/src/pki/certificates.ts'
@@ -9,7 +9,7 @@ import type { HostWriter } from '../../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../../host/kube.ts'
 import { absolutePath } from '../../host/path.ts'
 import { startK3sIfNeeded } from '../../steps/k3s/start-k3s.ts'
-import { readLatePods, watchLatePods } from './late-pods.ts'
+import { readUnrecoveredPods, watchUnrecoveredPods } from './late-pods.ts'
 
 /**
  * Builds a pod Table from rows such as `web 1/1 Running`, optionally followed by a UID that differs from the
@@ -38,7 +38,7 @@ describe('pod recovery after a k3s restart', () => {
 
   beforeEach(async () => {
     const root = await fresh('k3s.start')
-    await executeTestOrder({ root, order: orderForCase('k3s.start') })
+    await executeStepOnFakeHost({ root, order: orderForCase('k3s.start') })
     Object.assign(api, { pods: ['web 1/1 Running', 'db 2/2 Running', 'broken 0/1 Error'], asked: [] })
     host = fakeHostAt(root, ({ url }) => {
       api.asked.push(decodeURIComponent(url))
@@ -52,24 +52,24 @@ describe('pod recovery after a k3s restart', () => {
   it("lists pods that were ready before an upgrade and aren't now, excluding deleted ones", async () => {
     await restartWith(K3S_LAYOUT.nextBinary)
     expect(api.asked).toEqual([expect.stringContaining('spec.nodeName=one,')])
-    expect(await readLatePods(host)).toEqual([])
+    expect(await readUnrecoveredPods(host)).toEqual([])
     api.pods = ['web 0/1 CrashLoopBackOff', 'db 1/2 Running', 'broken 0/1 Error', 'new 0/1 Pending']
-    expect(await readLatePods(host)).toEqual(['shop/web (CrashLoopBackOff)', 'shop/db (1/2 ready)'])
+    expect(await readUnrecoveredPods(host)).toEqual(['shop/web (CrashLoopBackOff)', 'shop/db (1/2 ready)'])
     api.pods = ['web 0/1 Terminating', 'db 0/2 Pending another']
-    expect(await readLatePods(host)).toEqual([])
+    expect(await readUnrecoveredPods(host)).toEqual([])
     api.pods = null
-    expect(await readLatePods(host)).toBeNull()
+    expect(await readUnrecoveredPods(host)).toBeNull()
   })
 
   it("doesn't query pods after a restart that isn't an upgrade", async () => {
     await restartWith(K3S_LAYOUT.dropIn)
-    expect([await readLatePods(host), api.asked]).toEqual([[], []])
+    expect([await readUnrecoveredPods(host), api.asked]).toEqual([[], []])
   })
 
   it('pods are watched for 15 minutes after a k3s upgrade, and a failing one until it recovers', async () => {
     await restartWith(K3S_LAYOUT.nextBinary)
     let now = Date.now()
-    const read = watchLatePods(() => now)
+    const read = watchUnrecoveredPods(() => now)
     api.pods = ['web 0/1 Error']
     expect(await read(host)).toEqual(['shop/web (Error)'])
     now += 3_600_000

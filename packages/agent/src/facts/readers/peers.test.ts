@@ -2,13 +2,15 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { expect, it } from 'vitest'
-import { readPeers } from './peers.ts'
+import { readReachableEtcdPeers } from './peers.ts'
 
 const fresh = createPreparedHostFactory()
 
 it('lists the reachable etcd peers, or returns null on a host without a member', async () => {
   const host = fakeHostAt(await fresh('etcd.promote'))
-  expect(await readPeers(host)).toEqual(['11757004636526054976'])
-  expect(await readPeers(withHostOverrides(host, { etcd: { canReachPeer: async () => false } }))).toEqual([])
-  expect(await readPeers(fakeHostAt(await fresh('k3s.config')))).toBeNull()
+  expect(await readReachableEtcdPeers(host)).toEqual(['11757004636526054976'])
+  expect(
+    await readReachableEtcdPeers(withHostOverrides(host, { etcd: { canReachPeer: async () => false } })),
+  ).toEqual([])
+  expect(await readReachableEtcdPeers(fakeHostAt(await fresh('k3s.config')))).toBeNull()
 })

@@ -3,4 +3,5 @@ import { readRoutes } from '../../host/read/routes.ts'
 import type { FactReader } from './reader.ts'
 
 /** Reads from /proc/net/route whether the IPv4 default route is real, Drover's or missing. */
-export const readRoute: FactReader<'route'> = async (host) => defaultRouteState(await readRoutes(host))
+export const readDefaultRouteState: FactReader<'route'> = async (host) =>
+  defaultRouteState(await readRoutes(host))

@@ -3,7 +3,7 @@ import type { FirewallState } from '../../core/firewall/state.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 
 /** Firewall rules to try out, and how long they apply before they are rolled back unless committed. */
-export type StageRequest = { readonly ruleset: Ruleset; readonly windowMs: number }
+export type FirewallTrialRequest = { readonly ruleset: Ruleset; readonly windowMs: number }
 
 /**
  * An implementation that applies a firewall ruleset on a host. Each method takes the full desired state and
@@ -22,7 +22,7 @@ export type FirewallBackend = {
   /** Reads the ruleset saved for the next boot, or returns null. */
   readonly readSaved: (host: BaseHostReader) => Promise<Ruleset | null>
   /** Starts both rollback timers (systemd's and the kernel's), then applies the rules on trial. */
-  readonly stage: (host: BaseHostWriter, wanted: StageRequest) => Promise<void>
+  readonly stage: (host: BaseHostWriter, wanted: FirewallTrialRequest) => Promise<void>
   /** Makes the rules on trial, or the active rules, permanent: first on disk and then in the kernel. */
   readonly commit: (host: BaseHostWriter, ruleset: Ruleset) => Promise<void>
   /** Updates the cluster member addresses in the active rules, first on disk and then in the kernel. */

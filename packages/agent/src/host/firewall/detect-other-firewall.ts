@@ -1,4 +1,4 @@
-import type { FrontEndName } from '@drover/protocol'
+import type { DistroFirewall } from '@drover/protocol'
 import {
   findIptablesDropAll,
   chainDropsAll,
@@ -14,7 +14,7 @@ import { enabledFrontEnds } from './sync-front-ends.ts'
  * Another firewall that filters inbound traffic. `frontEnd` is set if ufw or firewalld is the only such
  * firewall, so that Drover can open ports in it.
  */
-export type OtherFirewallInfo = { readonly evidence: string; readonly frontEnd: FrontEndName | null }
+export type OtherFirewallInfo = { readonly evidence: string; readonly frontEnd: DistroFirewall | null }
 
 /** Returns true if a table name or rule listing belongs to an enabled ufw or firewalld. */
 type BelongsToFrontEnd = (text: string) => boolean

@@ -1,4 +1,4 @@
-import type { FrontEndName } from '@drover/protocol'
+import type { DistroFirewall } from '@drover/protocol'
 import type { FirewallAllowance } from '../../core/firewall/allowances.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 
@@ -10,7 +10,7 @@ export type FrontEndDiff = { readonly lacking: readonly string[]; readonly surpl
  * touches others.
  */
 export type FirewallFrontEnd = {
-  readonly name: FrontEndName
+  readonly name: DistroFirewall
   /**
    * Returns the evidence that the front end is enabled, or null if it is off. Runs no program if it isn't
    * installed.

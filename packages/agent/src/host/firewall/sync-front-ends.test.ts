@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { expireFirewallTrial } from '@drover/test/kit/fake-host/fake-host.ts'
 import { installSimUfw, runSimUfw } from '@drover/test/kit/fake-host/sim-ufw.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -32,10 +32,10 @@ const repairDrift = async (): Promise<string | null> => {
 }
 
 beforeEach(() => {
-  fixture.root = createHostRoot()
+  fixture.root = createFakeHostDir()
   installSimUfw(fixture.root)
 })
-afterEach(() => removeHostRoot(fixture.root))
+afterEach(() => removeFakeHostDir(fixture.root))
 
 it("ufw's rules follow the cluster's members, and are as before once Drover's firewall is removed", async () => {
   const before = files()

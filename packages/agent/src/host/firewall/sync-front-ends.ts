@@ -1,4 +1,4 @@
-import { FRONT_END_NAMES, type FrontEndName, type Ruleset } from '@drover/protocol'
+import { DISTRO_FIREWALLS, type DistroFirewall, type Ruleset } from '@drover/protocol'
 import { firewallAllowancesOf } from '../../core/firewall/allowances.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 import { FIREWALL_PATHS } from './paths.ts'
@@ -48,9 +48,9 @@ export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Rul
 }
 
 /** Returns the firewall front end that Drover disabled, or null. */
-export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<FrontEndName | null> => {
+export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<DistroFirewall | null> => {
   const recorded = (await host.files.text(FIREWALL_PATHS.replaced))?.trim()
-  return FRONT_END_NAMES.find((name) => name === recorded) ?? null
+  return DISTRO_FIREWALLS.find((name) => name === recorded) ?? null
 }
 
 /**
@@ -59,7 +59,7 @@ export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<FrontE
  */
 export const setFrontEndState = async (
   host: BaseHostWriter,
-  name: FrontEndName,
+  name: DistroFirewall,
   to: 'on' | 'off',
 ): Promise<void> => {
   if (to === 'off') await host.files.write(FIREWALL_PATHS.replaced, `${name}\n`, 0o600)

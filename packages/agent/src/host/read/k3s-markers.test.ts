@@ -5,7 +5,7 @@ import { DROVER_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { afterAll, expect, it } from 'vitest'
 import { renderK3sUnit } from '../../core/k3s/install/unit.ts'
-import { settingsDigest } from './k3s-markers.ts'
+import { k3sSettingsDigest } from './k3s-markers.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'drover-marks-'))
 afterAll(() => rmSync(root, { recursive: true, force: true }))
@@ -14,7 +14,7 @@ const digestWith = async (unit: string): Promise<string> => {
   const path = `${root}${k3sUnitFileOf('agent')}`
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, unit)
-  return settingsDigest(createFakeHost({ root }), 'agent')
+  return k3sSettingsDigest(createFakeHost({ root }), 'agent')
 }
 
 it("a k3s unit written by Drover's first release has today's digest, so k3s isn't restarted", async () => {

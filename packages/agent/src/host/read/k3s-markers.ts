@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import {
-  type Claim,
+  type ClusterClaim,
   DROVER_LAYOUT,
   K3S_LAYOUT,
   restartRelevantConfig,
@@ -10,14 +10,14 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import {
-  type InstalledMarker,
+  type K3sInstallRecord,
   type InstalledK3sState,
   parseClaim,
-  parseInstalledMarker,
-  parseStartedMarker,
+  parseK3sInstallRecord,
+  parseK3sStartRecord,
   type CredentialsMarker,
   parseCredentialsMarker,
-  type StartedMarker,
+  type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
 import { toOriginalUnitFormat } from '../../core/k3s/install/unit.ts'
 import type { FileStat } from '../files.ts'
@@ -49,17 +49,17 @@ export const HOST_PATHS = {
  * Reads the host's record of which cluster it belongs to (claim.json). Returns `damaged` if the file exists
  * but can't be parsed.
  */
-export const readClaimFile = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
+export const readClaimFile = async (host: HostReader): Promise<ClusterClaim | null | 'damaged'> => {
   const text = await host.files.text(HOST_PATHS.claim)
   return text === null ? null : (parseClaim(text) ?? 'damaged')
 }
 
 /** Reads the record of the k3s that Drover installed, or returns null. */
-export const readInstalledMarker = async (host: HostReader): Promise<InstalledMarker | null> =>
-  parseInstalledMarker((await host.files.text(HOST_PATHS.installed)) ?? '')
+export const readK3sInstallRecord = async (host: HostReader): Promise<K3sInstallRecord | null> =>
+  parseK3sInstallRecord((await host.files.text(HOST_PATHS.installed)) ?? '')
 /** Reads the record of what k3s was last started with, or returns null. */
-export const readStartedMarker = async (host: HostReader): Promise<StartedMarker | null> =>
-  parseStartedMarker((await host.files.text(HOST_PATHS.started)) ?? '')
+export const readK3sStartRecord = async (host: HostReader): Promise<K3sStartRecord | null> =>
+  parseK3sStartRecord((await host.files.text(HOST_PATHS.started)) ?? '')
 
 /** Reads which version of each rotatable cluster token and key this host has. */
 export const readCredentialsMarker = async (host: HostReader): Promise<CredentialsMarker> =>
@@ -73,13 +73,16 @@ export const latestBinaryPath = async (host: HostReader): Promise<AbsolutePath> 
   (await host.files.has(HOST_PATHS.nextBinary)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
 
 /** Returns the binary's recorded hash if its size and modification time still match, and null otherwise. */
-export const recordedBinaryHash = (installed: InstalledMarker | null, stat: FileStat | null): string | null =>
+export const recordedBinaryHash = (
+  installed: K3sInstallRecord | null,
+  stat: FileStat | null,
+): string | null =>
   installed !== null && stat?.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs
     ? installed.sha256
     : null
 
 /** Returns the SHA-256 of the binary that k3s will use at its next start. */
-const binaryHash = async (host: HostReader, installed: InstalledMarker | null): Promise<string | null> => {
+const binaryHash = async (host: HostReader, installed: K3sInstallRecord | null): Promise<string | null> => {
   const path = await latestBinaryPath(host)
   const stat = await host.files.stat(path)
   return stat === null ? null : (recordedBinaryHash(installed, stat) ?? host.files.sha256(path))
@@ -104,14 +107,14 @@ const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | 
  * tokens, keys and unit. It ignores the cluster membership record, labels, taints, the server to join and the
  * CA hash.
  */
-export const settingsDigest = async (host: HostReader, role: Role): Promise<string> =>
-  (await settingsDigests(host, role)).settings
+export const k3sSettingsDigest = async (host: HostReader, role: Role): Promise<string> =>
+  (await k3sSettingsDigests(host, role)).settings
 
 /**
  * Returns the digest of k3s's settings, plus the same digest in the formats of older Drover agents. Accepting
  * those too keeps an upgrade of the Drover agent from restarting k3s.
  */
-export const settingsDigests = async (
+export const k3sSettingsDigests = async (
   host: HostReader,
   role: Role,
 ): Promise<Pick<InstalledK3sState, 'settings' | 'earlier'>> => {
@@ -146,7 +149,7 @@ export const settingsDigests = async (
 
 /** Reads the current k3s binary hash, settings digests and unit invocation ID. */
 export const readInstalledK3sState = async (host: HostReader, role: Role): Promise<InstalledK3sState> => ({
-  binary: await binaryHash(host, await readInstalledMarker(host)),
-  ...(await settingsDigests(host, role)),
+  binary: await binaryHash(host, await readK3sInstallRecord(host)),
+  ...(await k3sSettingsDigests(host, role)),
   invocation: (await host.units.state(k3sUnitOf(role))).invocation,
 })

@@ -1,4 +1,4 @@
-import { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMarkerPath } from '@drover/protocol'
+import { ADDON_OS_PACKAGES, type PackageManager, type PackageSet, packagesMarkerPath } from '@drover/protocol'
 import { PACKAGE_MANAGERS } from '../../core/package-commands.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
@@ -17,15 +17,16 @@ export const readPackageManager = async ({ files }: HostReader): Promise<Package
 
 /** True where the host has all programs that an add-on needs. */
 export const hasAddonPrograms = async ({ tools }: HostReader, set: PackageSet): Promise<boolean> =>
-  !(await Promise.all(PACKAGE_SETS[set].programs.map((name) => tools.which(name)))).includes(null)
+  !(await Promise.all(ADDON_OS_PACKAGES[set].programs.map((name) => tools.which(name)))).includes(null)
 
 /** True where the host has been prepared for an add-on, and still has its programs. */
 export const isPreparedForAddon = async (host: HostReader, set: PackageSet): Promise<boolean> =>
   (await host.files.has(absolutePath(packagesMarkerPath(set)))) && hasAddonPrograms(host, set)
 
 /** Returns the sets of OS packages for add-ons that the host still lacks and that Drover can install. */
-export const readInstallable = async (host: HostReader): Promise<readonly PackageSet[]> => {
-  const sets = (await readPackageManager(host)) === null ? [] : (Object.keys(PACKAGE_SETS) as PackageSet[])
+export const readInstallablePackages = async (host: HostReader): Promise<readonly PackageSet[]> => {
+  const sets =
+    (await readPackageManager(host)) === null ? [] : (Object.keys(ADDON_OS_PACKAGES) as PackageSet[])
   const prepared = await Promise.all(sets.map((set) => isPreparedForAddon(host, set)))
   return sets.filter((_, at) => prepared[at] === false)
 }

@@ -61,7 +61,7 @@ export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens
  * Reads which CA this host's k3s serves and which it pins. Returns null if the host has no Drover-written
  * tokens.
  */
-export const readTrust = async (host: HostReader): Promise<ReportedFacts['trust']> => {
+export const readClusterCaHashes = async (host: HostReader): Promise<ReportedFacts['trust']> => {
   if (!(await host.files.has(AGENT.path))) return null
   const role = (await host.files.has(SERVER.path)) ? 'server' : 'agent'
   const own = role === 'server' ? await host.files.text(K3S_SERVER_TOKEN) : null

@@ -114,9 +114,12 @@ describe('copyDatabase', () => {
       },
       'snapshot.damaged',
     ],
-  ])('copyDatabase fails with the error snapshot.damaged when the source file %s', async (_, corrupt, code) => {
-    live.exec('PRAGMA wal_checkpoint(TRUNCATE)')
-    corrupt()
-    await expect(copy()).rejects.toMatchObject({ code })
-  })
+  ])(
+    'copyDatabase fails with the error snapshot.damaged when the source file %s',
+    async (_, corrupt, code) => {
+      live.exec('PRAGMA wal_checkpoint(TRUNCATE)')
+      corrupt()
+      await expect(copy()).rejects.toMatchObject({ code })
+    },
+  )
 })

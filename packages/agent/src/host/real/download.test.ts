@@ -80,10 +80,13 @@ describe('downloadFile', () => {
       'sends more than is allowed without announcing it',
       (_request, response) => void response.write(Buffer.alloc(1_500_000)),
     ],
-  ])('a download fails with the error binary.origin and leaves nothing when the file %s', async (_name, listener) => {
-    await expect(fetch(await serve(listener))).rejects.toMatchObject({ code: 'binary.origin' })
-    expect(existsSync(`${fixture.root}/file`)).toBe(false)
-  })
+  ])(
+    'a download fails with the error binary.origin and leaves nothing when the file %s',
+    async (_name, listener) => {
+      await expect(fetch(await serve(listener))).rejects.toMatchObject({ code: 'binary.origin' })
+      expect(existsSync(`${fixture.root}/file`)).toBe(false)
+    },
+  )
 
   it('a download is attempted at most three times when the connection drops', async () => {
     let tries = 0

@@ -3,16 +3,16 @@ import type { ReadOnlyTool } from '../tools.ts'
 import { toolPath } from './exec.ts'
 
 /** Callbacks for a long-running program's output and exit. */
-export type FollowCallbacks = { readonly onOutput: () => void; readonly onEnd: () => void }
+export type ToolOutputCallbacks = { readonly onOutput: () => void; readonly onEnd: () => void }
 
 /**
  * Starts a long-running, read-only program and returns a function that stops it. Calls `onEnd` immediately if
  * the program isn't installed.
  */
-export const followTool = (
+export const streamToolOutput = (
   tool: ReadOnlyTool,
   args: readonly string[],
-  { onOutput, onEnd }: FollowCallbacks,
+  { onOutput, onEnd }: ToolOutputCallbacks,
 ): (() => void) => {
   const file = toolPath(tool)
   if (file === null) {

@@ -6,24 +6,24 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  type BackupOrder,
+  type BackupUploadOrder,
   listenOnLoopback,
   orderBackupUpload,
-  sealBackup,
-  snapshotOfBytes,
+  encryptBackupFile,
+  snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { absolutePath } from '../path.ts'
 import { getUploadStatus, uploadFile } from './upload.ts'
 
 const PLAIN = randomBytes(3 * 1_048_576 + 77)
-const SNAPSHOT = snapshotOfBytes(PLAIN)
+const SNAPSHOT = snapshotMetadataFor(PLAIN)
 const fixture = {} as {
   root: string
   coordinator: TestCoordinator
   host: ScriptedHost
   url: string
-  order: BackupOrder
+  order: BackupUploadOrder
   proxy: Server | null
 }
 
@@ -112,7 +112,7 @@ describe('uploadFile', () => {
     expect(await upload({ onBytes: (bytes) => progress.push(bytes) })).toEqual({
       sent: fixture.order.sealer.layout.total,
     })
-    expect(storedBackup().equals(sealBackup(fixture.order.sealer, PLAIN))).toBe(true)
+    expect(storedBackup().equals(encryptBackupFile(fixture.order.sealer, PLAIN))).toBe(true)
     expect([progress[0], progress.at(-1)]).toEqual([0, fixture.order.sealer.layout.total])
     expect(await getUploadStatus(target(), signal)).toMatchObject({ whole: true })
     expect(await upload()).toEqual({ sent: 0 })
@@ -121,7 +121,7 @@ describe('uploadFile', () => {
   it('an interrupted backup upload resumes from what the coordinator has, not from the start', async () => {
     const base = await startCuttingProxy(2_000_000, 1)
     const { sent } = await upload({ base })
-    expect(storedBackup().equals(sealBackup(fixture.order.sealer, PLAIN))).toBe(true)
+    expect(storedBackup().equals(encryptBackupFile(fixture.order.sealer, PLAIN))).toBe(true)
     const { total } = fixture.order.sealer.layout
     expect(sent).toBeGreaterThan(total)
     expect(sent).toBeLessThan(2 * total - 1_000_000)

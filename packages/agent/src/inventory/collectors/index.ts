@@ -1,4 +1,4 @@
-import type { SectionName } from '@drover/protocol'
+import type { InventorySectionName } from '@drover/protocol'
 import type { InventoryCollector } from '../collector.ts'
 import { collectHardware } from './hardware.ts'
 import { collectNetwork } from './network.ts'
@@ -9,4 +9,4 @@ export const INVENTORY_COLLECTORS = {
   hardware: collectHardware,
   network: collectNetwork,
   state: collectHostState,
-} as const satisfies { readonly [S in SectionName]: InventoryCollector<S> }
+} as const satisfies { readonly [S in InventorySectionName]: InventoryCollector<S> }

@@ -1,8 +1,8 @@
 import { release } from 'node:os'
 import { DROVER_LAYOUT, type HostStateSection } from '@drover/protocol'
 import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from '../../core/inventory/unmanaged-k3s.ts'
-import { KERNEL_DEFAULTS, sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { K3S_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
+import { PROTECTED_KERNEL_SYSCTLS, sysctlPath } from '../../core/inventory/kernel-defaults.ts'
+import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
 import { parseProcSockets, type ListeningSocket } from '../../core/parse/linux/proc-sockets.ts'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../existing-paths.ts'
@@ -60,7 +60,7 @@ const readModules = async (): Promise<HostStateSection['modules']> => {
     loaded: loaded ?? null,
     builtin: builtin ?? null,
     available: available ?? null,
-    existingPaths: await existingPaths(Object.values(K3S_MODULES)),
+    existingPaths: await existingPaths(Object.values(K3S_KERNEL_MODULES)),
   })
 }
 
@@ -98,7 +98,7 @@ const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
 
 const readKernel = async (): Promise<Record<string, number>> => {
   const pairs = await Promise.all(
-    Object.keys(KERNEL_DEFAULTS).map(
+    Object.keys(PROTECTED_KERNEL_SYSCTLS).map(
       async (name) => [name, Number((await readText(sysctlPath(name), 64)) ?? 'NaN')] as const,
     ),
   )

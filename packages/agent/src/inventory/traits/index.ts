@@ -13,7 +13,7 @@ import { readDataMount, findReadOnlyInstallFolders } from './mounts.ts'
 import { readOldK3sData } from './old-data.ts'
 import { readRunFolderUsage } from './run-folder.ts'
 import { readNmCloudSetupUnits, readHostname, findOtherKubernetesInstalls, readSelinux } from './software.ts'
-import { readPinnedTemplates } from './templates.ts'
+import { findReleasePinnedTemplates } from './templates.ts'
 import { readVolumeTools } from './volume-tools.ts'
 import { readLocalPathVolumes } from './volumes.ts'
 
@@ -38,7 +38,7 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   hostname: readHostname,
   kubernetes: findOtherKubernetesInstalls,
   managers: readOtherK3sManagers,
-  pinnedTemplates: readPinnedTemplates,
+  pinnedTemplates: findReleasePinnedTemplates,
   stuckCharts: readStuckCharts,
   run: readRunFolderUsage,
   oldData: readOldK3sData,

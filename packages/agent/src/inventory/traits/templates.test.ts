@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { CollectorContext } from '../collector.ts'
-import { readPinnedTemplates } from './templates.ts'
+import { findReleasePinnedTemplates } from './templates.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-templates-'))
 afterAll(() => rmSync(data, { recursive: true }))
 
 it('finds only the containerd templates that hard-code a k3s release folder', async () => {
   const tools = { data } as CollectorContext
-  expect(await readPinnedTemplates(tools)).toEqual([])
+  expect(await findReleasePinnedTemplates(tools)).toEqual([])
   const folder = join(data, 'agent/etc/containerd')
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, 'config.toml.tmpl'), '{{ template "base" . }}\n[plugins]\n')
@@ -18,5 +18,5 @@ it('finds only the containerd templates that hard-code a k3s release folder', as
     join(folder, 'config-v3.toml.tmpl'),
     `bin_dirs = ["/var/lib/rancher/k3s/data/${'0a'.repeat(32)}/bin"]\n`,
   )
-  expect(await readPinnedTemplates(tools)).toEqual([join(folder, 'config-v3.toml.tmpl')])
+  expect(await findReleasePinnedTemplates(tools)).toEqual([join(folder, 'config-v3.toml.tmpl')])
 })

@@ -152,7 +152,7 @@ const measureOnce = async (sources: ProbeSources, peer: Peer): Promise<Path> => 
  * Measures port reachability, round-trip time, loss and MTU to one host, on both the node network and the pod
  * network. Never throws.
  */
-export const measurePath = async (sources: ProbeSources, peer: Peer): Promise<Path> => {
+export const measureNetworkPath = async (sources: ProbeSources, peer: Peer): Promise<Path> => {
   const path = await measureOnce(sources, peer)
   const port = peer.ports.find(({ proto }) => proto === 'tcp')?.port
   if (port === undefined || path.ports.some((outcome) => outcome !== 'timeout')) return path

@@ -1,6 +1,6 @@
 import { type ToAgentBody, type ToCoordinatorBody, cidrContains, parseCidr } from '@drover/protocol'
 import { mapConcurrently } from '../shared/map-concurrently.ts'
-import { measurePath, type SourceAddress } from './measure-path.ts'
+import { measureNetworkPath, type SourceAddress } from './measure-path.ts'
 import { createProbeResponders, type ListenEndpoint, type ProbeResponders } from './responders.ts'
 
 /** What the host-to-host network tests need to know about this host. */
@@ -87,7 +87,9 @@ const probe = async (
   if (node === undefined) return { re: id, paths: [] }
   const until = performance.now() + withinMs
   const found = await mapConcurrently(to, PROBE_CONCURRENCY, async (peer) =>
-    performance.now() < until ? [{ ip: peer.ip, path: await measurePath({ key, node, overlay }, peer) }] : [],
+    performance.now() < until
+      ? [{ ip: peer.ip, path: await measureNetworkPath({ key, node, overlay }, peer) }]
+      : [],
   )
   // Cap the measured MTU at the one that the kernel learned from routers. The kernel fragments larger
   // packets, so they wrongly appear to pass.

@@ -1,4 +1,4 @@
-import { DEFAULT_REPORTED_FACTS, type HostFactsMessage, type NodesMessage } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, type HostFactsMessage, type NodeListReport } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostReading } from '../../facts/read-facts.ts'
 import { type FactsReporter, startFactsReporter } from './facts-reporter.ts'
@@ -16,7 +16,7 @@ const readingWithNodes = (...names: string[]): HostReading => ({
 describe('startFactsReporter', () => {
   let facts: HostReading
   let hangs: boolean
-  let parts: NodesMessage[]
+  let parts: NodeListReport[]
   let failAfterParts: number
   let isOpen: boolean
   let reads: number

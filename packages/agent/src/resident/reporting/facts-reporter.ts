@@ -1,4 +1,4 @@
-import type { ToAgentBody, HostFactsMessage, NodesMessage } from '@drover/protocol'
+import type { ToAgentBody, HostFactsMessage, NodeListReport } from '@drover/protocol'
 import type { HostReading } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
@@ -15,7 +15,7 @@ export type FactsReporterOptions = {
   readonly read: (bypassCache: boolean) => Promise<HostReading>
   readonly send: (message: HostFactsMessage) => Promise<void>
   /** Sends one chunk of a server's node list, before the facts that refer to the list. */
-  readonly sendNodes: (message: NodesMessage) => Promise<void>
+  readonly sendNodes: (message: NodeListReport) => Promise<void>
   /** A monotonic clock, in milliseconds. */
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void

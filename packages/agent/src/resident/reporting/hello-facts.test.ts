@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { helloFactsSchema } from '@drover/protocol/wire'
 import { expect, it } from 'vitest'
-import { createHelloFacts, sanitizeHostname } from './hello-facts.ts'
+import { createHelloFactsReader, sanitizeHostname } from './hello-facts.ts'
 
 it("the handshake's HELLO data is valid and has SHA-256 hashes of the agent bundle and policy file", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-hello-'))
   try {
     const bundle = join(folder, 'agent.cjs')
     writeFileSync(bundle, 'x'.repeat(200_000))
-    const hello = createHelloFacts({
+    const hello = createHelloFactsReader({
       version: '1.0.0',
       bundle,
       policy: join(folder, 'policy.json'),

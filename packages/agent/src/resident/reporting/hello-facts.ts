@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { createHash } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
-import { AGENT_CAPABILITY, capabilityEntry, TO_AGENT_SCHEMAS } from '@drover/protocol'
+import { AGENT_CAPABILITY, encodeCapabilityLevel, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import type { BootInfo } from '../state/boot-count.ts'
 import { readMachineHashes } from './machine-hashes.ts'
@@ -42,7 +42,7 @@ export type HelloSources = {
  * Returns a reader of the host details sent in the handshake's HELLO message. It is called for each
  * connection, because the policy file, the step journal and the hardware can change.
  */
-export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFacts>) => {
+export const createHelloFactsReader = (sources: HelloSources): (() => Promise<HelloFacts>) => {
   const bundleSha256 = fileDigest(sources.bundle)
   return async () => ({
     agentVersion: sources.version,
@@ -56,7 +56,7 @@ export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFac
     successionSerial: 0,
     machine: readMachineHashes(),
     hostname: sanitizeHostname(hostname()),
-    takes: [...Object.keys(TO_AGENT_SCHEMAS), capabilityEntry(AGENT_CAPABILITY)],
+    takes: [...Object.keys(TO_AGENT_SCHEMAS), encodeCapabilityLevel(AGENT_CAPABILITY)],
   })
 }
 

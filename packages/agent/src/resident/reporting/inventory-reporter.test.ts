@@ -1,18 +1,18 @@
-import type { ToCoordinatorBody, SectionName } from '@drover/protocol'
+import type { ToCoordinatorBody, InventorySectionName } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { InventoryOutput } from '../../inventory/inventory-output.ts'
 import { type InventoryReporter, startInventoryReporter } from './inventory-reporter.ts'
 
 const all = ['hardware', 'network', 'state'] as const
-const line = (names: readonly SectionName[]): InventoryOutput =>
+const line = (names: readonly InventorySectionName[]): InventoryOutput =>
   ({
     sections: Object.fromEntries((names.length > 0 ? names : all).map((name) => [name, { of: name }])),
     failed: {},
   }) as unknown as InventoryOutput
 
 describe('startInventoryReporter', () => {
-  let requests: { sections: readonly SectionName[]; fresh: boolean }[]
-  let collectResult: (names: readonly SectionName[]) => Promise<InventoryOutput>
+  let requests: { sections: readonly InventorySectionName[]; fresh: boolean }[]
+  let collectResult: (names: readonly InventorySectionName[]) => Promise<InventoryOutput>
   let sent: ToCoordinatorBody<'inventory'>[]
   let isOpen: boolean
   let errors: string[]

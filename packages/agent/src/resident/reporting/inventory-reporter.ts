@@ -1,4 +1,4 @@
-import type { ToCoordinatorBody, Inventory, SectionName } from '@drover/protocol'
+import type { ToCoordinatorBody, Inventory, InventorySectionName } from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryOutput } from '../../inventory/inventory-output.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
@@ -8,7 +8,7 @@ export type InventoryReporterOptions = {
    * Collects these sections (all if empty) in a child process. `fresh` repeats the measurements that are
    * otherwise cached for a day.
    */
-  readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryOutput>
+  readonly collect: (sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>
   /** Resolves when written; rejects where there is no session. */
   readonly send: (message: ToCoordinatorBody<'inventory'>) => Promise<void>
   readonly monotonic: () => number
@@ -19,7 +19,7 @@ export type InventoryReporterOptions = {
 /** Collects and sends the inventory until stopped, with one child process at a time. */
 export type InventoryReporter = {
   /** Queues a collection of these sections (all if empty). */
-  readonly collect: (sections: readonly SectionName[], fresh?: boolean) => void
+  readonly collect: (sections: readonly InventorySectionName[], fresh?: boolean) => void
   /** Sends every cached section with its age. Called when a session opens. */
   readonly resend: () => void
   readonly stop: () => void
@@ -39,13 +39,13 @@ const SEND_RATE = { perSecond: 0.08, burst: 20 } as const
 
 type CachedSection = { readonly section: unknown; readonly at: number }
 type CollectRequest = {
-  readonly sections: ReadonlySet<SectionName>
+  readonly sections: ReadonlySet<InventorySectionName>
   readonly all: boolean
   readonly fresh: boolean
 }
 type ReporterState = {
-  readonly cached: Map<SectionName, CachedSection>
-  readonly unsent: Set<SectionName>
+  readonly cached: Map<InventorySectionName, CachedSection>
+  readonly unsent: Set<InventorySectionName>
   wanted: CollectRequest | null
   busy: boolean
   stopped: boolean
@@ -74,7 +74,7 @@ export const startInventoryReporter = (options: InventoryReporterOptions): Inven
     bucket: createTokenBucket(SEND_RATE),
   }
   const sender = createSender(options, state)
-  const requestCollect = (sections: readonly SectionName[], fresh = false): void => {
+  const requestCollect = (sections: readonly InventorySectionName[], fresh = false): void => {
     if (fresh) state.bucket.refund(options.monotonic())
     state.wanted = mergeRequests(state.wanted, {
       sections: new Set(sections),
@@ -139,7 +139,7 @@ const collectOnce = async (
     )
     cacheSections(options, state, { line, startedAt })
     sender()
-    const failed = new Set(Object.keys(line.failed) as SectionName[])
+    const failed = new Set(Object.keys(line.failed) as InventorySectionName[])
     return failed.size === 0 ? null : { sections: failed, all: false, fresh: wanted.fresh }
   } catch (error) {
     options.onError(error)
@@ -179,7 +179,7 @@ const cacheSections = (
   state: ReporterState,
   { line, startedAt }: { readonly line: InventoryOutput; readonly startedAt: number },
 ): void => {
-  for (const [name, section] of Object.entries(line.sections) as [SectionName, unknown][]) {
+  for (const [name, section] of Object.entries(line.sections) as [InventorySectionName, unknown][]) {
     if (section === undefined) continue
     state.cached.set(name, { section, at: startedAt })
     state.unsent.add(name)
@@ -212,7 +212,7 @@ const createSender = (options: InventoryReporterOptions, state: ReporterState): 
 const messageOf = (
   options: InventoryReporterOptions,
   state: ReporterState,
-  names: readonly SectionName[],
+  names: readonly InventorySectionName[],
 ): ToCoordinatorBody<'inventory'> => {
   const now = options.monotonic()
   const ages: Record<string, number> = {}

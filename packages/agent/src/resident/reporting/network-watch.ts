@@ -20,9 +20,7 @@ export const createNetworkWatch = (onChange: () => void, read: () => string = re
   }
 }
 
-/**
- * Returns null if the read throws, so that the host's facts are still reported. The next poll tries again.
- */
+/** Returns null if the read throws, so that the host's facts are still reported. The next poll tries again. */
 const orNull = (read: () => string): string | null => {
   try {
     return read()

@@ -1,9 +1,9 @@
-import type { ObservedNode, NodesMessage } from '@drover/protocol'
+import type { ObservedNode, NodeListReport } from '@drover/protocol'
 import { chunkNodes } from '../../core/chunk-nodes.ts'
 
 /** Dependencies of the node list reporter. `send` resolves once written and rejects if there is no session. */
 export type NodesReporterOptions = {
-  readonly send: (message: NodesMessage) => Promise<void>
+  readonly send: (message: NodeListReport) => Promise<void>
   /** A monotonic clock, in milliseconds. */
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void

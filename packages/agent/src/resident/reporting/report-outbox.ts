@@ -1,13 +1,13 @@
 import type { OrderReport } from '@drover/protocol'
 import { isFinalReport } from '../../core/is-final-report.ts'
-import type { Orders } from '../../runner/executor.ts'
+import type { OrderService } from '../../runner/executor.ts'
 
 /**
  * Dependencies of the outbox. With `ack`, `send` resolves once the coordinator has stored the report, and
  * rejects if the session ends first.
  */
 export type ReportOutboxOptions = {
-  readonly orders: Pick<Orders, 'acknowledge' | 'pending'>
+  readonly orders: Pick<OrderService, 'acknowledge' | 'pending'>
   readonly send: (report: OrderReport, ack: boolean) => Promise<void>
 }
 

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { AUDIT_HEAD_RETENTION, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
+import { AUDIT_CHECKPOINT_RETENTION, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { expect, it, onTestFinished } from 'vitest'
-import { openAuditHeadStore } from './audit-heads.ts'
+import { openAuditHashStore } from './audit-heads.ts'
 
 const DAY_MS = 86_400_000
 const headOf = (seq: number) => ({ seq, digest: String(seq).padStart(64, '0'), at: 1_800_000_000_000 })
@@ -13,7 +13,7 @@ const open = () => {
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [path, lines, clock] = [join(folder, 'audit-heads.json'), [] as string[], { now: 0 }]
   const log = (line: string): void => void lines.push(line)
-  return { path, lines, clock, heads: openAuditHeadStore(path, log, () => clock.now) }
+  return { path, lines, clock, heads: openAuditHashStore(path, log, () => clock.now) }
 }
 
 it('each audit log hash is stored once, and the first of each day is always retained', async () => {
@@ -23,19 +23,22 @@ it('each audit log hash is stored once, and the first of each day is always reta
   clock.now = DAY_MS
   for (let seq = 3; seq <= 50; seq += 1) await heads.keep(headOf(seq))
   const kept = (await heads.read()).map(({ seq }) => seq)
-  expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + AUDIT_HEAD_RETENTION.newest])
+  expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + AUDIT_CHECKPOINT_RETENTION.newest])
 })
 
 it('the oldest audit log hash is dropped after a year, so that the rest fit in one message', async () => {
   const { heads, clock, path } = open()
-  const year = Array.from({ length: AUDIT_HEAD_RETENTION.days }, (_, day) => ({ ...headOf(day + 1), day }))
+  const year = Array.from({ length: AUDIT_CHECKPOINT_RETENTION.days }, (_, day) => ({
+    ...headOf(day + 1),
+    day,
+  }))
   writeFileSync(path, JSON.stringify({ heads: year }))
-  clock.now = AUDIT_HEAD_RETENTION.days * DAY_MS
+  clock.now = AUDIT_CHECKPOINT_RETENTION.days * DAY_MS
   for (let seq = 1_000; seq < 1_040; seq += 1) await heads.keep(headOf(seq))
   const message = TO_COORDINATOR_SCHEMAS['audit.heads'].parse({ re: 'q', heads: await heads.read() })
   expect([message.heads[0]?.seq, message.heads.length]).toEqual([
     2,
-    AUDIT_HEAD_RETENTION.days + AUDIT_HEAD_RETENTION.newest,
+    AUDIT_CHECKPOINT_RETENTION.days + AUDIT_CHECKPOINT_RETENTION.newest,
   ])
   expect(JSON.stringify(message).length).toBeLessThan(49_152)
 })

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { type AuditHead, AuditHeadSchema, AUDIT_HEAD_RETENTION } from '@drover/protocol'
+import { type AuditCheckpoint, AuditCheckpointSchema, AUDIT_CHECKPOINT_RETENTION } from '@drover/protocol'
 import { writeDurable } from '@drover/protocol/node'
 import { readJsonFile } from './read-json-file.ts'
 import { readOrQuarantine } from './quarantine.ts'
@@ -12,8 +12,8 @@ const DAY_MS = 86_400_000
  */
 const StoredHeadsSchema = z.strictObject({
   heads: z
-    .array(AuditHeadSchema.extend({ day: z.int() }))
-    .max(AUDIT_HEAD_RETENTION.newest + AUDIT_HEAD_RETENTION.days),
+    .array(AuditCheckpointSchema.extend({ day: z.int() }))
+    .max(AUDIT_CHECKPOINT_RETENTION.newest + AUDIT_CHECKPOINT_RETENTION.days),
 })
 type StoredHeads = z.infer<typeof StoredHeadsSchema>['heads']
 
@@ -21,26 +21,26 @@ type StoredHeads = z.infer<typeof StoredHeadsSchema>['heads']
  * Stores hashes of the newest entries of the coordinator's audit log on this host, so that truncation of the
  * log can be detected.
  */
-export type AuditHeadStore = {
-  readonly keep: (head: AuditHead) => Promise<void>
-  readonly read: () => Promise<AuditHead[]>
+export type AuditHashStore = {
+  readonly keep: (head: AuditCheckpoint) => Promise<void>
+  readonly read: () => Promise<AuditCheckpoint[]>
 }
 
 const applyRetention = (heads: StoredHeads): StoredHeads => {
   const firstOfEachDay = heads.filter(({ day }, at) => day !== heads[at - 1]?.day)
   const kept = new Set([
-    ...firstOfEachDay.slice(-AUDIT_HEAD_RETENTION.days),
-    ...heads.slice(-AUDIT_HEAD_RETENTION.newest),
+    ...firstOfEachDay.slice(-AUDIT_CHECKPOINT_RETENTION.days),
+    ...heads.slice(-AUDIT_CHECKPOINT_RETENTION.newest),
   ])
   return heads.filter((head) => kept.has(head))
 }
 
 /** Opens the file that stores hashes of the coordinator's audit log. Both methods reject on disk errors. */
-export const openAuditHeadStore = (
+export const openAuditHashStore = (
   path: string,
   log: (line: string) => void,
   now = Date.now,
-): AuditHeadStore => {
+): AuditHashStore => {
   const read = (): StoredHeads =>
     readOrQuarantine(
       path,

@@ -13,9 +13,7 @@ const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().m
  */
 export type BootInfo = z.infer<typeof BootSchema>
 
-/**
- * Paths of the boot counter file, a file on tmpfs that marks this boot as counted, and the kernel's boot id.
- */
+/** Paths of the boot counter file, a file on tmpfs that marks this boot as counted, and the kernel's boot id. */
 export type BootPaths = { readonly count: string; readonly marker: string; readonly kernel?: string }
 
 /**

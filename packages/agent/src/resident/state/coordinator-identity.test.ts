@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { signingKeyFromSeed, signSuccession, toBase64Url, toVerifyKey } from '@drover/protocol/node'
+import { signingKeyFromSeed, signKeyRotationRecord, toBase64Url, toVerifyKey } from '@drover/protocol/node'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { parseRotatedPin } from '../../core/agent-settings.ts'
 import { openCoordinatorIdentity } from './coordinator-identity.ts'
@@ -9,7 +9,7 @@ import { openCoordinatorIdentity } from './coordinator-identity.ts'
 const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(1))
 const pin = (letter: string): string => `sha256//${letter.repeat(43)}=`
 const successionRecord = (serial: number, letter: string): string =>
-  signSuccession({ serial, key: toBase64Url(coordinator.publicKey), pin: pin(letter) }, coordinator)
+  signKeyRotationRecord({ serial, key: toBase64Url(coordinator.publicKey), pin: pin(letter) }, coordinator)
 
 const fixture = { folder: '', epoch: 0 }
 beforeEach(() => {

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs'
 import { base64UrlUpTo, tlsPinSchema } from '@drover/protocol/wire'
 import {
-  allSuccessors,
+  listCoordinatorIdentities,
   equalBytes,
-  followSuccession,
+  latestCoordinatorIdentity,
   type PinnedIdentity,
   type VerifyKey,
   writeDurable,
@@ -49,7 +49,7 @@ const isSame = (a: PinnedIdentity, b: PinnedIdentity): boolean =>
 /** Returns all signing keys of the coordinator, starting from the installed one. Read-only, for use by steps. */
 export const readCoordinatorKeys = (file: string, install: InstalledIdentity): readonly VerifyKey[] => {
   try {
-    return allSuccessors({ ...install, serial: 0 }, read(file).succession).map(({ key }) => key)
+    return listCoordinatorIdentities({ ...install, serial: 0 }, read(file).succession).map(({ key }) => key)
   } catch (error) {
     if (error instanceof StateFileError) return [install.key]
     throw error
@@ -67,7 +67,7 @@ export const openCoordinatorIdentity = (
   const first: PinnedIdentity = { key, pin, serial: 0 }
   const instead = 'it will be fetched from the coordinator again'
   const stored = readOrQuarantine(file, () => read(file), { log, instead })
-  let all = allSuccessors(first, stored?.succession ?? [])
+  let all = listCoordinatorIdentities(first, stored?.succession ?? [])
   const current = (): PinnedIdentity => all.at(-1) ?? first
   if (stored !== null && all.length === 1) rmSync(file, { force: true })
   return {
@@ -75,7 +75,10 @@ export const openCoordinatorIdentity = (
     keys: () => all.map((one) => one.key),
     applySuccession: (succession) => {
       const before = current()
-      const next = followSuccession({ ...before, serial: Math.max(before.serial, epoch()) }, succession)
+      const next = latestCoordinatorIdentity(
+        { ...before, serial: Math.max(before.serial, epoch()) },
+        succession,
+      )
       if (isSame(next, before)) return false
       const content = { pin: next.pin, succession: [...succession] }
       writeDurable(file, `${JSON.stringify(content)}\n`, 0o600)

@@ -13,7 +13,7 @@ import {
 } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { AcceptedEnrolment } from '../../link/index.ts'
-import { openLinkStore, type ResidentStore } from './link-store.ts'
+import { openEnrolmentStore, type EnrolmentStore } from './link-store.ts'
 
 const coordinatorKey = signingKeyFromSeed(generateSigningPair().secret)
 const node = generateSigningPair().publicKey
@@ -31,10 +31,10 @@ const acceptedBy = (key = coordinatorKey, more: Partial<AcceptedEnrolment> = {})
 
 describe('openEnrolmentStore', () => {
   let folder: string
-  const open = (): ResidentStore => {
+  const open = (): EnrolmentStore => {
     const coordinator = toVerifyKey(coordinatorKey.publicKey)
     if (coordinator === null) throw new Error('weak key')
-    return openLinkStore({
+    return openEnrolmentStore({
       record: join(folder, 'enrolment.json'),
       token: join(folder, 'join-token'),
       coordinator,

@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
 import { verifyEnrolment, parseToken, type TokenParts, writeDurable } from '@drover/protocol/node'
 import type { AcceptedEnrolment, LinkStore } from '../../link/index.ts'
-import type { OrderKeys } from '../../runner/accept-order.ts'
+import type { CoordinatorSigningKeys } from '../../runner/accept-order.ts'
 import { readTrustedFile } from './read-trusted-file.ts'
 import { readJsonFile } from './read-json-file.ts'
 import { isQuarantined, readOrQuarantine } from './quarantine.ts'
@@ -21,18 +21,18 @@ type Stored = z.infer<typeof StoredSchema>
  * Paths of the enrolment record and the join token, the coordinator keys that may have signed the record, and
  * a logger.
  */
-export type LinkStoreOptions = {
+export type EnrolmentStoreOptions = {
   readonly log?: (line: string) => void
   readonly record: string
   readonly token: string
-  readonly coordinator: OrderKeys
+  readonly coordinator: CoordinatorSigningKeys
 }
 
 /**
  * The connection state on disk, plus the highest coordinator start counter (epoch) seen and whether this host
  * is enrolled.
  */
-export type ResidentStore = LinkStore & { readonly epoch: () => number; readonly isEnrolled: () => boolean }
+export type EnrolmentStore = LinkStore & { readonly epoch: () => number; readonly isEnrolled: () => boolean }
 
 /**
  * Opens the store for what the coordinator sends when it accepts a connection: the enrolment record, its URLs
@@ -40,7 +40,7 @@ export type ResidentStore = LinkStore & { readonly epoch: () => number; readonly
  * A corrupt record is requested again. Throws StateFileError on open if the record belongs to another
  * coordinator or the token is invalid.
  */
-export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
+export const openEnrolmentStore = (options: EnrolmentStoreOptions): EnrolmentStore => {
   let stored = readStored(options)
   let token = stored === null ? readToken(options.token) : null
   return {
@@ -76,7 +76,7 @@ const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored =>
  * A record signed by an unknown key belongs to another coordinator. It is ignored if there is a join token,
  * and rejected otherwise.
  */
-const readStored = (options: LinkStoreOptions): Stored | null => {
+const readStored = (options: EnrolmentStoreOptions): Stored | null => {
   const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
   const instead = 'the coordinator will issue a new one'
   const stored = readOrQuarantine(options.record, read, { log: options.log ?? (() => undefined), instead })
@@ -89,7 +89,7 @@ const readStored = (options: LinkStoreOptions): Stored | null => {
   )
 }
 
-const isSignedByAny = (enrolment: SignedEnrolment, keys: OrderKeys): boolean =>
+const isSignedByAny = (enrolment: SignedEnrolment, keys: CoordinatorSigningKeys): boolean =>
   ('publicKey' in keys ? [keys] : keys).some((key) => verifyEnrolment(enrolment, key) !== null)
 
 const readToken = (path: string): TokenParts | null => {

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { generateSealPair, toBase64Url } from '@drover/protocol/node'
+import { generateEncryptionKeyPair, toBase64Url } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openNodeKeys, readNodeKeys } from './node-keys.ts'
 
@@ -106,7 +106,8 @@ describe('openNodeKeys', () => {
     ],
     [
       'a pair that does not match',
-      () => edit('node.json', (key) => ({ ...key, public: toBase64Url(generateSealPair().publicKey) })),
+      () =>
+        edit('node.json', (key) => ({ ...key, public: toBase64Url(generateEncryptionKeyPair().publicKey) })),
       /node\.json: the public key doesn't match/,
     ],
     [

@@ -4,7 +4,7 @@ import { base64UrlOfLength } from '@drover/protocol/wire'
 import {
   equalBytes,
   fromBase64Url,
-  generateSealPair,
+  generateEncryptionKeyPair,
   generateSigningPair,
   privateKeyObject,
   rawPublicKey,
@@ -40,7 +40,7 @@ export const openNodeKeys = (folder: string, log: (line: string) => void = () =>
   prepare(folder)
   const present = readdirSync(folder)
   if (present.length === 0) {
-    create(folder, 'seal.json', generateSealPair())
+    create(folder, 'seal.json', generateEncryptionKeyPair())
     create(folder, 'node.json', generateSigningPair())
   } else if (!present.includes('node.json')) {
     // Finish an interrupted first start. The signing key is written last, so the encryption key that exists
@@ -63,7 +63,7 @@ const openSealKey = (folder: string, log: (line: string) => void): RawKeyPair =>
     if (!(error instanceof StateFileError)) throw error
     log(`${error.message}; a new key takes its place`)
     rmSync(path, { force: true })
-    const pair = generateSealPair()
+    const pair = generateEncryptionKeyPair()
     create(folder, 'seal.json', pair)
     return pair
   }

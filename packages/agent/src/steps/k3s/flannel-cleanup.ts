@@ -1,7 +1,7 @@
 import { K3S_LAYOUT, type Role } from '@drover/protocol'
 import { parseFlannelBackend, configuredFlannelBackend, staleFlannelLinks } from '../../core/k3s/flannel.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { listNetworkLinks } from './k3s-leftovers.ts'
 import { removePodRoutes } from '../network/pod-routes.ts'
@@ -32,7 +32,7 @@ export const mayChangeFlannelBackend = async (
 ): Promise<boolean> => {
   const before = parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
   if (before === null) return false
-  if (role === 'agent') return ((await readStartedMarker(host))?.shared ?? 0) < shared
+  if (role === 'agent') return ((await readK3sStartRecord(host))?.shared ?? 0) < shared
   return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
 }
 

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { removeHostRoot, fakeHostAt, createHostRoot } from '@drover/test/contracts/step/step-case.ts'
+import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { activatePreUnpacked, preUnpackK3s } from './pre-unpack.ts'
@@ -19,7 +19,7 @@ const unpack = (folder: string, release: string): void => {
 }
 
 beforeEach(async () => {
-  fixture.root = createHostRoot()
+  fixture.root = createFakeHostDir()
   unpack(K3S, 'old')
   const host = withHostOverrides(fakeHostAt(fixture.root), {
     tools: {
@@ -31,7 +31,7 @@ beforeEach(async () => {
   })
   await preUnpackK3s(host, 'hash')
 })
-afterEach(() => removeHostRoot(fixture.root))
+afterEach(() => removeFakeHostDir(fixture.root))
 
 it("a pre-unpacked k3s takes over the symlinks only on activation, and keeps a user's CNI plugin", async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])

@@ -1,19 +1,19 @@
 import { type OrderId, type Role, k3sUnitOf } from '@drover/protocol'
 import {
-  isK3sStartCurrent,
+  isRunningK3sUpToDate,
   type InstalledK3sState,
   renderMarker,
-  type RequiredRevisions,
-  type StartedMarker,
+  type RequiredK3sRevisions,
+  type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { isUnitRunning } from '../../host/units.ts'
 import {
   HOST_PATHS,
   latestBinaryPath,
-  readInstalledMarker,
+  readK3sInstallRecord,
   readInstalledK3sState,
-  readStartedMarker,
+  readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { readLocalPods } from '../../host/read/local-pods.ts'
 import { activatePreUnpacked } from './pre-unpack.ts'
@@ -22,22 +22,22 @@ import { activatePreUnpacked } from './pre-unpack.ts'
  * The k3s role to start, the id of the step order that starts it, and revision numbers for changes that need
  * a restart but don't show in k3s's config files.
  */
-export type K3sStartOptions = RequiredRevisions & { readonly role: Role; readonly order: OrderId }
+export type K3sStartOptions = RequiredK3sRevisions & { readonly role: Role; readonly order: OrderId }
 
 /** The binary's version, if Drover installed it. */
 const installedVersion = async (host: HostReader): Promise<{ version?: string }> => {
-  const installed = await readInstalledMarker(host)
+  const installed = await readK3sInstallRecord(host)
   return installed === null ? {} : { version: installed.version }
 }
 
-type Change = { readonly before: StartedMarker | null; readonly onDisk: InstalledK3sState }
+type Change = { readonly before: K3sStartRecord | null; readonly onDisk: InstalledK3sState }
 
 /** On a version change, lists the pods that are ready now, because they should be ready again afterwards. */
 const readyPodsBeforeUpgrade = async (
   host: HostReader,
   role: Role,
   { before, onDisk }: Change,
-): Promise<Pick<StartedMarker, 'pods'>> => {
+): Promise<Pick<K3sStartRecord, 'pods'>> => {
   if (before === null) return {}
   // Reuse the list saved by an earlier attempt that was interrupted before it restarted k3s.
   if (before.before === onDisk.invocation && before.pods !== undefined) return { pods: before.pods }
@@ -62,8 +62,8 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
   const name = k3sUnitOf(role)
   const unit = await host.units.state(name)
   const onDisk = await readInstalledK3sState(host, role)
-  const before = await readStartedMarker(host)
-  if (isUnitRunning(unit) && isK3sStartCurrent(before, onDisk, start)) return
+  const before = await readK3sStartRecord(host)
+  if (isUnitRunning(unit) && isRunningK3sUpToDate(before, onDisk, start)) return
   await activateStagedBinary(host, onDisk)
   const { cursor } = await host.units.log(name, '')
   // Keep the recorded certificate revision unless this start renews the certificates.

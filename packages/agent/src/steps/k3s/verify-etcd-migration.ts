@@ -3,8 +3,8 @@ import {
   withoutTransientResources,
   countObjects,
   describeMissingObjects,
-  type ObjectCounts,
-  REGISTRY_PREFIX,
+  type KubernetesObjectCounts,
+  KUBERNETES_KEY_PREFIX,
   isPersistentKey,
 } from '../../core/k3s/etcd/object-counts.ts'
 import type { HostReader } from '../../host/host.ts'
@@ -24,7 +24,9 @@ const readMigrationRevision = async (host: HostReader, keys: readonly string[]):
   const last = [keys.toSorted().at(-1), keys.at(-1)].filter((key) => key !== undefined)
   const made = await Promise.all(last.map((key) => host.etcd.createRevision(key)))
   const revision = made.includes(null) ? null : Math.max(...made.map((one) => one ?? CURRENT_REVISION))
-  return revision === null || (await host.etcd.count(REGISTRY_PREFIX, revision)) === null ? null : revision
+  return revision === null || (await host.etcd.count(KUBERNETES_KEY_PREFIX, revision)) === null
+    ? null
+    : revision
 }
 
 const MAX_ATTEMPTS = 20
@@ -33,7 +35,7 @@ const countInEtcd = async (host: HostReader, resource: string, revision: number)
   const count = await poll(
     host,
     { intervalMs: 500, retries: MAX_ATTEMPTS - 1, until: (last) => last !== null },
-    () => host.etcd.count(`${REGISTRY_PREFIX}${resource}/`, revision),
+    () => host.etcd.count(`${KUBERNETES_KEY_PREFIX}${resource}/`, revision),
   )
   if (count !== null) return count
   throw new DroverError('k3s.objects', `etcd doesn't report the number of ${resource}`)
@@ -50,7 +52,7 @@ export const verifyMigratedObjects = async (
 ): Promise<MigrationCounts> => {
   const moved = keys.filter(isPersistentKey)
   const revision = await readMigrationRevision(host, moved)
-  const sqliteCounts: ObjectCounts =
+  const sqliteCounts: KubernetesObjectCounts =
     revision === null ? withoutTransientResources(countObjects(moved)) : countObjects(moved)
   const etcdCounts: Record<string, number> = {}
   for (const resource of Object.keys(sqliteCounts))

@@ -5,10 +5,10 @@ import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { isUnitStopped, type UnitState } from '../../host/units.ts'
 import { readDatastore } from '../../host/read/datastore.ts'
-import { readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { openStartLog } from './wait-until-up.ts'
 import type { StepContext } from '../shared/step.ts'
-import { poll, skipRepeats } from '../../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 
 const UNIT = k3sUnitOf('server')
 const POLL_INTERVAL_MS = 300
@@ -43,9 +43,9 @@ export const waitForEtcdMigration = async (
   host: HostReader,
   context: StepContext<'k3s.to-etcd'>,
 ): Promise<void> => {
-  const { cursor, before } = (await readStartedMarker(host)) ?? { cursor: '', before: '' }
+  const { cursor, before } = (await readK3sStartRecord(host)) ?? { cursor: '', before: '' }
   const log = openStartLog(host, UNIT, cursor)
-  const report = skipRepeats(context.reportProgress)
+  const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const unit = await host.units.state(UNIT)
     if (unit.active === 'active' || context.signal.aborted) return true

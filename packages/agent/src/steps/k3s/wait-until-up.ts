@@ -1,11 +1,11 @@
 import { DroverError, type Role, type StepKind, k3sUnitOf } from '@drover/protocol'
-import { lastLogMessage, type StartFault, findStartFault } from '../../core/k3s/start-faults.ts'
+import { lastLogMessage, type K3sStartFault, findK3sStartFault } from '../../core/k3s/start-faults.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import type { StepContext } from '../shared/step.ts'
-import { poll, skipRepeats } from '../../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
 export type StartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
@@ -27,7 +27,7 @@ export const openStartLog = (host: HostReader, name: string, from: string): K3sS
       cursor = more.cursor
       lines.push(...more.lines)
       lines.splice(0, Math.max(0, lines.length - 400))
-      const fault = findStartFault(lines)
+      const fault = findK3sStartFault(lines)
       if (fault !== null) throw startError(fault, lines, unit.restarts)
     },
   }
@@ -36,7 +36,7 @@ export const openStartLog = (host: HostReader, name: string, from: string): K3sS
 /** The interval between polls of the unit. Every second poll also reads its log. Each poll spawns a process. */
 const POLL_INTERVAL_MS = 500
 
-const startError = (fault: StartFault, lines: readonly string[], restarts: number): DroverError =>
+const startError = (fault: K3sStartFault, lines: readonly string[], restarts: number): DroverError =>
   new DroverError(
     fault.code,
     `k3s failed to start: ${fault.explanation === '' ? '' : `${fault.explanation}: `}${lastLogMessage([fault.line]) || fault.line.slice(0, 200)}`,
@@ -64,7 +64,7 @@ export const waitUntilK3sUp = async (
 ): Promise<void> => {
   const name = k3sUnitOf(from.role)
   const log = openStartLog(host, name, from.cursor)
-  const report = skipRepeats(context.reportProgress)
+  const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
     const unit = await host.units.state(name)
     if (await isK3sUp(host, from.role, unit)) return true

@@ -7,7 +7,7 @@ import { DEFAULT_RELEASE_URL } from '../../core/agent-settings.ts'
 import type { HostWriter } from '../../host/host.ts'
 import type { CollectorContext } from '../../inventory/collector.ts'
 import { readLonghornVolumes } from '../../inventory/traits/longhorn.ts'
-import { nodeDrain } from '../node-drain.ts'
+import { nodeDrainStep } from '../node-drain.ts'
 import type { StepContext } from '../shared/step.ts'
 
 const fresh = createPreparedHostFactory()
@@ -96,7 +96,7 @@ describe('draining a departing host with Longhorn replicas', () => {
       state.verbs.push('rebuilt')
       state.replicas?.push(replica('pvc-1', 'one'))
     }
-    await nodeDrain.apply(host, contextOf(), NOTES)
+    await nodeDrainStep.apply(host, contextOf(), NOTES)
     expect(state.verbs).toEqual(['cordon', 'patch', 'rebuilt', 'drain', 'patch'])
     expect(state.node).toEqual(SCHEDULABLE_NODE)
   })
@@ -106,26 +106,29 @@ describe('draining a departing host with Longhorn replicas', () => {
     ['has failed', replica('pvc-1', 'one', { failedAt: AT })],
     ['is on a Node that is down', replica('pvc-1', 'down')],
     ['is on a Node that leaves too', replica('pvc-1', 'leaving')],
-  ])('even a forced drain fails and names the Longhorn volume if its only other replica %s', async (_how, other) => {
-    const { host, state } = await withLonghorn([other, replica('pvc-1', 'two'), replica('pvc-2', 'one')])
-    await expect(nodeDrain.apply(host, contextOf({ force: true }), NOTES)).rejects.toMatchObject({
-      code: 'node.last-replica',
-      message: expect.stringMatching(
-        /^two has the last healthy Longhorn replica of shop\/db, which .*: kubectl patch/,
-      ) as string,
-    })
-    expect(state.verbs).not.toContain('drain')
-  })
+  ])(
+    'even a forced drain fails and names the Longhorn volume if its only other replica %s',
+    async (_how, other) => {
+      const { host, state } = await withLonghorn([other, replica('pvc-1', 'two'), replica('pvc-2', 'one')])
+      await expect(nodeDrainStep.apply(host, contextOf({ force: true }), NOTES)).rejects.toMatchObject({
+        code: 'node.last-replica',
+        message: expect.stringMatching(
+          /^two has the last healthy Longhorn replica of shop\/db, which .*: kubectl patch/,
+        ) as string,
+      })
+      expect(state.verbs).not.toContain('drain')
+    },
+  )
 
   it("doesn't wait for a replica whose volume has a healthy one elsewhere", async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two'), replica('pvc-1', 'one')])
-    await nodeDrain.apply(host, contextOf(), NOTES)
+    await nodeDrainStep.apply(host, contextOf(), NOTES)
     expect(state.verbs).toEqual(['cordon', 'patch', 'drain', 'patch'])
   })
 
   it("evicts no pod while the API doesn't list the replicas", async () => {
     const { host, state } = await withLonghorn(null)
-    await expect(nodeDrain.apply(host, contextOf(), NOTES)).rejects.toThrow(
+    await expect(nodeDrainStep.apply(host, contextOf(), NOTES)).rejects.toThrow(
       "isn't listing Longhorn's replicas",
     )
     expect(state.verbs).toEqual([])
@@ -133,8 +136,8 @@ describe('draining a departing host with Longhorn replicas', () => {
 
   it("undoing a drain cancels the Longhorn eviction, unless a volume's last replica is still moving", async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two')])
-    const undo = nodeDrain.undo as Exclude<typeof nodeDrain.undo, string>
-    await expect(nodeDrain.apply(host, contextOf(), NOTES)).rejects.toThrow('The eviction continues')
+    const undo = nodeDrainStep.undo as Exclude<typeof nodeDrainStep.undo, string>
+    await expect(nodeDrainStep.apply(host, contextOf(), NOTES)).rejects.toThrow('The eviction continues')
     await undo(host, contextOf(), NOTES)
     expect(state.node).toMatchObject({ spec: { evictionRequested: true } })
     state.replicas?.push(replica('pvc-1', 'one'))
@@ -145,7 +148,7 @@ describe('draining a departing host with Longhorn replicas', () => {
   it('leaves an eviction requested by the operator unchanged', async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two'), replica('pvc-1', 'one')])
     state.node = { metadata: {}, spec: { allowScheduling: false, evictionRequested: true } }
-    await nodeDrain.apply(host, contextOf(), NOTES)
+    await nodeDrainStep.apply(host, contextOf(), NOTES)
     expect(state.verbs).toEqual(['cordon', 'drain'])
   })
 })
@@ -156,7 +159,7 @@ it('a drain for an upgrade moves no Longhorn replica, and names the volumes at r
     root,
     ({ drainWords }) => void drainWords.push(BLOCKED_BY_PDB, BLOCKED_BY_PDB, BLOCKED_BY_PDB),
   )
-  await expect(nodeDrain.apply(host, contextOf({ returns: true }), NOTES)).rejects.toThrow(
+  await expect(nodeDrainStep.apply(host, contextOf({ returns: true }), NOTES)).rejects.toThrow(
     /these Longhorn volumes would go offline, .*: shop\/db$/,
   )
   expect(state.verbs).not.toContain('patch')

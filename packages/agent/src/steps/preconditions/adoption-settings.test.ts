@@ -1,5 +1,5 @@
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { CASE_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { expect, it } from 'vitest'
 import { checkAdoptionSettings } from './adoption-settings.ts'
@@ -12,7 +12,7 @@ const NODE = JSON.stringify({
 
 it('blocks adoption when k3s runs with other settings than the plan compared', async () => {
   const host = createFakeHost({ root: await fresh('k3s.adopt'), answer: () => ({ status: 200, body: NODE }) })
-  const params = CASE_PARAMS['k3s.adopt']
+  const params = STEP_TEST_PARAMS['k3s.adopt']
   expect(await checkAdoptionSettings(host, { ...params, running: { disable: ['traefik'] } })).toBeNull()
   expect(await checkAdoptionSettings(host, { ...params, running: {} })).toContain(
     'restarted with other settings',

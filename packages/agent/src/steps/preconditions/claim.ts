@@ -1,11 +1,11 @@
-import type { Claim, ClusterName } from '@drover/protocol'
+import type { ClusterClaim, ClusterName } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { readClaimFile } from '../../host/read/k3s-markers.ts'
 
 /** The cluster that a step is meant for, and that cluster's restore generation (incarnation). */
 export type ExpectedClaim = { readonly cluster: ClusterName; readonly incarnation: number }
 
-const claimMismatch = (claim: Claim, { cluster, incarnation }: ExpectedClaim): string | null => {
+const claimMismatch = (claim: ClusterClaim, { cluster, incarnation }: ExpectedClaim): string | null => {
   if (claim.cluster !== cluster) return `this host belongs to cluster ${claim.cluster}`
   if (claim.incarnation === incarnation) return null
   return `this host has generation ${String(claim.incarnation)} of the cluster data, but the order is for generation ${String(incarnation)}`
@@ -15,7 +15,10 @@ const claimMismatch = (claim: Claim, { cluster, incarnation }: ExpectedClaim): s
  * Returns the host's cluster membership record (claim) if it has the expected cluster and restore generation,
  * otherwise an error message.
  */
-export const matchClaim = async (host: HostReader, expected: ExpectedClaim): Promise<Claim | string> => {
+export const matchClaim = async (
+  host: HostReader,
+  expected: ExpectedClaim,
+): Promise<ClusterClaim | string> => {
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged') return `claim.json is ${claim ?? 'missing'}`
   return claimMismatch(claim, expected) ?? claim
@@ -28,7 +31,7 @@ export const matchClaim = async (host: HostReader, expected: ExpectedClaim): Pro
 export const matchClaimOrEarlier = async (
   host: HostReader,
   { cluster, incarnation }: ExpectedClaim,
-): Promise<Claim | string> => {
+): Promise<ClusterClaim | string> => {
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged') return `claim.json is ${claim ?? 'missing'}`
   if (claim.cluster !== cluster) return `this host belongs to cluster ${claim.cluster}`

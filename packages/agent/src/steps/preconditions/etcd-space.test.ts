@@ -34,8 +34,9 @@ it.each<readonly [string, EtcdCase, boolean]>([
   ['gets a larger limit', { full: [OWN], dropIn: LARGER }, false],
   ['has much free inside, but another member is full too', { full: [OWN, OTHER], usedMb: 1900 }, true],
   ['gets a larger limit, but only another member is full', { full: [OTHER], dropIn: LARGER }, true],
-])("a restart is refused only if etcd would still be full afterwards: this server's etcd %s", async (_what, etcdCase, expected) =>
-  expect(await isRefused(etcdCase)).toBe(expected),
+])(
+  "a restart is refused only if etcd would still be full afterwards: this server's etcd %s",
+  async (_what, etcdCase, expected) => expect(await isRefused(etcdCase)).toBe(expected),
 )
 
 it('allows restarting a server whose etcd does not respond', async () => {

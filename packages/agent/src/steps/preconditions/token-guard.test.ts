@@ -1,43 +1,49 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { DROVER_LAYOUT, K3S_LAYOUT, tokensSealContextOf, type TypedOrder } from '@drover/protocol'
-import { fromBase64Url, fromUtf8, generateSealPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { DROVER_LAYOUT, K3S_LAYOUT, clusterTokensSealContext, type TypedOrder } from '@drover/protocol'
 import {
-  executeTestOrder,
+  fromBase64Url,
+  fromUtf8,
+  generateEncryptionKeyPair,
+  openSealed,
+  toBase64Url,
+} from '@drover/protocol/node'
+import {
+  executeStepOnFakeHost,
   captureHostState,
-  prepareHostForCase,
+  prepareHostForStepTest,
 } from '@drover/test/contracts/step/execute-order.ts'
 import {
-  removeHostRoot,
+  removeFakeHostDir,
   fakeHostAt,
-  createHostRoot,
+  createFakeHostDir,
   orderForCase,
-  CASE_PARAMS,
-  CASE_SECRETS,
+  STEP_TEST_PARAMS,
+  STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { writeK3sTokenFiles } from '@drover/test/kit/fake-host/k3s-token-files.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 const host = { root: '', orders: 0 }
-beforeEach(() => void Object.assign(host, { root: createHostRoot(), orders: 0 }))
-afterEach(() => removeHostRoot(host.root))
+beforeEach(() => void Object.assign(host, { root: createFakeHostDir(), orders: 0 }))
+afterEach(() => removeFakeHostDir(host.root))
 
 type Change = { secrets?: object; params?: object; order?: object }
 const run = (kind: 'k3s.config' | 'k3s.start' | 'tokens.read', { secrets, params, order }: Change = {}) =>
-  executeTestOrder({
+  executeStepOnFakeHost({
     root: host.root,
     order: {
       ...orderForCase(kind, (host.orders += 1)),
-      params: { ...CASE_PARAMS[kind], ...params },
+      params: { ...STEP_TEST_PARAMS[kind], ...params },
       ...order,
     } as TypedOrder,
-    secrets: { ...CASE_SECRETS, ...secrets },
+    secrets: { ...STEP_TEST_SECRETS, ...secrets },
   })
 const tokenIn = (path: string): string => readFileSync(host.root + path, 'utf8').trim()
 const OTHER = { 'server-token': 'another' }
 const REFUSED = { type: 'FAILED', code: 'k3s.token' }
 
 describe('k3s.config on a running server', () => {
-  beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
+  beforeEach(() => prepareHostForStepTest(host.root, 'tokens.read'))
 
   it.each(['server-token', 'agent-token'])(
     'k3s.config refuses to replace a working %s without a rotation, and writes nothing',
@@ -62,20 +68,20 @@ describe('k3s.config on a running server', () => {
     writeK3sTokenFiles(host.root)
     for (const path of removed) rmSync(host.root + path)
     await run('k3s.config', { params: { held: { 'server-token': 0 } }, order: { incarnation } })
-    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
+    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(STEP_TEST_SECRETS['server-token'])
   })
 
   it('k3s.config overwrites a token file that was edited and differs from the token that k3s uses', async () => {
     writeFileSync(host.root + K3S_LAYOUT.serverToken, 'edited\n')
     await run('k3s.config')
-    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(CASE_SECRETS['server-token'])
+    expect(tokenIn(K3S_LAYOUT.serverToken)).toBe(STEP_TEST_SECRETS['server-token'])
   })
 })
 
 it("k3s.config refuses to replace a running k3s agent's token without a rotation", async () => {
   const params = { role: 'agent', config: { 'node-name': 'one', server: 'https://10.0.0.12:6443' } }
-  const claim = { ...CASE_PARAMS['k3s.config'].claim, seed: 'h-bbbbbbbbbbbbbbbb' }
-  await prepareHostForCase(host.root, 'k3s.config')
+  const claim = { ...STEP_TEST_PARAMS['k3s.config'].claim, seed: 'h-bbbbbbbbbbbbbbbb' }
+  await prepareHostForStepTest(host.root, 'k3s.config')
   await run('k3s.config', { params: { ...params, claim } })
   expect(await run('k3s.start', { params: { role: 'agent', initialises: false } })).toMatchObject({
     type: 'DONE',
@@ -85,16 +91,16 @@ it("k3s.config refuses to replace a running k3s agent's token without a rotation
 })
 
 describe('tokens.read', () => {
-  beforeEach(() => prepareHostForCase(host.root, 'tokens.read'))
+  beforeEach(() => prepareHostForStepTest(host.root, 'tokens.read'))
 
   it("the tokens.read step returns a running server's tokens, encrypted for the requester", async () => {
-    const pair = generateSealPair()
+    const pair = generateEncryptionKeyPair()
     const end = await run('tokens.read', { order: { answerTo: toBase64Url(pair.publicKey) } })
     const { sealed } = (end as { result: unknown }).result as { sealed: string }
-    const context = tokensSealContextOf(orderForCase('tokens.read', host.orders))
+    const context = clusterTokensSealContext(orderForCase('tokens.read', host.orders))
     const opened = await openSealed(fromBase64Url(sealed) ?? new Uint8Array(), context, pair.secret)
     expect(opened.ok && fromUtf8(opened.secret)).toBe(
-      JSON.stringify({ server: CASE_SECRETS['server-token'], agent: CASE_SECRETS['agent-token'] }),
+      JSON.stringify({ server: STEP_TEST_SECRETS['server-token'], agent: STEP_TEST_SECRETS['agent-token'] }),
     )
   })
 

@@ -5,8 +5,8 @@ import {
   HOST_PATHS,
   readClaimFile,
   readCredentialsMarker,
-  readStartedMarker,
-  settingsDigest,
+  readK3sStartRecord,
+  k3sSettingsDigest,
 } from '../../host/read/k3s-markers.ts'
 import { readClusterTokens } from '../../host/read/tokens.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
@@ -25,7 +25,7 @@ const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentTok
 const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
   if (role === 'server') return (await readClusterTokens(host))?.[kind] === token
   const isUp = await isK3sUp(host, role, await host.units.state(k3sUnitOf(role)))
-  return isUp && (await readStartedMarker(host))?.settings === (await settingsDigest(host, role))
+  return isUp && (await readK3sStartRecord(host))?.settings === (await k3sSettingsDigest(host, role))
 }
 
 const readToken = async (host: HostReader, kind: Kind): Promise<string> =>

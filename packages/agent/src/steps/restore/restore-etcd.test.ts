@@ -1,10 +1,15 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { type Snapshot, type StepParams, type TypedOrder } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import { fakeHostAt, orderForCase, CASE_PARAMS, CASE_SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { k3sLedgerOf, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import {
+  fakeHostAt,
+  orderForCase,
+  STEP_TEST_PARAMS,
+  STEP_TEST_SECRETS,
+} from '@drover/test/contracts/step/step-case.ts'
+import { readK3sEventLog, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
@@ -17,7 +22,7 @@ const COPY = Buffer.from('a copy of an etcd member')
 const shaOf = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex')
 const SNAPSHOT: Snapshot = {
   name: 'older',
-  cluster: CASE_PARAMS['k3s.restore'].cluster,
+  cluster: STEP_TEST_PARAMS['k3s.restore'].cluster,
   incarnation: 1,
   datastore: 'etcd',
   at: 1,
@@ -26,13 +31,13 @@ const SNAPSHOT: Snapshot = {
   grade: 'consistent',
   objects: 3,
   version: 'v1.36.2+k3s1',
-  token: shaOf(`${CASE_SECRETS['server-token']}\n`).slice(0, 12),
+  token: shaOf(`${STEP_TEST_SECRETS['server-token']}\n`).slice(0, 12),
 }
 
 const order = (change: Partial<StepParams<'k3s.restore'>> = {}): TypedOrder =>
   ({
     ...orderForCase('k3s.restore'),
-    params: { ...CASE_PARAMS['k3s.restore'], datastore: 'etcd', sha256: SNAPSHOT.sha256, ...change },
+    params: { ...STEP_TEST_PARAMS['k3s.restore'], datastore: 'etcd', sha256: SNAPSHOT.sha256, ...change },
   }) as TypedOrder
 
 /** A running server on etcd, with a snapshot of it. */
@@ -58,12 +63,12 @@ const isRestored = (root: string): boolean =>
   readFileSync(`${root}${SERVER}/db/etcd/member/restored`).equals(COPY)
 const hasRollbackCopy = (root: string): boolean =>
   existsSync(`${root}${SERVER}/db.before-2/etcd/member/before`)
-const resets = (root: string): number => k3sLedgerOf(root).filter((line) => line === 'reset').length
+const resets = (root: string): number => readK3sEventLog(root).filter((line) => line === 'reset').length
 
 describe('k3s.restore on etcd', () => {
   it('creates a one-member cluster from the snapshot, keeps the old data, and leaves k3s stopped', async () => {
     const root = await fresh()
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'DONE',
       result: { objects: 3, aside: `${SERVER}/db.before-2` },
     })
@@ -80,8 +85,8 @@ describe('k3s.restore on etcd', () => {
   it("an etcd restore writes the server/token file on a host that wasn't a server before", async () => {
     const root = await fresh()
     rmSync(`${root}${SERVER}/token`, { force: true })
-    expect(await executeTestOrder({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(readFileSync(`${root}${SERVER}/token`, 'utf8')).toBe(`${CASE_SECRETS['server-token']}\n`)
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readFileSync(`${root}${SERVER}/token`, 'utf8')).toBe(`${STEP_TEST_SECRETS['server-token']}\n`)
     expect(statSync(`${root}${SERVER}/token`).mode & 0o777).toBe(0o600)
   })
 
@@ -89,7 +94,7 @@ describe('k3s.restore on etcd', () => {
     const root = await fresh()
     const commands: (readonly string[])[] = []
     const host = fakeHostAt(root)
-    await executeTestOrder({
+    await executeStepOnFakeHost({
       root,
       order: order(),
       host: withHostOverrides(host, {
@@ -113,7 +118,7 @@ describe('k3s.restore on etcd', () => {
         void (state.resetFault =
           'Error: preparing server: bootstrap data already found and encrypted with different token'),
     )
-    const end = await executeTestOrder({ root, order: order() })
+    const end = await executeStepOnFakeHost({ root, order: order() })
     expect(end).toMatchObject({ type: 'FAILED', code: 'k3s.reset', undone: 'undone' })
     expect(JSON.stringify(end)).toContain('encrypted with different token')
     expect([
@@ -127,7 +132,7 @@ describe('k3s.restore on etcd', () => {
 
   it('refuses a snapshot of the other datastore type and changes nothing', async () => {
     const root = await fresh()
-    expect(await executeTestOrder({ root, order: order({ datastore: 'sqlite' }) })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order: order({ datastore: 'sqlite' }) })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.datastore',
       undone: 'nothing-to-undo',
@@ -138,7 +143,7 @@ describe('k3s.restore on etcd', () => {
   const countChanges = async (): Promise<number> => {
     const root = await fresh()
     let changes = 0
-    await executeTestOrder({
+    await executeStepOnFakeHost({
       root,
       order: order(),
       host: interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
@@ -165,7 +170,7 @@ describe('k3s.restore on etcd', () => {
           if (at === killAt) throw ((isDead = true), new Error('killed'))
           return result
         })
-        const run = executeTestOrder({
+        const run = executeStepOnFakeHost({
           root,
           order: order(),
           host,
@@ -175,11 +180,12 @@ describe('k3s.restore on etcd', () => {
         })
         await expect(run).rejects.toThrow('killed')
         if (when === 'power') powerCycle(root)
-        expect(await executeTestOrder({ root, order: order() }), `killed at ${String(killAt)}`).toMatchObject(
-          {
-            type: 'DONE',
-          },
-        )
+        expect(
+          await executeStepOnFakeHost({ root, order: order() }),
+          `killed at ${String(killAt)}`,
+        ).toMatchObject({
+          type: 'DONE',
+        })
         expect([
           isRestored(root),
           hasRollbackCopy(root),

@@ -10,7 +10,7 @@ import { HOST_PATHS, latestBinaryPath } from '../../host/read/k3s-markers.ts'
 import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
-import { poll, skipRepeats } from '../../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { stopAndDisableServer } from './server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
@@ -111,7 +111,7 @@ const failure = (lines: readonly string[]): DroverError => {
 }
 
 const waitForReset = async (host: HostReader, context: Context): Promise<void> => {
-  const report = skipRepeats(context.reportProgress)
+  const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const reset = await readResetStatus(host, context)
     const { lines } = await host.units.log(clusterResetUnitName(context), '')

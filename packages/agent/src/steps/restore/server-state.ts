@@ -4,7 +4,7 @@ import { renderMarker } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { isUnitStopped } from '../../host/units.ts'
-import type { Claim } from '@drover/protocol'
+import type { ClusterClaim } from '@drover/protocol'
 import { poll } from '../../host/poll.ts'
 
 const UNIT = k3sUnitOf('server')
@@ -50,7 +50,7 @@ export const captureServerState = async (host: HostReader, db: boolean): Promise
  * Writes the host's cluster membership record (claim). Call it last in a restore step, because its new
  * restore generation marks the step as done.
  */
-export const writeClaim = (host: HostWriter, claim: Claim): Promise<void> =>
+export const writeClaim = (host: HostWriter, claim: ClusterClaim): Promise<void> =>
   host.files.write(HOST_PATHS.claim, renderMarker(claim), 0o644)
 
 const MAX_POLLS = 60

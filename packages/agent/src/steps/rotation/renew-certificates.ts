@@ -1,6 +1,6 @@
 import { type Role, k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { HOST_PATHS, readStartedMarker } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { runK3sCommand } from '../k3s/run-k3s-command.ts'
 
 /**
@@ -14,7 +14,7 @@ const AGENT_SERVICE_FLAGS = ['kubelet', 'kube-proxy', 'k3s-controller'].flatMap(
 
 /** True if k3s's certificates predate the requested revision. False if k3s has never run. */
 export const hasOldCertificates = async (host: HostReader, wanted = 0): Promise<boolean> => {
-  const started = await readStartedMarker(host)
+  const started = await readK3sStartRecord(host)
   return (
     started !== null && (started.certificates ?? 0) < wanted && (await host.files.has(HOST_PATHS.wasActive))
   )

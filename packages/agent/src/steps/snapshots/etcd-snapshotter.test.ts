@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DroverError, SnapshotSchema } from '@drover/protocol'
-import { executeTestOrder } from '@drover/test/contracts/step/execute-order.ts'
+import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
@@ -43,7 +43,7 @@ const hostChangingDuringCopy = (
 describe('snapshot.take on etcd', () => {
   it("stores the member's snapshot with its revision, leader and member list", async () => {
     const root = await fresh()
-    const end = await executeTestOrder({ root, order })
+    const end = await executeStepOnFakeHost({ root, order })
     const meta = SnapshotSchema.parse(JSON.parse(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')))
     expect(end).toMatchObject({ type: 'DONE', result: meta })
     expect(meta).toMatchObject({
@@ -66,7 +66,7 @@ describe('snapshot.take on etcd', () => {
   it('marks the snapshot as degraded and counts objects locally when the member is unhealthy', async () => {
     const root = await fresh()
     setHealth(root, false)
-    expect(await executeTestOrder({ root, order })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order })).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', objects: 2 },
     })
@@ -78,7 +78,7 @@ describe('snapshot.take on etcd', () => {
     const host = hostChangingDuringCopy(root, (url) =>
       url.endsWith('/status') ? { status: 200, body: status } : undefined,
     )
-    expect(await executeTestOrder({ root, order, host })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({
       type: 'DONE',
       result: {
         grade: 'degraded',
@@ -90,7 +90,7 @@ describe('snapshot.take on etcd', () => {
   it('marks the snapshot as degraded when the member stops responding during the copy', async () => {
     const root = await fresh()
     expect(
-      await executeTestOrder({ root, order, host: hostChangingDuringCopy(root, () => null) }),
+      await executeStepOnFakeHost({ root, order, host: hostChangingDuringCopy(root, () => null) }),
     ).toMatchObject({
       type: 'DONE',
       result: { grade: 'degraded', etcd: { leader: { before: OWN, after: null } } },
@@ -104,7 +104,7 @@ describe('snapshot.take on etcd', () => {
       ({ etcd }) =>
         void (etcd !== null && (etcd.members = etcd.members.map((one) => ({ ...one, learner: true })))),
     )
-    const end = await executeTestOrder({ root, order })
+    const end = await executeStepOnFakeHost({ root, order })
     expect(end).toMatchObject({ type: 'FAILED', code: 'snapshot.none', undone: 'nothing-to-undo' })
     expect('message' in end && end.message).toContain('learner')
   })
@@ -119,7 +119,7 @@ describe('snapshot.take on etcd', () => {
   ])('an etcd snapshot is refused when the host %s', async (_what, damage) => {
     const root = await fresh()
     damage(root)
-    expect(await executeTestOrder({ root, order })).toMatchObject({
+    expect(await executeStepOnFakeHost({ root, order })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.none',
       undone: 'nothing-to-undo',
@@ -131,7 +131,7 @@ describe('snapshot.take on etcd', () => {
     'leaves no partial snapshot when the copy fails with %s',
     async (code) => {
       const root = await fresh()
-      expect(await executeTestOrder({ root, order: orderForCase('snapshot.take') })).toMatchObject({
+      expect(await executeStepOnFakeHost({ root, order: orderForCase('snapshot.take') })).toMatchObject({
         type: 'FAILED',
       })
       const copy: HostWriter['etcd']['copy'] = async ({ to }) => {
@@ -139,7 +139,7 @@ describe('snapshot.take on etcd', () => {
         throw new DroverError(code, 'no more')
       }
       const host = withHostOverrides(fakeHostAt(root), { etcd: { copy } })
-      expect(await executeTestOrder({ root, order, host })).toMatchObject({
+      expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({
         type: 'FAILED',
         code,
         undone: 'undone',
@@ -156,7 +156,7 @@ describe('snapshot.take on etcd', () => {
       return found !== null && path.endsWith('/snap/db') ? { ...found, bytes: 10 ** 9 } : found
     }
     const large = { files: { freeBytes: async () => 3_145_728, stat } }
-    const end = await executeTestOrder({ root, order, host: withHostOverrides(host, large) })
+    const end = await executeStepOnFakeHost({ root, order, host: withHostOverrides(host, large) })
     expect(end).toMatchObject({ type: 'FAILED', code: 'step.space' })
     expect('message' in end && end.message).toContain('needs 1018 MB')
   })

@@ -1,6 +1,6 @@
-import { DroverError, type EtcdFact, reportsVoting } from '@drover/protocol'
+import { DroverError, type EtcdFact, isVotingByOwnReport } from '@drover/protocol'
 import type { EtcdCount } from '../../core/parse/etcd/count.ts'
-import { gradeEtcdSnapshot, type MemberObservation } from '../../core/snapshots/grade-etcd.ts'
+import { gradeEtcdSnapshot, type EtcdMemberObservation } from '../../core/snapshots/grade-etcd.ts'
 import { readEtcd } from '../../facts/readers/etcd.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { throttleProgress } from '../shared/throttle-progress.ts'
@@ -11,8 +11,10 @@ import type { SnapshotDetails, Snapshotter } from './snapshotter.ts'
 
 const ETCD_DB_FILE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
 
-const toMemberStatus = (fact: EtcdFact | null): MemberObservation =>
-  fact === null ? null : { votes: fact.member === 'voter', leader: fact.leader, healthy: reportsVoting(fact) }
+const toMemberStatus = (fact: EtcdFact | null): EtcdMemberObservation =>
+  fact === null
+    ? null
+    : { votes: fact.member === 'voter', leader: fact.leader, healthy: isVotingByOwnReport(fact) }
 
 const unavailableReason = async (host: HostReader): Promise<string | null> => {
   if (!(await host.files.has(DATASTORE_PATHS.member))) return 'this host has no etcd member'
@@ -57,8 +59,8 @@ const describeSnapshot = async (
 }
 
 /**
- * Takes a snapshot from this host's etcd member. {@link gradeEtcdSnapshot} rates it as consistent or
- * degraded. Objects are counted just before the snapshot.
+ * Takes a snapshot from this host's etcd member. {@link gradeEtcdSnapshot} rates it as consistent or degraded.
+ * Objects are counted just before the snapshot.
  */
 export const etcdSnapshotter: Snapshotter = {
   unavailableReason,

@@ -1,5 +1,5 @@
 import type { ClusterResponse } from '@drover/protocol'
-import { SAMPLE_CLUSTER, SAMPLE_ETCD } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD_STATUS } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { apiEndpointLines } from './api-endpoint.ts'
@@ -37,8 +37,8 @@ describe('API endpoint line', () => {
 
   it('the status shows no API address when no server is known to work', () => {
     const etcd = {
-      ...SAMPLE_ETCD,
-      members: SAMPLE_ETCD.members.map((one) => ({ ...one, host: 'node-2', healthy: false })),
+      ...SAMPLE_ETCD_STATUS,
+      members: SAMPLE_ETCD_STATUS.members.map((one) => ({ ...one, host: 'node-2', healthy: false })),
     }
     expect(apiEndpointLines(withFirst(LOST, { etcd }))).toEqual([
       'API up',

@@ -21,7 +21,7 @@ const isDown = (cluster: ClusterResponse, member: Member): boolean =>
  * Returns the server that kubeconfigs point to if it is down while the cluster's API is up, and null
  * otherwise.
  */
-export const downEndpointServer = (cluster: ClusterResponse): Member | null =>
+export const findDownEndpointServer = (cluster: ClusterResponse): Member | null =>
   cluster.api === 'up'
     ? (cluster.members.find((member) => isApiEndpoint(cluster, member) && isDown(cluster, member)) ?? null)
     : null
@@ -64,7 +64,7 @@ const vipProblem = (cluster: ClusterResponse): string | null => {
  * shows why and how to get a new kubeconfig.
  */
 export const apiEndpointLines = (cluster: ClusterResponse): readonly [string, ...string[]] => {
-  const downServer = downEndpointServer(cluster)
+  const downServer = findDownEndpointServer(cluster)
   const endpoint = cluster.apiEndpoint ?? ''
   const fault = vipProblem(cluster)
   if (fault !== null) return [`API ${cluster.api}   ${endpoint}`, fault]

@@ -1,6 +1,6 @@
 import type { AuditEntry } from '@drover/protocol'
 import { formatAuditAction } from '@drover/protocol/summary'
-import type { Listing } from '../text/list-output.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 
 const outcomeOf = ({ outcome, why }: AuditEntry): string => {
   if (outcome === 'asked') return 'no outcome yet'
@@ -8,7 +8,7 @@ const outcomeOf = ({ outcome, why }: AuditEntry): string => {
 }
 
 /** Columns of `get audit`. */
-export const AUDIT_LISTING: Listing<AuditEntry> = {
+export const AUDIT_LISTING: ResourceListing<AuditEntry> = {
   name: ({ seq }) => String(seq),
   none: 'No audit entries in that period. To look further back: drover get audit --since 30d',
   columns: [

@@ -1,4 +1,4 @@
-import { NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
@@ -7,19 +7,26 @@ const K3S = {
   cluster: 'home',
   host: 'node-1',
   use: 'k3s',
-  endsAt: NOW + 60 * DAY,
+  endsAt: FAKE_CLOCK_START + 60 * DAY,
   unknown: null,
   certificates: [
-    { file: 'agent/client-kubelet.crt', endsAt: NOW + 60 * DAY },
-    { file: 'server/tls/client-admin.crt', endsAt: NOW + 90 * DAY },
+    { file: 'agent/client-kubelet.crt', endsAt: FAKE_CLOCK_START + 60 * DAY },
+    { file: 'server/tls/client-admin.crt', endsAt: FAKE_CLOCK_START + 90 * DAY },
   ],
 }
 const answers = {
   'GET /api/v1/certificates': [
-    { ...K3S, host: 'node-3', endsAt: NOW - 3 * DAY },
+    { ...K3S, host: 'node-3', endsAt: FAKE_CLOCK_START - 3 * DAY },
     K3S,
-    { ...K3S, use: 'api', endsAt: NOW + 100 * DAY, certificates: [] },
-    { ...K3S, cluster: null, host: null, use: 'coordinator', endsAt: NOW + 3000 * DAY, certificates: [] },
+    { ...K3S, use: 'api', endsAt: FAKE_CLOCK_START + 100 * DAY, certificates: [] },
+    {
+      ...K3S,
+      cluster: null,
+      host: null,
+      use: 'coordinator',
+      endsAt: FAKE_CLOCK_START + 3000 * DAY,
+      certificates: [],
+    },
     { ...K3S, cluster: 'other', host: 'node-2', endsAt: null, unknown: 'old-agent', certificates: [] },
   ],
 }

@@ -1,6 +1,6 @@
 import type { CertificatesResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import type { Listing, OutputFormat } from '../text/list-output.ts'
+import type { ResourceListing, OutputFormat } from '../text/list-output.ts'
 
 /** The table label for each component that uses certificates. */
 const USE_LABELS: Readonly<Record<CertificatesResponse['use'], string>> = {
@@ -40,7 +40,7 @@ export const certificateRows = (
     : all
 
 /** Columns of `get certificates`. The remaining validity is measured from `now` (ms). */
-export const certificateListing = (now: number): Listing<CertificatesResponse> => ({
+export const certificateListing = (now: number): ResourceListing<CertificatesResponse> => ({
   name: ({ cluster, host, use }) => [cluster, host, use].filter((part) => part !== null).join('/'),
   none: 'No certificates yet.',
   columns: [

@@ -1,11 +1,12 @@
-import { SAMPLE_CLUSTER, SAMPLE_ETCD, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD_STATUS, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { etcdMemberLabel } from './listings.ts'
 
 const PATH = 'GET /api/v1/clusters/home/members'
 const members = async (...argv: readonly string[]): Promise<string> =>
-  (await runCliCommand(['get', 'members', 'home', ...argv], { answers: { [PATH]: SAMPLE_ETCD } })).said.out
+  (await runCliCommand(['get', 'members', 'home', ...argv], { answers: { [PATH]: SAMPLE_ETCD_STATUS } })).said
+    .out
 
 describe('drover get members', () => {
   it('`drover get members` prints a table of etcd members followed by the fault tolerance', async () => {
@@ -22,7 +23,9 @@ describe('drover get members', () => {
   it('`drover get members` says how many more servers the cluster can lose', async () => {
     const last = async (more: object): Promise<string | undefined> =>
       (
-        await runCliCommand(['get', 'members', 'home'], { answers: { [PATH]: { ...SAMPLE_ETCD, ...more } } })
+        await runCliCommand(['get', 'members', 'home'], {
+          answers: { [PATH]: { ...SAMPLE_ETCD_STATUS, ...more } },
+        })
       ).said.out
         .trimEnd()
         .split('\n')
@@ -36,7 +39,7 @@ describe('drover get members', () => {
   })
 
   it('`drover get members` supports the json, name and wide output formats', async () => {
-    expect(JSON.parse(await members('-o', 'json'))).toEqual(SAMPLE_ETCD)
+    expect(JSON.parse(await members('-o', 'json'))).toEqual(SAMPLE_ETCD_STATUS)
     expect(await members('-o', 'name')).toBe('node-1-cec57e62\n\nnode-3-0a1b2c3d\n')
     expect(await members('-o', 'wide')).toMatch(
       /^NAME.* ETCDISVOTER +ID\n.* True +10501334649042878790\n.* - +\S+\n.* False +3\n/,
@@ -49,7 +52,9 @@ describe('drover get members', () => {
   })
 
   it('describe cluster and describe host include the etcd members', async () => {
-    const answers = { 'GET /api/v1/clusters/home': { ...SAMPLE_CLUSTER, run: null, etcd: SAMPLE_ETCD } }
+    const answers = {
+      'GET /api/v1/clusters/home': { ...SAMPLE_CLUSTER, run: null, etcd: SAMPLE_ETCD_STATUS },
+    }
     const { out } = (await runCliCommand(['describe', 'cluster', 'home'], { answers })).said
     expect(out).toContain('heartbeat 100 ms, election timeout 1000 ms')
     expect(out).toContain("the cluster can't accept writes")

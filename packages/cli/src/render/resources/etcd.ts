@@ -1,7 +1,7 @@
 import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { renderList, type Listing, type OutputFormat } from '../text/list-output.ts'
+import { renderList, type ResourceListing, type OutputFormat } from '../text/list-output.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
 import { formatAge } from '../text/units.ts'
 
@@ -14,7 +14,7 @@ const connectedText = ({ apart }: Member): string => {
   return apart.length === 0 ? 'to all' : `not to ${apart.join(', ')}`
 }
 
-const memberListing = (now: number): Listing<Member> => ({
+const memberListing = (now: number): ResourceListing<Member> => ({
   name: (member) => member.name,
   none: 'No etcd member has reported yet.',
   columns: [

@@ -1,10 +1,10 @@
 import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
-import { SAMPLE_CLUSTER, SAMPLE_ETCD } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_ETCD_STATUS } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { renderFailureImpact } from './failure-impact.ts'
 
 const [member] = SAMPLE_CLUSTER.members
-const [voter] = SAMPLE_ETCD.members
+const [voter] = SAMPLE_ETCD_STATUS.members
 if (member === undefined || voter === undefined) throw new Error('the fixtures have members')
 
 const clusterOf = (
@@ -21,7 +21,7 @@ const clusterOf = (
     { ...member, host: 'node-9', role: 'agent' as const, ip: '10.0.0.19' },
   ],
   etcd: {
-    ...SAMPLE_ETCD,
+    ...SAMPLE_ETCD_STATUS,
     members: members.map((one, at) => ({
       ...voter,
       leader: at === 0,

@@ -2,19 +2,19 @@ import type { CheckResponse, HostChecks } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns, wrapWords } from '../text/columns.ts'
-import { LEVELS, RANK } from '../runs/findings.ts'
+import { SEVERITY_LABELS, SEVERITY_ORDER } from '../runs/findings.ts'
 
-type FailedCheck = CheckResponse & { readonly result: keyof typeof LEVELS }
+type FailedCheck = CheckResponse & { readonly result: keyof typeof SEVERITY_LABELS }
 
-const isFailed = (check: CheckResponse): check is FailedCheck => Object.hasOwn(LEVELS, check.result)
+const isFailed = (check: CheckResponse): check is FailedCheck => Object.hasOwn(SEVERITY_LABELS, check.result)
 
 /** Builds rows for a host's failed checks, most severe last. */
 export const failedCheckRows = ({ checks }: HostChecks): readonly (readonly [string, string])[] =>
   checks
     .filter(isFailed)
-    .toSorted((a, b) => RANK[a.result] - RANK[b.result])
+    .toSorted((a, b) => SEVERITY_ORDER[a.result] - SEVERITY_ORDER[b.result])
     .flatMap(({ result, is, why, fix, step }) => [
-      [LEVELS[result], `${is ?? ''}; ${why ?? ''}`] as const,
+      [SEVERITY_LABELS[result], `${is ?? ''}; ${why ?? ''}`] as const,
       ['', step === null ? `next: ${fix ?? ''}` : `Drover does it: ${fix ?? ''} (step ${step})`] as const,
     ])
 

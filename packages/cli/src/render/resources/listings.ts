@@ -8,8 +8,8 @@ import {
   type TokenResponse,
 } from '@drover/protocol'
 import { formatDuration, countDoneSteps, countTotalSteps } from '@drover/protocol/summary'
-import { downEndpointServer } from './api-endpoint.ts'
-import type { Listing } from '../text/list-output.ts'
+import { findDownEndpointServer } from './api-endpoint.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 import { formatAge, formatLatency, formatSize } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
@@ -38,7 +38,7 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
 }
 
 /** Columns of `get hosts`. Ages are measured from `now` (ms). */
-export const hostListing = (now: number): Listing<HostResponse> => ({
+export const hostListing = (now: number): ResourceListing<HostResponse> => ({
   name: (host) => host.name,
   none: 'No hosts yet. Create a join command and run it on each machine: drover join-command --count 3',
   columns: [
@@ -79,7 +79,7 @@ export const hostListing = (now: number): Listing<HostResponse> => ({
 })
 
 /** Columns of `get clusters`. */
-export const clusterListing = (now: number): Listing<ClusterResponse> => ({
+export const clusterListing = (now: number): ResourceListing<ClusterResponse> => ({
   name: (cluster) => cluster.name,
   none: NO_CLUSTERS_TEXT,
   columns: [
@@ -100,7 +100,7 @@ export const clusterListing = (now: number): Listing<ClusterResponse> => ({
     [
       'ENDPOINT',
       (cluster) =>
-        `${cluster.apiEndpoint ?? '-'}${downEndpointServer(cluster) === null ? '' : ' (not responding)'}`,
+        `${cluster.apiEndpoint ?? '-'}${findDownEndpointServer(cluster) === null ? '' : ' (not responding)'}`,
     ],
     ['REVISION', (cluster) => String(cluster.revision)],
     [
@@ -112,7 +112,7 @@ export const clusterListing = (now: number): Listing<ClusterResponse> => ({
 })
 
 /** Columns of `get runs`. */
-export const runListing = (now: number): Listing<RunResponse> => ({
+export const runListing = (now: number): ResourceListing<RunResponse> => ({
   name: (run) => run.id,
   none: 'No runs yet.',
   columns: [
@@ -134,7 +134,7 @@ export const runListing = (now: number): Listing<RunResponse> => ({
 export type TokenWithOwner = TokenResponse & { readonly name?: string; readonly cluster?: string | null }
 
 /** Columns of `get tokens`. */
-export const tokenListing = (now: number): Listing<TokenWithOwner> => ({
+export const tokenListing = (now: number): ResourceListing<TokenWithOwner> => ({
   name: (token) => token.id,
   none: 'No tokens.',
   columns: [
@@ -161,7 +161,7 @@ export const tokenListing = (now: number): Listing<TokenWithOwner> => ({
 })
 
 /** Columns of `get artifacts`. */
-export const artifactListing = (now: number): Listing<Artifact> => ({
+export const artifactListing = (now: number): ResourceListing<Artifact> => ({
   name: (artifact) => artifact.sha256,
   none: 'The cache is empty. To fill it: drover artifacts import k3s --version v1.36.2+k3s1',
   columns: [
@@ -185,7 +185,7 @@ const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotResponse): st
 }
 
 /** Columns of `get snapshots`. */
-export const snapshotListing = (now: number): Listing<SnapshotResponse> => ({
+export const snapshotListing = (now: number): ResourceListing<SnapshotResponse> => ({
   name: (snapshot) => snapshot.name,
   none: 'No snapshots yet. Take one: drover snapshot create CLUSTER',
   columns: [

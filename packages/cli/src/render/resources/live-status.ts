@@ -1,6 +1,6 @@
 import {
   type ClusterResponse,
-  lastAttempts,
+  latestStepAttempts,
   type OrderResponse,
   formatMessage,
   type RunResponse,
@@ -11,14 +11,14 @@ import {
   formatDuration,
   countDoneSteps,
   countTotalSteps,
-  informativeWaits,
+  withoutRunningStepWaits,
 } from '@drover/protocol/summary'
 import { sanitizeLine } from '../../sanitize-text.ts'
 import { apiEndpointLines } from './api-endpoint.ts'
 import { renderFaultTolerance } from './etcd.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderHostTable, MAX_UNGROUPED_HOSTS } from '../text/host-table.ts'
-import { continueCommand, isRunActive, runStateLabel } from '../runs/run.ts'
+import { continueRunCommand, isRunActive, runStateLabel } from '../runs/run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 export const NO_CLUSTERS_TEXT =
@@ -42,7 +42,7 @@ export const createAgeFormatter =
 type Member = ClusterResponse['members'][number]
 
 /** A line of the host table: the host's name and the cells. */
-export type HostLine = { readonly host: string; readonly cells: readonly string[] }
+export type HostStatusLine = { readonly host: string; readonly cells: readonly string[] }
 
 const memberOf = ({ etcd }: ClusterResponse, host: string): string => {
   const found = etcd?.members.find((member) => member.host === host)
@@ -79,11 +79,9 @@ const idleText = (member: Member, age: AgeFormatter): string => {
  * cluster's own otherwise.
  */
 const waitsOf = ({ cluster, run }: ClusterStatus): readonly WaitResponse[] =>
-  informativeWaits(run !== null && isRunActive(run) ? run.waits : cluster.waits)
+  withoutRunningStepWaits(run !== null && isRunActive(run) ? run.waits : cluster.waits)
 
-/**
- * Returns a function that lists the steps that a host is running and the conditions that it is waiting for.
- */
+/** Returns a function that lists the steps that a host is running and the conditions that it is waiting for. */
 const createActivityLookup = (
   status: ClusterStatus,
   age: AgeFormatter,
@@ -92,7 +90,7 @@ const createActivityLookup = (
   const orders =
     run === null || run.state === 'done'
       ? []
-      : lastAttempts(run.orders).filter(({ state }) => state !== 'done')
+      : latestStepAttempts(run.orders).filter(({ state }) => state !== 'done')
   const waits = waitsOf(status)
   return (member) => {
     const found = [
@@ -116,7 +114,7 @@ export const hostTableHeader = ({ etcd }: ClusterResponse): readonly string[] =>
  * Builds the host table's lines. Each shows a host's running step, or what the host is waiting for. A host
  * with several of these gets extra lines.
  */
-export const hostStatusLines = (status: ClusterStatus, age: AgeFormatter): readonly HostLine[] => {
+export const hostStatusLines = (status: ClusterStatus, age: AgeFormatter): readonly HostStatusLine[] => {
   const activitiesOf = createActivityLookup(status, age)
   return status.cluster.members.flatMap((member) => {
     const { host, role, node } = member
@@ -126,7 +124,7 @@ export const hostStatusLines = (status: ClusterStatus, age: AgeFormatter): reado
       node,
       ...(status.cluster.etcd === null ? [] : [memberOf(status.cluster, host)]),
     ]
-    return activitiesOf(member).map((now, at): HostLine => ({
+    return activitiesOf(member).map((now, at): HostStatusLine => ({
       host,
       cells: [...(at === 0 ? cells : cells.map(() => '')), now],
     }))
@@ -142,7 +140,7 @@ const runLine = (run: RunResponse | null, age: AgeFormatter): string => {
 const runMessageLines = (run: RunResponse | null): readonly string[] =>
   run === null || run.said === null
     ? []
-    : [sanitizeLine(`  ${formatMessage(run.said)}`), `  continue with: ${continueCommand(run)}`]
+    : [sanitizeLine(`  ${formatMessage(run.said)}`), `  continue with: ${continueRunCommand(run)}`]
 
 /** Builds the cluster-level lines: API state, run, etcd fault tolerance, findings and any pending plan. */
 export const clusterStatusLines = ({ cluster, run }: ClusterStatus, age: AgeFormatter): readonly string[] => [
@@ -157,7 +155,7 @@ export const clusterStatusLines = ({ cluster, run }: ClusterStatus, age: AgeForm
 ]
 
 /** Collapses each host's lines into a single row. */
-const oneRowPerHost = (lines: readonly HostLine[]): readonly (readonly string[])[] =>
+const oneRowPerHost = (lines: readonly HostStatusLine[]): readonly (readonly string[])[] =>
   [...Map.groupBy(lines, ({ host }) => host).values()].map((own) => [
     ...(own[0]?.cells.slice(0, -1) ?? []),
     own.map(({ cells }) => cells.at(-1) ?? '').join('; '),

@@ -1,9 +1,9 @@
 import type { NotificationChannelResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import type { Listing } from '../text/list-output.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 
 /** Columns of `get channels`. Ages are measured from `now` (ms). */
-export const notificationChannelListing = (now: number): Listing<NotificationChannelResponse> => ({
+export const notificationChannelListing = (now: number): ResourceListing<NotificationChannelResponse> => ({
   name: ({ name }) => name,
   none: 'No notification channels. Add one with: drover notify add NAME --to URL',
   columns: [

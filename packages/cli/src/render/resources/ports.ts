@@ -3,7 +3,7 @@ import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { type ProbedPort, contradictsFirewallRules } from '../../queries/probe-ports.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
-import { type Listing, renderList, type OutputFormat } from '../text/list-output.ts'
+import { type ResourceListing, renderList, type OutputFormat } from '../text/list-output.ts'
 
 type Opening = PortsResponse['openings'][number]
 
@@ -17,7 +17,7 @@ const measuredText = ({ measured }: Opening): string =>
     ? '-'
     : `reached on ${String(measured.reached)} of ${pluralize(measured.tried, 'path')}`
 
-const LISTING: Listing<Opening> = {
+const LISTING: ResourceListing<Opening> = {
   name: portsOf,
   none: 'No ports.',
   columns: [
@@ -60,7 +60,7 @@ export const renderPorts = (response: PortsResponse, output: OutputFormat): stri
 }
 
 /** Columns of `get ports --probe`: each port's declared state and its probe result. */
-export const PROBED_PORT_LISTING: Listing<ProbedPort> = {
+export const PROBED_PORT_LISTING: ResourceListing<ProbedPort> = {
   name: ({ ip, port }) => `${ip}:${String(port)}`,
   none: 'No ports.',
   columns: [

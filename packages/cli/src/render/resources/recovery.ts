@@ -1,10 +1,10 @@
-import type { Recovery } from '@drover/protocol'
+import type { CoordinatorRecovery } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderTable } from '../text/table.ts'
 
 const timeText = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-const headline = ({ since, detectedBy, confirmed }: Recovery): string => {
+const headline = ({ since, detectedBy, confirmed }: CoordinatorRecovery): string => {
   if (since === null) return "The coordinator's database hasn't been restored: there is nothing to confirm."
   if (confirmed !== null)
     return `${confirmed.by} confirmed the restore at ${timeText(confirmed.at)}.\nRepair, catch-up, certificate renewal and pruning are on.`
@@ -13,7 +13,7 @@ const headline = ({ since, detectedBy, confirmed }: Recovery): string => {
   return `The coordinator's database ${cause} (${timeText(since)}).\nRepair, catch-up, certificate renewal and pruning are off until an admin confirms it.`
 }
 
-const comparison = ({ held, differences }: Recovery): readonly string[] => {
+const comparison = ({ held, differences }: CoordinatorRecovery): readonly string[] => {
   if (!held) return []
   if (differences.length === 0) return ['No host that has reported differs from the backup.']
   const rows = differences.map(({ host, what, backup, now }) => [host, what, backup, now])
@@ -28,7 +28,7 @@ const warnings = ({
   unreported,
   unknownClusters,
   needsPromotion,
-}: Recovery): readonly string[] => [
+}: CoordinatorRecovery): readonly string[] => [
   ...(unreported.length === 0
     ? []
     : [`Not compared, because they haven't reported yet: ${unreported.join(', ')}`]),
@@ -48,11 +48,11 @@ const warnings = ({
     : []),
 ]
 
-const pausedRun = ({ id, cluster }: Recovery['pausedRuns'][number]): string =>
+const pausedRun = ({ id, cluster }: CoordinatorRecovery['pausedRuns'][number]): string =>
   `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  cancel it: drover cancel ${id}`
 
 /** The report that an admin reads before confirming a restore of the coordinator. */
-export const renderRecoveryReport = (report: Recovery): string =>
+export const renderRecoveryReport = (report: CoordinatorRecovery): string =>
   sanitizeText(
     `${[headline(report), ...comparison(report), ...warnings(report), ...report.pausedRuns.map(pausedRun)].join('\n\n')}\n`,
   )

@@ -1,4 +1,4 @@
-import { NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 
@@ -7,7 +7,7 @@ describe('get firings', () => {
     cluster: 'home',
     host: 'node-1',
     schedule: 'snapshot',
-    planned: NOW + 3_600_000,
+    planned: FAKE_CLOCK_START + 3_600_000,
     state: 'due',
     attempts: 0,
     endedAt: null,
@@ -16,8 +16,8 @@ describe('get firings', () => {
   }
   const ended = (change: object): object => ({
     ...JOB,
-    planned: NOW - 600_000,
-    endedAt: NOW - 300_000,
+    planned: FAKE_CLOCK_START - 600_000,
+    endedAt: FAKE_CLOCK_START - 300_000,
     ...change,
   })
   const answers = {

@@ -1,6 +1,6 @@
 import type { ScheduledJobResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import type { Listing } from '../text/list-output.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 
 const timeOf = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
 
@@ -10,7 +10,7 @@ const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: nu
 }
 
 /** Columns of `get jobs`, the list of scheduled jobs. Ages are measured from `now` (ms). */
-export const scheduledJobListing = (now: number): Listing<ScheduledJobResponse> => ({
+export const scheduledJobListing = (now: number): ResourceListing<ScheduledJobResponse> => ({
   name: (job) => `${job.host}/${job.snapshot}`,
   none: 'No scheduled jobs yet: no server has a schedule.',
   columns: [

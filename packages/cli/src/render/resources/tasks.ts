@@ -1,6 +1,6 @@
 import type { TaskResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import type { Listing } from '../text/list-output.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 import { formatInterval } from '../text/units.ts'
 
 const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
@@ -9,7 +9,7 @@ const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
 }
 
 /** Columns of `get tasks`. Ages are measured from `now` (ms). */
-export const taskListing = (now: number): Listing<TaskResponse> => ({
+export const taskListing = (now: number): ResourceListing<TaskResponse> => ({
   name: ({ name }) => name,
   none: 'No background tasks are running.',
   columns: [

@@ -1,5 +1,5 @@
 import { compareVersions, formatNameList, type VersionResponse } from '@drover/protocol'
-import type { Listing } from '../text/list-output.ts'
+import type { ResourceListing } from '../text/list-output.ts'
 
 const PROGRAMS: Readonly<Record<VersionResponse['program'], string>> = {
   k3s: 'k3s',
@@ -25,7 +25,7 @@ const noteOf = ({ program, version, wanted, newest, later = [] }: VersionRespons
 }
 
 /** Columns of `get versions`. */
-export const versionListing: Listing<VersionResponse> = {
+export const versionListing: ResourceListing<VersionResponse> = {
   name: ({ cluster, program, version }) =>
     [cluster, program, version].filter((part) => part !== null).join('/'),
   none: 'No versions.',

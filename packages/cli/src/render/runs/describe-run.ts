@@ -3,8 +3,8 @@ import {
   formatMessage,
   type RunResponse,
   formatNameList,
-  type StepLine,
-  buildStepLines,
+  type PlanStepGroup,
+  buildPlanStepGroups,
 } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
@@ -13,22 +13,20 @@ import { wrapLines } from '../text/wrap-line.ts'
 
 type View = { readonly now: number; readonly columns: number; readonly steps: boolean }
 
-const progressText = ({ steps, done, orders }: StepLine): string => {
+const progressText = ({ steps, done, orders }: PlanStepGroup): string => {
   if (done === steps) return 'done'
   const left = orders.find(({ state }) => state !== 'done')
   if (left !== undefined && steps === 1) return left.state
   return orders.length === 0 && done === 0 ? 'next' : `${String(done)} of ${String(steps)}`
 }
 
-const durationText = ({ orders }: StepLine, now: number): string => {
+const durationText = ({ orders }: PlanStepGroup, now: number): string => {
   if (orders.length === 0) return ''
   const began = Math.min(...orders.map(({ createdAt }) => createdAt))
   return formatDuration(Math.max(...orders.map(({ endedAt }) => endedAt ?? now)) - began)
 }
 
-/**
- * Lists every step that was sent to a host (order), oldest first, with its attempt number, result and output.
- */
+/** Lists every step that was sent to a host (order), oldest first, with its attempt number, result and output. */
 const orderLines = (run: RunResponse, now: number): readonly string[] =>
   run.orders.flatMap((order) => {
     const detail = order.detail === '' ? '' : `: ${order.detail}`
@@ -48,7 +46,7 @@ const orderLines = (run: RunResponse, now: number): readonly string[] =>
  */
 export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): string => {
   const { now, columns, steps } = view
-  const lines = buildStepLines(plan, run)
+  const lines = buildPlanStepGroups(plan, run)
   const rows = lines.map((line) => [
     progressText(line),
     formatNameList(line.hosts),

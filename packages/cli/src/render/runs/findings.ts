@@ -3,8 +3,8 @@ import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '
 type Finding = PlanResponse['findings'][number]
 
 /** The label printed for each severity of a finding. */
-export const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
-export const RANK = { note: 0, asks: 1, fatal: 2 } as const
+export const SEVERITY_LABELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
+export const SEVERITY_ORDER = { note: 0, asks: 1, fatal: 2 } as const
 
 /**
  * Raises the SQLite-to-etcd migration to a warning even though the spec requests it, because it interrupts
@@ -23,13 +23,13 @@ export const findingRows = (
   isBrief = false,
 ): readonly (readonly [string, string])[] =>
   groupSimilar(findings, (finding) => ({ ...finding, apart: finding.level }))
-    .toSorted((a, b) => RANK[levelOf(a.all[0])] - RANK[levelOf(b.all[0])])
+    .toSorted((a, b) => SEVERITY_ORDER[levelOf(a.all[0])] - SEVERITY_ORDER[levelOf(b.all[0])])
     .flatMap((group) => {
       const level = levelOf(group.all[0])
       const next = isBrief && level === 'note' ? null : remedyFor(group.all[0].said)
       const isSame = group.all.every(({ said: message }) => next === null || remedyFor(message) === next)
       return [
-        [LEVELS[level], formatMessageGroup(group)] as const,
+        [SEVERITY_LABELS[level], formatMessageGroup(group)] as const,
         ...(next === null
           ? []
           : [['', `next: ${next}${isSame ? '' : '; likewise for the others'}`] as const]),

@@ -4,8 +4,8 @@ import {
   type Message,
   createMessage,
   formatNameList,
-  type StepLine,
-  buildStepLines,
+  type PlanStepGroup,
+  buildPlanStepGroups,
   stepRisks,
   type WaitResponse,
 } from '@drover/protocol'
@@ -61,7 +61,7 @@ const roleRows = (plan: PlanResponse): readonly Row[] => {
  * Builds a step's suffix: whether hosts run it one after the other, and the new fault tolerance if it
  * changes.
  */
-const stepSuffix = ({ rounds, steps, kind, after }: StepLine): string => {
+const stepSuffix = ({ rounds, steps, kind, after }: PlanStepGroup): string => {
   const sequential =
     rounds > 1 && rounds === steps && DISRUPTIVE_STEP_KINDS.includes(kind) ? ', one after the other' : ''
   if (after === null || after.members === 0 || after.tolerates === after.toleratedBefore) return sequential
@@ -69,7 +69,7 @@ const stepSuffix = ({ rounds, steps, kind, after }: StepLine): string => {
 }
 
 /** Builds one numbered row per step, with the hosts that run it. */
-const stepRows = (lines: readonly StepLine[]): readonly Row[] =>
+const stepRows = (lines: readonly PlanStepGroup[]): readonly Row[] =>
   lines.map((line, at) => [
     String(at + 1).padStart(2),
     formatNameList(line.hosts),
@@ -97,7 +97,7 @@ const notableWaitsOf = ({ phases }: PlanResponse): readonly WaitResponse[] =>
     .filter(({ reason }) => !ROUTINE_WAITS.includes(reason.code))
 
 /** Returns the plan's findings plus a warning for each risky step. */
-const findingsOf = (plan: PlanResponse, lines: readonly StepLine[]): PlanResponse['findings'] => [
+const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanResponse['findings'] => [
   ...plan.findings,
   ...stepRisks(lines).map(({ code, args }) => ({
     level: 'asks' as const,
@@ -111,7 +111,7 @@ const findingsOf = (plan: PlanResponse, lines: readonly StepLine[]): PlanRespons
  * approving. `columns` is the terminal width, or 0 without a terminal.
  */
 export const renderPlanSummary = (plan: PlanResponse, columns: number): string => {
-  const lines = buildStepLines(plan, null)
+  const lines = buildPlanStepGroups(plan, null)
   const steps = lines.reduce((sum, line) => sum + line.steps, 0)
   const hosts = new Set(lines.flatMap((line) => line.hosts)).size
   const groups = lines.length === steps ? '' : `, in ${pluralize(lines.length, 'group')}`

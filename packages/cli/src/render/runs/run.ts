@@ -5,12 +5,17 @@ import {
   formatMessage,
   type RunResponse,
   formatNameList,
-  type StepLine,
-  buildStepLines,
+  type PlanStepGroup,
+  buildPlanStepGroups,
 } from '@drover/protocol'
-import { formatDuration, countDoneSteps, countTotalSteps, informativeWaits } from '@drover/protocol/summary'
+import {
+  formatDuration,
+  countDoneSteps,
+  countTotalSteps,
+  withoutRunningStepWaits,
+} from '@drover/protocol/summary'
 import { alignColumns } from '../text/columns.ts'
-import { mergeTexts, withoutNumbers } from '../text/merge-texts.ts'
+import { mergeNumbersIntoRanges, withoutNumbers } from '../text/merge-texts.ts'
 import { waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
@@ -41,7 +46,7 @@ const progressSuffix = (order: OrderResponse): string => {
  * Builds rows for the hosts on which a step is still running or has failed. Hosts with the same progress
  * share a row.
  */
-const unfinishedRows = (line: StepLine, now: number): readonly Row[] => {
+const unfinishedRows = (line: PlanStepGroup, now: number): readonly Row[] => {
   const left = line.orders.filter(({ state }) => state !== 'done')
   const groups = Map.groupBy(
     left,
@@ -53,7 +58,7 @@ const unfinishedRows = (line: StepLine, now: number): readonly Row[] => {
     if (first === undefined) return []
     const all = [first, ...rest] as const
     const took = formatDuration(Math.max(...all.map((order) => (order.endedAt ?? now) - order.createdAt)))
-    const detail = mergeTexts([progressSuffix(first), ...rest.map(progressSuffix)])
+    const detail = mergeNumbersIntoRanges([progressSuffix(first), ...rest.map(progressSuffix)])
     return [
       [
         formatNameList(all.map(({ host }) => host)),
@@ -67,7 +72,7 @@ const unfinishedRows = (line: StepLine, now: number): readonly Row[] => {
 const MAX_OUTPUT_LINES = 8
 
 /** Returns the last lines of output from the most recently failed step. */
-export const failureOutputLines = (lines: readonly StepLine[]): readonly string[] =>
+export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly string[] =>
   (
     lines
       .flatMap(({ orders }) => orders)
@@ -81,7 +86,7 @@ export const failureOutputLines = (lines: readonly StepLine[]): readonly string[
     .map((line) => `       | ${line}`)
 
 /** Returns the command that continues a stopped run. */
-export const continueCommand = ({ id, state }: Pick<RunResponse, 'id' | 'state'>): string =>
+export const continueRunCommand = ({ id, state }: Pick<RunResponse, 'id' | 'state'>): string =>
   `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
 /** Renders a run's state and progress, and its message if it needs attention. */
@@ -97,13 +102,13 @@ export const runHeaderLines = (run: RunResponse, now: number): readonly string[]
     head,
     `  ${formatMessage(run.said)}`,
     ...(next === null ? [] : [`  next: ${next}`]),
-    `  continue with: ${continueCommand(run)}`,
+    `  continue with: ${continueRunCommand(run)}`,
     ...(run.back === undefined ? [] : [`  ${formatMessage(run.back)}`]),
   ]
 }
 
 export const runWaitLines = ({ waits }: RunResponse, now: number): readonly string[] =>
-  waitLines(informativeWaits(waits), { now }).map((line) => `  ${line}`)
+  waitLines(withoutRunningStepWaits(waits), { now }).map((line) => `  ${line}`)
 
 /** Aligns rows in columns and indents them by two spaces. */
 export const indentedColumns = (rows: readonly Row[], columns: number): readonly string[] =>
@@ -114,7 +119,7 @@ export const indentedColumns = (rows: readonly Row[], columns: number): readonly
  * the plan is available, the upcoming steps.
  */
 export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: RunRenderOptions): string => {
-  const lines = buildStepLines(plan ?? { phases: [], roles: [] }, run)
+  const lines = buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
   const next = isRunActive(run) ? lines.filter(({ orders, done }) => orders.length === 0 && done === 0) : []
   return [
     ...wrapLines(runHeaderLines(run, now), columns),

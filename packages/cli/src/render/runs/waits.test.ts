@@ -1,5 +1,5 @@
 import { createMessage, type WaitResponse } from '@drover/protocol'
-import { informativeWaits } from '@drover/protocol/summary'
+import { withoutRunningStepWaits } from '@drover/protocol/summary'
 import { expect, it } from 'vitest'
 import { waitLines } from './waits.ts'
 
@@ -15,7 +15,7 @@ const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitRe
 
 it('a WAIT line for a step in progress appears only once its host is unreachable', () => {
   const waits = [onOrder('wait.order', 'one'), onOrder('wait.order.silent', 'two')]
-  expect(waitLines(informativeWaits(waits), { now: 61_000 })).toEqual([
+  expect(waitLines(withoutRunningStepWaits(waits), { now: 61_000 })).toEqual([
     'WAIT two, 60 s: its Drover agent became unreachable while running k3s.start; ends when its Drover agent reconnects; needs attention after 12 min',
   ])
 })

@@ -1,6 +1,6 @@
 import { formatNameList } from '@drover/protocol'
 import { alignColumns, widthOfRows } from './columns.ts'
-import { mergeTexts, withoutNumbers } from './merge-texts.ts'
+import { mergeNumbersIntoRanges, withoutNumbers } from './merge-texts.ts'
 
 type Row = readonly string[]
 
@@ -31,7 +31,9 @@ const groupSimilarRows = ({ rows, hosts, identityColumns, isNeverGrouped }: Host
   return [...groups.values()].map((all) =>
     (all[0] ?? []).map((cell, at) => {
       const others = all.slice(1).map((row) => row[at] ?? '')
-      return identityColumns.includes(at) ? formatNameList([cell, ...others]) : mergeTexts([cell, ...others])
+      return identityColumns.includes(at)
+        ? formatNameList([cell, ...others])
+        : mergeNumbersIntoRanges([cell, ...others])
     }),
   )
 }

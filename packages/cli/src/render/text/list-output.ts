@@ -6,7 +6,7 @@ export const OUTPUT_FORMATS = ['table', 'wide', 'json', 'yaml', 'name'] as const
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number]
 
 /** Defines how a resource is listed: its name, the default columns, and the columns that `-o wide` adds. */
-export type Listing<T> = {
+export type ResourceListing<T> = {
   readonly name: (item: T) => string
   readonly columns: readonly Column<T>[]
   readonly wide: readonly Column<T>[]
@@ -16,7 +16,11 @@ export type Listing<T> = {
 export type Column<T> = readonly [head: string, cell: (item: T) => string]
 
 /** Renders a list in the requested format. JSON and YAML contain the full API response. */
-export const renderList = <T>(items: readonly T[], listing: Listing<T>, output: OutputFormat): string => {
+export const renderList = <T>(
+  items: readonly T[],
+  listing: ResourceListing<T>,
+  output: OutputFormat,
+): string => {
   if (output === 'json') return jsonText(items)
   if (output === 'yaml') return yamlText(items)
   if (output === 'name') return items.map((item) => `${listing.name(item)}\n`).join('')

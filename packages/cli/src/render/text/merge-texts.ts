@@ -5,7 +5,7 @@ const NUMBER = /(?<![\w.+-])\d+(?:\.\d+)?(?![\w.+-])/g
 export const withoutNumbers = (text: string): string => text.replaceAll(NUMBER, '#')
 
 /** Merges texts that differ only in numbers into one text, with each number shown as a range. */
-export const mergeTexts = (texts: readonly [string, ...string[]]): string => {
+export const mergeNumbersIntoRanges = (texts: readonly [string, ...string[]]): string => {
   const [first] = texts
   const numbers = texts.map((text) => (text.match(NUMBER) ?? []).map(Number))
   let at = -1

@@ -1,14 +1,14 @@
 import type { FastifyRequest } from 'fastify'
 import { API_LEVEL, API_LEVEL_HEADER, DroverError } from '@drover/protocol'
 import { parseToken } from '@drover/protocol/node'
-import { CLOSED_LEVELS } from '../../api-levels/index.ts'
+import { FROZEN_API_LEVELS } from '../../api-levels/index.ts'
 import type { Context } from '../../context/context.ts'
 import { readDefaultApiLevel } from '../../store/api-level.ts'
 import { readApiToken } from '../../store/api-tokens.ts'
 import type { Db } from '../../store/db.ts'
 import type { Api } from '../types.ts'
 
-const NEWEST_CLOSED_LEVEL = CLOSED_LEVELS.length
+const NEWEST_CLOSED_LEVEL = FROZEN_API_LEVELS.length
 
 /** Parses the API level header. A client newer than this coordinator gets the newest available level. */
 const parseLevelHeader = (header: string | readonly string[]): number => {

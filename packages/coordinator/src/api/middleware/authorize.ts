@@ -9,13 +9,13 @@ import {
 } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
-import { addressKey } from '../../hub/address-key.ts'
+import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
-import { createTokenBinder } from './close-on-token-end.ts'
+import { createCloseOnTokenEnd } from './close-on-token-end.ts'
 import { createAuthFailureLimit } from './auth-failure-limit.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
-import { RateError } from './rate-error.ts'
+import { RateLimitError } from './rate-error.ts'
 import { useRateLimits } from './rate-limits.ts'
 import { isWebPageRequest, authenticateSession } from './web-session.ts'
 import type { Api } from '../types.ts'
@@ -43,17 +43,19 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
     right: Permission,
   ): Promise<Principal> => {
     if (right === 'ticket')
-      return authenticate(addressKey(ip), async () => principalFromTicket(context, headers.authorization))
+      return authenticate(rateLimitKeyOfIp(ip), async () =>
+        principalFromTicket(context, headers.authorization),
+      )
     // Web page requests bypass the limit on failed logins. Otherwise an expired browser session would get its
     // IP address blocked, and the CLI on the same machine with it.
     if (isWebPageRequest(headers)) return authenticateSession(context, headers, routeOptions.config.route)
-    return authenticate(addressKey(ip), () =>
+    return authenticate(rateLimitKeyOfIp(ip), () =>
       authenticateBearer(context.db, headers.authorization, context.wallTime()),
     )
   }
   app.addHook('onRequest', async (request, reply) => {
     const right = request.routeOptions.config.route?.right ?? 'admin'
-    const address = addressKey(request.ip)
+    const address = rateLimitKeyOfIp(request.ip)
     request.principal = ANONYMOUS
     if (right === 'public' || request.is404 || isTrustedMetricsRequest(context, request))
       return charge(request, reply, `from ${address}`)
@@ -70,7 +72,7 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
 const createAuthorizer = (
   context: Context,
 ): ((request: FastifyRequest, reply: FastifyReply, right: Permission) => Promise<void>) => {
-  const bindToToken = createTokenBinder(context)
+  const bindToToken = createCloseOnTokenEnd(context)
   return async (request, reply, right) => {
     const { role, token } = request.principal
     if (!hasPermission(role, right))
@@ -105,7 +107,7 @@ const createAuthenticator = (
   return async (address, verify) => {
     const wait = failures.blockedForMs(address)
     if (wait > 0)
-      throw new RateError('too many failed authentications from this address: use a valid token', wait)
+      throw new RateLimitError('too many failed authentications from this address: use a valid token', wait)
     try {
       return await verify()
     } catch (error) {

@@ -95,9 +95,12 @@ describe('request bodies', () => {
       about: options,
       answer,
     })),
-  )('POST /tokens gives the expected status and error code for the body: $name', async ({ about: options, answer }) => {
-    expect(await post(options)).toBe(answer)
-  })
+  )(
+    'POST /tokens gives the expected status and error code for the body: $name',
+    async ({ about: options, answer }) => {
+      expect(await post(options)).toBe(answer)
+    },
+  )
 
   it('the API rejects an invalid body without echoing its values', async () => {
     const answer = await callApi(fixture.coordinator, 'POST /api/v1/tokens', {

@@ -58,8 +58,11 @@ it.each([
   ['GET /', 200],
   ['PUT /refused', 500],
   ['POST /nowhere', 404],
-])('the server closes the connection when the body of %s keeps arriving after the %i response', async (line, status) => {
-  expect(await trickle('application/octet-stream', line)).toMatch(
-    new RegExp(`^HTTP/1\\.1 ${String(status)} `),
-  )
-})
+])(
+  'the server closes the connection when the body of %s keeps arriving after the %i response',
+  async (line, status) => {
+    expect(await trickle('application/octet-stream', line)).toMatch(
+      new RegExp(`^HTTP/1\\.1 ${String(status)} `),
+    )
+  },
+)

@@ -6,16 +6,16 @@ import type { ApiTokenRow } from '../../store/api-tokens.ts'
 const MAX_TIMER_MS = 2 ** 31 - 1
 
 /** Keeps a response open only while the token is valid. */
-export type BindToToken = (token: ApiTokenRow, raw: ServerResponse) => void
+export type CloseOnTokenEnd = (token: ApiTokenRow, raw: ServerResponse) => void
 
 /**
  * Returns a function that ties a long-lived response or upload to its token. The connection is closed when
  * the token is revoked or expires.
  */
-export const createTokenBinder = ({
+export const createCloseOnTokenEnd = ({
   listen,
   wallTime,
-}: Pick<Context, 'listen' | 'wallTime'>): BindToToken => {
+}: Pick<Context, 'listen' | 'wallTime'>): CloseOnTokenEnd => {
   const open = new Map<string, Set<ServerResponse>>()
   listen(({ said: message }) => {
     if (message.code !== 'token.ended') return

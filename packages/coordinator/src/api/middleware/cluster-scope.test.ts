@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { API_ROLES, type ApiRole, hasPermission, type Route, ROUTES, type RouteName } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { enrolLargeSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 
 /** The names and IDs of a cluster's resources, as used in paths. */
 type ResourceIds = Readonly<Record<string, string>>
@@ -43,7 +43,7 @@ const createCluster = async (cluster: string, host: string): Promise<ResourceIds
 
 beforeAll(async () => {
   fixture.coordinator = await startTestCoordinator()
-  await enrolLargeSite(fixture.coordinator)
+  await enrolThreeServersAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   fixture.home = await createCluster('home', 'node-1')
   fixture.other = await createCluster('other', 'node-3')

@@ -1,6 +1,6 @@
 import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
-import { addressKey } from '../../hub/address-key.ts'
+import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
 
 /**
  * The maximum number of open connections, per address and in total. The WebSockets of Drover agents don't
@@ -29,7 +29,7 @@ export const limitConnections = (server: Server, limits: ConnectionLimits): void
     else counts.set(key, left)
   }
   server.prependListener('connection', (socket: Socket) => {
-    const key = addressKey(socket.remoteAddress)
+    const key = rateLimitKeyOfIp(socket.remoteAddress)
     const count = counts.get(key) ?? 0
     if (count >= limits.perAddress || open.size >= limits.all) return void socket.destroy()
     const name = connectionKey(socket)

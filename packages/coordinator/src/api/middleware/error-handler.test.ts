@@ -2,7 +2,7 @@ import { fastify } from 'fastify'
 import { describe, expect, it } from 'vitest'
 import { DroverError, ERRORS } from '@drover/protocol'
 import { createMemoryLog } from '@drover/test/kit/coordinator/memory-log.ts'
-import { SpecFaultsError, UNDECLARED_ERROR_MESSAGE, useErrorHandler } from './error-handler.ts'
+import { SpecValidationError, UNDECLARED_ERROR_MESSAGE, useErrorHandler } from './error-handler.ts'
 
 const responseTo = async (
   thrown: unknown,
@@ -43,15 +43,18 @@ describe('error handler', () => {
     'only text',
     { code: 7 },
     Object.assign(new Error('no'), { code: undefined }),
-  ])('the error handler logs an unexpected error and hides its details from the client: %s', async (thrown) => {
-    const { status, json, text, logged } = await responseTo(thrown)
-    expect([status, json['code'], logged]).toEqual([500, 'internal', 1])
-    expect(text).not.toMatch(/function|secret-place|only text|\.ts/)
-  })
+  ])(
+    'the error handler logs an unexpected error and hides its details from the client: %s',
+    async (thrown) => {
+      const { status, json, text, logged } = await responseTo(thrown)
+      expect([status, json['code'], logged]).toEqual([500, 'internal', 1])
+      expect(text).not.toMatch(/function|secret-place|only text|\.ts/)
+    },
+  )
 
   it('a known error gets its HTTP status, and an invalid spec also its list of validation errors', async () => {
     const fault = { path: 'k3s.version', line: 2, column: 3, value: 'latest', reason: 'no', nearest: null }
-    const { status, json, logged } = await responseTo(new SpecFaultsError([fault]))
+    const { status, json, logged } = await responseTo(new SpecValidationError([fault]))
     expect([status, json['code'], json['message'], json['faults'], logged]).toEqual([
       422,
       'spec.invalid',

@@ -3,11 +3,11 @@ import { DroverError, type ErrorCode, ERRORS, type FieldError, type Problem } fr
 import { problemFormatAt } from '../../api-levels/index.ts'
 import type { Log } from '../../system/log.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
-import { RateError } from './rate-error.ts'
+import { RateLimitError } from './rate-error.ts'
 import { remedyFor } from '../responses/remedy.ts'
 
 /** An error that lists the validation faults of a spec. */
-export class SpecFaultsError extends DroverError {
+export class SpecValidationError extends DroverError {
   readonly faults: readonly FieldError[]
   /** Each entry of `faults` gives the location and reason of one fault. */
   constructor(faults: readonly FieldError[]) {
@@ -43,9 +43,9 @@ const sendProblem = (request: FastifyRequest, reply: FastifyReply, error: Drover
     message: error.message,
     remedy: remedyFor(request, error.code),
     requestId: request.id,
-    faults: error instanceof SpecFaultsError ? [...error.faults] : [],
+    faults: error instanceof SpecValidationError ? [...error.faults] : [],
   }
-  if (error instanceof RateError) reply.header('retry-after', String(error.retryAfter))
+  if (error instanceof RateLimitError) reply.header('retry-after', String(error.retryAfter))
   const text = JSON.stringify(problemFormatAt(request.apiLevel).convert(body))
   return reply.status(ERRORS[error.code].status).type('application/json').send(text)
 }

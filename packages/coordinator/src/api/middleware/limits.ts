@@ -1,4 +1,4 @@
-import type { RateClass } from '@drover/protocol'
+import type { RateLimitClass } from '@drover/protocol'
 import type { Rate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connection-limits.ts'
 
@@ -7,7 +7,7 @@ export type RateLimit = Rate & { readonly description: string }
 
 /** The API's limits. They apply per user, or per address before the caller is authenticated. */
 export type ApiLimits = {
-  readonly budgets: Readonly<Record<RateClass, RateLimit>>
+  readonly budgets: Readonly<Record<RateLimitClass, RateLimit>>
   readonly connections: ConnectionLimits
   /** The maximum number of open event streams per user. */
   readonly streams: number

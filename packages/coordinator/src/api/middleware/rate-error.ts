@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 
 /** Thrown when a rate limit is exceeded. */
-export class RateError extends DroverError {
+export class RateLimitError extends DroverError {
   /** The value of the Retry-After header: whole seconds, at least 1. */
   readonly retryAfter: number
   /** `message` names the limit, and `waitMs` is the time until the client may retry. */

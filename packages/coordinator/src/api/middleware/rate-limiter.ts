@@ -1,6 +1,6 @@
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { RateLimit } from './limits.ts'
-import { RateError } from './rate-error.ts'
+import { RateLimitError } from './rate-error.ts'
 
 /** Tracks each caller's remaining budget for one rate limit. Times are in ms on the `now` clock. */
 export type RateLimiter = {
@@ -28,7 +28,7 @@ export const createRateLimiter = (budget: RateLimit, now: () => number): RateLim
   return {
     take: (caller) => {
       const bucket = bucketOf(caller)
-      if (!bucket.take(now())) throw new RateError(budget.description, bucket.wait(now()))
+      if (!bucket.take(now())) throw new RateLimitError(budget.description, bucket.wait(now()))
     },
     refund: (caller) => buckets.get(caller)?.refund(now()),
   }

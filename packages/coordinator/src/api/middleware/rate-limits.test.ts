@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { RateClass } from '@drover/protocol'
+import type { RateLimitClass } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
@@ -14,7 +14,7 @@ const start = async (limits: ApiLimits): Promise<TestCoordinator> => {
 const HOUR = 3_600_000
 const ample = { perSecond: 0, burst: 10_000, description: '' }
 /** Builds limits in which only one class has its production limit. */
-const only = (rate: RateClass): ApiLimits => {
+const only = (rate: RateLimitClass): ApiLimits => {
   const budgets = Object.fromEntries(
     Object.keys(API_LIMITS.budgets).map((each) => [each, each === rate ? API_LIMITS.budgets[rate] : ample]),
   )

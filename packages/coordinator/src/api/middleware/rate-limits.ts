@@ -1,15 +1,13 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { RateClass, Route } from '@drover/protocol'
+import type { RateLimitClass, Route } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { type RateLimiter, createRateLimiter } from './rate-limiter.ts'
 import type { ApiLimits } from './limits.ts'
-import { RateError } from './rate-error.ts'
+import { RateLimitError } from './rate-error.ts'
 import type { Api } from '../types.ts'
 
-/**
- * Counts a request against the caller's rate limits before its body is read. Throws if a limit is exceeded.
- */
-export type ChargeRequest = (request: FastifyRequest, reply: FastifyReply, caller: string) => void
+/** Counts a request against the caller's rate limits before its body is read. Throws if a limit is exceeded. */
+export type ChargeRateLimit = (request: FastifyRequest, reply: FastifyReply, caller: string) => void
 
 const STREAM_WAIT_MS = 30_000
 
@@ -18,9 +16,13 @@ const STREAM_WAIT_MS = 30_000
  * declares, if any. The route's limit is refunded if the response is an error, except for sign-ins. Downloads
  * count only against the download limit.
  */
-export const useRateLimits = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLimits): ChargeRequest => {
-  const limiters = new Map<RateClass, RateLimiter>(
-    (Object.keys(limits.budgets) as RateClass[]).map((each) => [
+export const useRateLimits = (
+  app: Api,
+  { now }: Pick<Context, 'now'>,
+  limits: ApiLimits,
+): ChargeRateLimit => {
+  const limiters = new Map<RateLimitClass, RateLimiter>(
+    (Object.keys(limits.budgets) as RateLimitClass[]).map((each) => [
       each,
       createRateLimiter(limits.budgets[each], now),
     ]),
@@ -56,7 +58,7 @@ const createStreamCounter = (
   return {
     open: (caller, { raw }) => {
       if ((counts.get(caller) ?? 0) >= max)
-        throw new RateError(`the limit is ${String(max)} open event streams per user`, STREAM_WAIT_MS)
+        throw new RateLimitError(`the limit is ${String(max)} open event streams per user`, STREAM_WAIT_MS)
       if (raw.destroyed) return
       add(caller, 1)
       raw.once('close', () => add(caller, -1))

@@ -5,13 +5,13 @@ import type { Api } from '../types.ts'
 const MIN_READ_RATE = { everyMs: 30_000, bytes: 30_000 } as const
 
 /** Whether a response has data waiting for the client, and how many bytes its socket has written so far. */
-export type WriteSample = { readonly isBlocked: boolean; readonly bytes: number }
+export type SocketWriteProgress = { readonly isBlocked: boolean; readonly bytes: number }
 
 /**
  * Returns true if the response was blocked at two consecutive polls and the client read almost nothing in
  * between.
  */
-export const isReaderStalled = (before: WriteSample, now: WriteSample): boolean =>
+export const isReaderStalled = (before: SocketWriteProgress, now: SocketWriteProgress): boolean =>
   before.isBlocked && now.isBlocked && now.bytes - before.bytes < MIN_READ_RATE.bytes
 
 /**
@@ -19,14 +19,17 @@ export const isReaderStalled = (before: WriteSample, now: WriteSample): boolean 
  * responses, such as event streams, may stay open. `everyMs` is for tests.
  */
 export const useSlowReaderTimeout = (app: Api, everyMs: number = MIN_READ_RATE.everyMs): void => {
-  const open = new Map<ServerResponse, WriteSample>()
+  const open = new Map<ServerResponse, SocketWriteProgress>()
   app.addHook('onRequest', async (_request, { raw }) => {
     open.set(raw, { isBlocked: false, bytes: 0 })
     raw.once('close', () => open.delete(raw))
   })
   const timer = setInterval(() => {
     for (const [raw, before] of open) {
-      const sample: WriteSample = { isBlocked: raw.writableLength > 0, bytes: raw.socket?.bytesWritten ?? 0 }
+      const sample: SocketWriteProgress = {
+        isBlocked: raw.writableLength > 0,
+        bytes: raw.socket?.bytesWritten ?? 0,
+      }
       if (isReaderStalled(before, sample)) raw.socket?.destroy()
       open.set(raw, sample)
     }

@@ -19,7 +19,7 @@ export const sessionSecretDigest = (secret: string): string =>
  * Returns when a session expires without further user input, or null for a wall display, which has no idle
  * timeout.
  */
-export const idleExpiryOf = ({ wall, input_at }: WebSessionRow): Time | null =>
+export const sessionIdleExpiry = ({ wall, input_at }: WebSessionRow): Time | null =>
   wall === 1 ? null : input_at + IDLE_TIMEOUT_MS
 
 /** Returns a session's principal, or null if the session or its token has expired or been revoked. */
@@ -29,7 +29,7 @@ export const principalOfSession = async (
 ): Promise<Principal | null> => {
   const token = session === null ? null : await readApiToken(db, session.token_id)
   if (session === null || token === null || token.revoked_at !== null) return null
-  if (Math.min(token.expires_at, session.ends_at, idleExpiryOf(session) ?? Infinity) <= wallTime())
+  if (Math.min(token.expires_at, session.ends_at, sessionIdleExpiry(session) ?? Infinity) <= wallTime())
     return null
   return {
     name: token.owner,

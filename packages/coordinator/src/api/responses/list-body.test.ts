@@ -1,23 +1,23 @@
 import { EventEmitter } from 'node:events'
 import { expect, it } from 'vitest'
-import { buildListBody } from './list-body.ts'
+import { buildJsonArrayBody } from './list-body.ts'
 
 const itemsOf = (count: number, text = 'ä'): string[] =>
   Array.from({ length: count }, (_, id) => JSON.stringify({ id, text: text.repeat(1000) }))
 
 it.each([0, 1, 20, 33, 100, 999])('%i serialised items are joined into a valid JSON array', (count) => {
   const items = itemsOf(count, '€')
-  expect(buildListBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
+  expect(buildJsonArrayBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
 })
 
 it("a long list's pooled buffer is reused only after its response has finished", () => {
   const [first, second] = [new EventEmitter(), new EventEmitter()]
   const [one, other] = [itemsOf(100, 'a'), itemsOf(90, 'b')]
-  const gone = buildListBody(one, first)
-  const beside = buildListBody(other, second)
+  const gone = buildJsonArrayBody(one, first)
+  const beside = buildJsonArrayBody(other, second)
   expect(gone.toString()).toBe(`[${one.join(',')}]`)
   first.emit('finish')
-  const next = buildListBody(other, new EventEmitter())
+  const next = buildJsonArrayBody(other, new EventEmitter())
   expect(next.toString()).toBe(`[${other.join(',')}]`)
   expect(gone.toString().startsWith(next.toString())).toBe(true)
   expect(beside.toString()).toBe(`[${other.join(',')}]`)

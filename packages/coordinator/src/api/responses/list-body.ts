@@ -29,7 +29,7 @@ const releaseBuffer = (buffer: Buffer): void => {
  * half a megabyte per response would soon trigger full garbage collections. It is sent in one piece, because
  * each chunk of a stream would wait for other work on the event loop.
  */
-export const buildListBody = (items: readonly string[], response: EventEmitter): string | Buffer => {
+export const buildJsonArrayBody = (items: readonly string[], response: EventEmitter): string | Buffer => {
   const length = items.reduce((sum, item) => sum + item.length + 1, 1)
   if (length < LONG_LIST_CHARS) return `[${items.join(',')}]`
   const buffer = acquireBuffer(length * MAX_BYTES_PER_CHAR)

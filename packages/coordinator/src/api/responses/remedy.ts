@@ -86,7 +86,7 @@ const RUN_ROUTES: readonly RouteName[] = [
 ]
 
 /** Rewrites the remedies in a response as API routes, unless the client is the CLI or the web page. */
-export const adaptRemedies = (request: FastifyRequest, response: unknown): unknown => {
+export const adaptRemediesToClient = (request: FastifyRequest, response: unknown): unknown => {
   const { name } = request.routeOptions.config
   if (hasDroverCli(request) || name === undefined || !RUN_ROUTES.includes(name)) return response
   return Array.isArray(response)

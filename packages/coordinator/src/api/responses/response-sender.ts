@@ -4,7 +4,7 @@ import { type ResponseFormat, responseFormatsOf } from '../../api-levels/index.t
 import { mapYielding } from '../../system/map-yielding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createListItemSerializer } from './list-item-serializer.ts'
-import { buildListBody } from './list-body.ts'
+import { buildJsonArrayBody } from './list-body.ts'
 import { sendCompressedJson } from './compression.ts'
 
 type Send = (reply: FastifyReply, response: unknown) => FastifyReply | Promise<FastifyReply>
@@ -25,7 +25,7 @@ const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
   const item = createListItemSerializer(name, form)
   if (item !== null)
     return async (reply, list) =>
-      reply.type(JSON_TYPE).send(buildListBody(await mapYielding(list as unknown[], item), reply.raw))
+      reply.type(JSON_TYPE).send(buildJsonArrayBody(await mapYielding(list as unknown[], item), reply.raw))
   return async (reply, response) => {
     const [converted] = await mapYielding([response], form.convert)
     const text = JSON.stringify(converted)

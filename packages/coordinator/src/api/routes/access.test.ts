@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createMessage } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { enrolSite, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolServerAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { eventually } from '@drover/test/kit/wire/eventually.ts'
 
 const DAY = 86_400_000
@@ -33,7 +33,7 @@ const own = (token: string): Promise<TestResponse> =>
 const remove = async (id: string, token = fixture.admin): Promise<number> =>
   (await callApi(fixture.coordinator, `DELETE /api/v1/tokens/${id}`, { token })).status
 const beginCluster = async (): Promise<void> => {
-  await enrolSite(fixture.coordinator)
+  await enrolServerAndWorker(fixture.coordinator)
   const { json } = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
     token: fixture.admin,
     body: { spec: SMALL_SPEC },

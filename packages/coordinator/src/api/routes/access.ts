@@ -23,7 +23,7 @@ type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withL
 const DEFAULT_LIFETIME_MS = 30 * 86_400_000
 
 /** Handlers for API tokens: list and create them, and read, rotate or revoke the caller's own. */
-export const accessHandlers: Handlers<'access'> = {
+export const apiTokenHandlers: Handlers<'access'> = {
   'access.list': async ({ db }) => (await readApiTokens(db)).map(toAccessResponse),
 
   'access.own': async (_context, { principal }) => toAccessResponse(ownToken(principal)),

@@ -5,7 +5,12 @@ import { EMPTY_MANIFEST, textDigest } from '@drover/protocol'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { driveUntil, enrolSite, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  advanceSecondsUntil,
+  enrolServerAndWorker,
+  runStateOf,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
 
@@ -37,7 +42,7 @@ it('DELETE /artifacts removes a cached file, and returns 404 the second time', a
 
 it("a cached file can't be removed while a run needs it, and removal lists the clusters that use it", async () => {
   const { coordinator } = fixture
-  const site = await enrolSite(coordinator)
+  const site = await enrolServerAndWorker(coordinator)
   const spec = SMALL_SPEC.replace('a'.repeat(64), SHA)
   const { id, hash } = (await request('POST /api/v1/clusters/home/forecast', { spec })).json
   await request(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })
@@ -47,13 +52,13 @@ it("a cached file can't be removed while a run needs it, and removal lists the c
     expect.stringMatching(/^run run-\w+ of cluster home needs this file/),
     true,
   ])
-  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
   expect((await request(`DELETE /api/v1/artifacts/${SHA}`)).json).toEqual({ removed: SHA, usedBy: ['home'] })
 })
 
 it('the coordinator serves the add-on manifests of approved specs by their SHA-256', async () => {
   const { coordinator } = fixture
-  await enrolSite(coordinator)
+  await enrolServerAndWorker(coordinator)
   const manifest = '{ apiVersion: v1, kind: Pod, metadata: { name: web } }'
   const spec = `${SMALL_SPEC}addons:\n  - { name: apps, manifest: ${JSON.stringify(manifest)} }\n`
   const { id, hash } = (await request('POST /api/v1/clusters/home/forecast', { spec })).json

@@ -1,7 +1,7 @@
 import { type AuditEntry, type Event, type ActivityLogEntry, formatMessage } from '@drover/protocol'
 import { formatAuditAction } from '@drover/protocol/summary'
 import type { Context } from '../../context/context.ts'
-import { queryAuditWitnesses } from '../../sessions/audit-witnesses.ts'
+import { queryAuditHashesOnHosts } from '../../sessions/audit-witnesses.ts'
 import { type AuditFilter, readAudit, readAuditedActions } from '../../store/audit.ts'
 import { readEventsBefore } from '../../store/events.ts'
 import { memberHostsOf } from '../../state/fleet-state.ts'
@@ -65,7 +65,7 @@ export const auditHandlers: Handlers<'audit'> = {
   'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MAX_LIMIT } }) =>
     readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MAX_LIMIT, Number(limit)) }),
 
-  'audit.witnesses': (context) => queryAuditWitnesses(context),
+  'audit.witnesses': (context) => queryAuditHashesOnHosts(context),
 
   'audit.log': async (context, { query: { before, by, cluster = null, host = null }, principal }) => {
     const [deed = MAX_SEQ, event = MAX_SEQ] = before?.split('-').map(Number) ?? []

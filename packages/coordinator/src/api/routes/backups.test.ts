@@ -8,26 +8,26 @@ import { formatContentRange } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  type BackupOrder,
+  type BackupUploadOrder,
   listenOnLoopback,
   orderBackupUpload,
   orderBackupDownload,
-  sealBackup,
-  snapshotOfBytes,
+  encryptBackupFile,
+  snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { createFolderStore } from '../../backups/folder-store.ts'
+import { createFolderBackupStore } from '../../backups/folder-store.ts'
 import { readEvents } from '../../store/events.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { patchState } from '../../state/patch-state.ts'
 
 const PLAIN = randomBytes(1_048_576 + 500)
-const SNAPSHOT = snapshotOfBytes(PLAIN)
+const SNAPSHOT = snapshotMetadataFor(PLAIN)
 const AMPLE_FREE_BYTES = 10 ** 12
 const fixture = {} as {
   coordinator: TestCoordinator
   host: ScriptedHost
-  order: BackupOrder
+  order: BackupUploadOrder
   sealed: Buffer
   free: number
   admin: string
@@ -37,12 +37,12 @@ const fixture = {} as {
 beforeEach(async () => {
   fixture.free = AMPLE_FREE_BYTES
   fixture.coordinator = await startTestCoordinator({
-    backups: (folder) => createFolderStore(folder, async () => fixture.free),
+    backups: (folder) => createFolderBackupStore(folder, async () => fixture.free),
   })
   fixture.host = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11' })
   await enrolHost(fixture.coordinator, fixture.host)
   fixture.order = await orderBackupUpload(fixture.coordinator, fixture.host, SNAPSHOT)
-  fixture.sealed = sealBackup(fixture.order.sealer, PLAIN)
+  fixture.sealed = encryptBackupFile(fixture.order.sealer, PLAIN)
   fixture.admin = await fixture.coordinator.token('admin')
   fixture.url = await listenOnLoopback(fixture.coordinator)
 })
@@ -240,7 +240,7 @@ describe('backup tickets', () => {
     const other = await orderBackupUpload(
       fixture.coordinator,
       fixture.host,
-      snapshotOfBytes(PLAIN, { name: 'manual-bbbbbbbbbbbbbbbb' }),
+      snapshotMetadataFor(PLAIN, { name: 'manual-bbbbbbbbbbbbbbbb' }),
     )
     expect(await put({ authorization: other.authorization })).toMatchObject(refused)
     expect(
@@ -305,9 +305,9 @@ describe('invalid uploads', () => {
     const other = await orderBackupUpload(
       fixture.coordinator,
       fixture.host,
-      snapshotOfBytes(PLAIN, { cluster: 'other' }),
+      snapshotMetadataFor(PLAIN, { cluster: 'other' }),
     )
-    const frames = sealBackup(other.sealer, PLAIN).subarray(other.sealer.head.length)
+    const frames = encryptBackupFile(other.sealer, PLAIN).subarray(other.sealer.head.length)
     expect(await put({ body: Buffer.concat([fixture.order.sealer.head, frames]) })).toMatchObject({
       status: 422,
       json: { code: 'copy.damaged' },
@@ -316,7 +316,7 @@ describe('invalid uploads', () => {
 
   it("an uploaded backup is rejected if its content doesn't match the checksum that its host reported", async () => {
     const corrupted = Buffer.from(PLAIN.map((byte, at) => (at === 77 ? byte ^ 1 : byte)))
-    expect(await put({ body: sealBackup(fixture.order.sealer, corrupted) })).toMatchObject({
+    expect(await put({ body: encryptBackupFile(fixture.order.sealer, corrupted) })).toMatchObject({
       status: 422,
       json: { code: 'copy.damaged' },
     })

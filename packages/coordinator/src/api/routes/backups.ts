@@ -5,7 +5,11 @@ import type { ChangeDeps, Context } from '../../context/context.ts'
 import { removeEarlierClusterBackup } from '../../backups/remove-earlier-cluster-backup.ts'
 import { readBackup } from '../../backups/read-backup.ts'
 import { receiveBackupUpload, uploadProgressOf } from '../../backups/receive-upload.ts'
-import { verifyTransferTicket, type TransferTicket, type TicketKind } from '../../backups/transfer-ticket.ts'
+import {
+  verifyTransferTicket,
+  type TransferTicket,
+  type TransferStepKind,
+} from '../../backups/transfer-ticket.ts'
 import { deleteBackup } from '../../operations/snapshots/delete-backup.ts'
 import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../../state/find-backup.ts'
 import type { RouteRequest, Handlers } from '../types.ts'
@@ -76,7 +80,7 @@ type TicketedRequest = RouteRequest<'copy.fetch' | 'copy.standing' | 'copy.bring
 const requireTicket = (
   context: Deps,
   { headers, params }: TicketedRequest,
-  kind: TicketKind,
+  kind: TransferStepKind,
 ): TransferTicket => {
   const ticket = verifyTransferTicket(context, headers.authorization)
   const { order, snapshot } = ticket

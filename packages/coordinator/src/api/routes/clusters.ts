@@ -9,7 +9,7 @@ import { refreshHostsForSpec } from '../../operations/plans/refresh-inventory.ts
 import { measureRoundTrips } from '../../operations/plans/measure-round-trips.ts'
 import { configWithReturnedHosts } from '../../operations/plans/returned-hosts.ts'
 import { findAddressConflicts } from '../../operations/plans/find-address-conflicts.ts'
-import { previewConfig, createPlan } from '../../operations/plans/create-plan.ts'
+import { previewResolvedConfig, createPlan } from '../../operations/plans/create-plan.ts'
 import { parseAndPinSpec } from '../../specs/read-spec.ts'
 import { planRotation } from '../../operations/plan-rotation.ts'
 import {
@@ -27,7 +27,7 @@ import { findingView } from '../../views/waits-and-findings.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { writeSpecText } from '../../store/plan-notes.ts'
 import { readPendingPlans } from '../../store/plans.ts'
-import { SpecFaultsError } from '../middleware/error-handler.ts'
+import { SpecValidationError } from '../middleware/error-handler.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { fetchNewestReleases } from '../../releases/newest-releases.ts'
@@ -87,7 +87,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       upgrade: query.upgrade === 'yes',
       files: body.files,
     })
-    if (parsed.spec === null) throw new SpecFaultsError(parsed.faults)
+    if (parsed.spec === null) throw new SpecValidationError(parsed.faults)
     const { spec, notes, versionWord } = parsed
     const isAdoption = query.adopt === 'yes'
     if (spec.cluster !== params.name)
@@ -99,7 +99,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     const among = principal.cluster === null ? 'all' : 'members'
     const [used, blocked] = await Promise.all([
       findAddressConflicts(context, spec, among),
-      isAdoption ? [] : findBlockedJoins(context, spec, previewConfig(context, spec, among)),
+      isAdoption ? [] : findBlockedJoins(context, spec, previewResolvedConfig(context, spec, among)),
       refreshHostsForSpec(context, spec, among),
       measureRoundTrips(context, spec, among),
       waitForLeftoverOrders(context, spec.cluster),

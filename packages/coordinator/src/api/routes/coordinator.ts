@@ -1,7 +1,7 @@
 import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
 import type { Handlers } from '../types.ts'
 import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
-import { signSuccession, toBase64Url } from '@drover/protocol/node'
+import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
 import type { Context } from '../../context/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { tasksView } from '../../views/tasks.ts'
@@ -70,5 +70,5 @@ const API_INDEX = {
  */
 const recordOf = memoizeByIdentity(
   ({ keys: { signing, pin }, epoch }: Pick<Context, 'keys' | 'epoch'>): string =>
-    signSuccession({ serial: epoch, key: toBase64Url(signing.publicKey), pin }, signing),
+    signKeyRotationRecord({ serial: epoch, key: toBase64Url(signing.publicKey), pin }, signing),
 )

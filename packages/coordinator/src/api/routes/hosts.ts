@@ -9,7 +9,7 @@ import { toLogsQuery, searchLogs } from '../../sessions/search-logs.ts'
 import { refreshInventories } from '../../operations/plans/refresh-inventory.ts'
 import { planHostReplacement, throwIfHostAlive } from '../../operations/replace-host.ts'
 import { hostView } from '../../views/host.ts'
-import { createCachedHostViewer } from '../../views/cached-hosts.ts'
+import { createCachedHostViewBuilder } from '../../views/cached-hosts.ts'
 import { hostChecksView } from '../../views/host-checks.ts'
 import { firewallRulesView } from '../../views/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -17,7 +17,7 @@ import { clusterOfHost } from '../../state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../context/require-host.ts'
-import { findingsWithout } from '../../state/host-conditions.ts'
+import { findingsWithoutCondition } from '../../state/host-conditions.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -28,7 +28,7 @@ export const hostHandlers: Handlers<'host'> = {
   'host.list': async ({ state, now }) =>
     mapYielding(
       [...state.hosts.values()].filter((host) => host.state !== 'revoked'),
-      createCachedHostViewer(state, now()),
+      createCachedHostViewBuilder(state, now()),
     ),
 
   'host.read': async (context, { params }) =>
@@ -95,7 +95,7 @@ const approveHost = async (context: Deps, host: HostRow, by: string): Promise<Ho
  * acknowledged it.
  */
 const acknowledgeRollback = async (context: Deps, host: HostRow): Promise<HostRow> => {
-  const findings = findingsWithout(host, 'rolled-back')
+  const findings = findingsWithoutCondition(host, 'rolled-back')
   if (findings.length === host.findings.length) return host
   const row: HostRow = { ...host, findings }
   await commit(context, { hosts: [row] })

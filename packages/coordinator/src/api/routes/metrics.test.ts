@@ -1,5 +1,5 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
@@ -11,7 +11,7 @@ it("/metrics counts hosts by state, and omits metrics that don't apply", async (
   await fixture.until('done')
   for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
   fixture.coordinator.clock.advance(60_000)
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   const lines = (await callApi(fixture.coordinator, 'GET /metrics', { token: fixture.admin })).text.split(
     '\n',
   )

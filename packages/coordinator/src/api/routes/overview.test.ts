@@ -4,13 +4,17 @@ import type { AddressInfo } from 'node:net'
 import { type Overview, createMessage, ROUTES } from '@drover/protocol'
 import { applyOverviewChange, parseOverviewChanges } from '@drover/protocol/summary'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { enrolLargeSite, LARGE_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  enrolThreeServersAndWorker,
+  LARGE_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { patchState } from '../../state/patch-state.ts'
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const read = async (token = fixture.admin): Promise<Overview> =>
   ROUTES['live.read'].response.parse((await callApi(fixture.coordinator, 'GET /api/v1/live', { token })).json)
 const bringUp = async (): Promise<void> => {
@@ -40,7 +44,7 @@ const content = (live: Overview | null): unknown => live && [live.clusters, live
 it('applying the streamed changes, including missed ones, gives the same overview as a fresh read', async () => {
   const first = await read()
   await fixture.approve(await fixture.forecast(LARGE_SPEC))
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   expect((await read()).clusters).toMatchObject([
     { run: { state: 'running', planned: expect.any(Number) as number } },
   ])
@@ -55,9 +59,9 @@ it('applying the streamed changes, including missed ones, gives the same overvie
 
 it("the overview doesn't change when only time passes", async () => {
   await bringUp()
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   const { seq } = await read()
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   expect((await read()).seq).toBe(seq)
 })
 
@@ -94,7 +98,7 @@ it('the overview stream rejects resuming from an unknown sequence number', async
 
 it("the overview doesn't say that a cluster matches its spec when planning is missing or has failed", async () => {
   await bringUp()
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs
   expect(await differs()).toEqual([])
   const { plans } = fixture.coordinator.context.state

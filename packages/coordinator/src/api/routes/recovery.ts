@@ -1,5 +1,5 @@
 import { DroverError, createMessage } from '@drover/protocol'
-import { saveRestoreRecord } from '../../operations/database-restore-hold.ts'
+import { saveDatabaseRestoreRecord } from '../../operations/database-restore-hold.ts'
 import { recoveryView } from '../../views/recovery.ts'
 import type { Handlers } from '../types.ts'
 
@@ -21,7 +21,7 @@ export const recoveryHandlers: Handlers<'recovery'> = {
         )
       const [at, by] = [context.now(), principal.name]
       const events = [{ at, said: createMessage('recovery.confirmed', { who: by }) }]
-      await saveRestoreRecord(context, { ...restore, hosts: {}, confirmed: { by, at } }, { events })
+      await saveDatabaseRestoreRecord(context, { ...restore, hosts: {}, confirmed: { by, at } }, { events })
       context.wake(null)
       return recoveryView(context)
     }),

@@ -7,10 +7,10 @@ import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-ap
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
   orderBackupDownload,
-  sealBackup,
-  snapshotOfBytes,
+  encryptBackupFile,
+  snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
-import { driveUntil, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { advanceSecondsUntil, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { planFindingsOf } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -38,8 +38,10 @@ const create = async (): Promise<string> => {
 const recreate = async (): Promise<string> => {
   const { coordinator, site } = fixture
   await fixture.approve(await api('POST clusters/home/deletion', fixture.admin, { confirm: 'home' }))
-  await driveUntil(coordinator, site, { until: () => !coordinator.context.state.clusters.has('home') })
-  await tickSite(coordinator, site)
+  await advanceSecondsUntil(coordinator, site, {
+    until: () => !coordinator.context.state.clusters.has('home'),
+  })
+  await advanceOneSecond(coordinator, site)
   return create()
 }
 
@@ -49,11 +51,11 @@ const backUp = async (name: string, at?: number): Promise<Snapshot & { readonly 
   clock.advance(1000)
   const plain = Buffer.from(randomBytes(16).toString('hex'))
   const snapshot: Snapshot = {
-    ...snapshotOfBytes(plain, { name, at: at ?? clock.now() }),
+    ...snapshotMetadataFor(plain, { name, at: at ?? clock.now() }),
     datastore: 'sqlite',
     version: '',
   }
-  const sealed = sealBackup(
+  const sealed = encryptBackupFile(
     createBackupEncryptor(snapshot, deriveBackupKey(context.keys.kek, snapshot)),
     plain,
   )
@@ -119,10 +121,12 @@ describe('a new cluster with the name of a deleted one', () => {
     await tenant('first')
     const { coordinator, site } = fixture
     await fixture.approve(await api('POST clusters/home/deletion', fixture.admin, { confirm: 'home' }))
-    await driveUntil(coordinator, site, { until: () => !coordinator.context.state.clusters.has('home') })
+    await advanceSecondsUntil(coordinator, site, {
+      until: () => !coordinator.context.state.clusters.has('home'),
+    })
     const late = await tenant('made-during-the-deletion')
     await join('between')
-    await tickSite(coordinator, site)
+    await advanceOneSecond(coordinator, site)
     await create()
     expect(await valid()).toEqual(['between'])
     expect((await api('GET clusters', late)).status).toBe(401)

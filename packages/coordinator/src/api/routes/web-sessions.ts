@@ -11,7 +11,7 @@ import {
 import {
   SESSION_COOKIE,
   sessionSecretDigest,
-  idleExpiryOf,
+  sessionIdleExpiry,
   principalOfSession,
 } from '../middleware/web-session.ts'
 import type { Handlers } from '../types.ts'
@@ -39,7 +39,7 @@ const toSessionResponse = ({ name, role, cluster }: Principal, session: WebSessi
   cluster,
   wall: session.wall === 1,
   since: session.since,
-  idleAt: idleExpiryOf(session),
+  idleAt: sessionIdleExpiry(session),
   endsAt: session.ends_at,
 })
 

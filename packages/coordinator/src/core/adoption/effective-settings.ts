@@ -1,10 +1,10 @@
 import { etcdArgs, type ExistingK3s, K3S_ETCD_TIMING, type K3sConfig, type Role } from '@drover/protocol'
 
 /** k3s settings, keyed by flag name. */
-export type Flags = Readonly<Record<string, readonly string[]>>
+export type K3sFlagValues = Readonly<Record<string, readonly string[]>>
 
 /** The node name and addresses that k3s uses when no flag sets them. */
-export type HostDefaults = {
+export type K3sHostDefaults = {
   readonly role: Role
   readonly name: string
   readonly ips: readonly string[]
@@ -13,7 +13,7 @@ export type HostDefaults = {
 }
 
 /** k3s's defaults for the flags that a spec can set, or that are switched on by default. */
-const DEFAULTS: Flags = {
+const DEFAULTS: K3sFlagValues = {
   'cluster-domain': ['cluster.local'],
   'egress-selector-mode': ['agent'],
   'flannel-backend': ['vxlan'],
@@ -28,13 +28,13 @@ const DEFAULTS: Flags = {
 }
 
 /** The pod and service ranges that k3s uses by default, which depend on the family of the node's address. */
-export const defaultCidrFlags = (ip: string): Flags =>
+export const defaultCidrFlags = (ip: string): K3sFlagValues =>
   ip.includes(':')
     ? { 'cluster-cidr': ['fd00:42::/56'], 'service-cidr': ['fd00:43::/112'] }
     : { 'cluster-cidr': ['10.42.0.0/16'], 'service-cidr': ['10.43.0.0/16'] }
 
 /** Converts a k3s config file to flags. */
-export const configToFlags = (config: K3sConfig): Flags =>
+export const configToFlags = (config: K3sConfig): K3sFlagValues =>
   Object.fromEntries(Object.entries(config).map(([flag, value]) => [flag, [value].flat().map(String)]))
 
 /** The internal addresses of a Node. */
@@ -60,7 +60,7 @@ export const canonicalFlagValues = (flag: string, values: readonly string[]): re
   return [...new Set(normalized)].toSorted()
 }
 
-const serverSettings = (flags: Flags, name: string, ips: readonly string[]): Flags => {
+const serverSettings = (flags: K3sFlagValues, name: string, ips: readonly string[]): K3sFlagValues => {
   const { 'node-external-ip': external = [], 'tls-san': sans = [], 'etcd-arg': etcd = [] } = flags
   const timing = etcdArgs(K3S_ETCD_TIMING).filter((arg) => !etcd.map(argName).includes(argName(arg)))
   const implied = ['localhost', '127.0.0.1', '::1', name, ...ips, ...external]
@@ -77,9 +77,9 @@ const serverSettings = (flags: Flags, name: string, ips: readonly string[]): Fla
  * The settings that take effect when k3s starts with these flags: with its defaults and the values that it
  * derives, in canonical form. A switch that is off is left out, like a flag that isn't set.
  */
-export const effectiveSettings = (flags: Flags, host: HostDefaults): Flags => {
+export const effectiveK3sSettings = (flags: K3sFlagValues, host: K3sHostDefaults): K3sFlagValues => {
   const ips = flags['node-ip'] ?? host.ips
-  const all: Flags = {
+  const all: K3sFlagValues = {
     ...DEFAULTS,
     'flannel-iface': host.iface === null ? [] : [host.iface],
     'node-name': [host.name],

@@ -1,7 +1,7 @@
 import type { ExistingK3s, K3sConfig } from '@drover/protocol'
-import { existingAgent, existingServer } from '@drover/test/kit/builders/existing-k3s.ts'
+import { unmanagedK3sAgent, unmanagedK3sServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { describe, expect, it } from 'vitest'
-import { compareSettings, type SettingsDiff } from './running-settings.ts'
+import { compareK3sSettings, type SettingsDiff } from './running-settings.ts'
 
 const DROVER_CONFIG = {
   'node-name': 'one',
@@ -17,24 +17,29 @@ const DROVER_CONFIG = {
 }
 const NO_DIFFERENCES = { kept: {}, listed: [], conflicts: [], unwritable: [], lacksSecondAddress: false }
 const URLS = ['https://10.0.0.11:6443', 'https://10.0.0.13:6443']
-const SERVER = { existing: existingServer, wanted: DROVER_CONFIG, defaultInterface: 'eth0', serverUrls: URLS }
+const SERVER = {
+  existing: unmanagedK3sServer,
+  wanted: DROVER_CONFIG,
+  defaultInterface: 'eth0',
+  serverUrls: URLS,
+}
 
 const compare = (
   flags: ExistingK3s['flags'],
   wanted: K3sConfig = {},
   defaultInterface: string | null = 'eth0',
 ): SettingsDiff =>
-  compareSettings({
+  compareK3sSettings({
     ...SERVER,
-    existing: { ...existingServer, flags },
+    existing: { ...unmanagedK3sServer, flags },
     wanted: { ...DROVER_CONFIG, ...wanted },
     defaultInterface,
   })
 
 const compareAgent = (overrides: Partial<ExistingK3s>): SettingsDiff =>
-  compareSettings({
+  compareK3sSettings({
     ...SERVER,
-    existing: { ...existingAgent, ...overrides },
+    existing: { ...unmanagedK3sAgent, ...overrides },
     wanted: {
       'node-name': 'two',
       'node-ip': '10.0.0.12',
@@ -98,8 +103,8 @@ describe('compareSettings', () => {
 
   it('adoption preserves both CIDRs and both node IPs of a dual-stack cluster without node-ip', () => {
     const flags = { 'cluster-cidr': ['10.42.0.0/16', 'fd42::/48'] }
-    const existing = { ...existingServer, flags, secondIp: 'fd00::11' }
-    expect(compareSettings({ ...SERVER, existing })).toEqual({
+    const existing = { ...unmanagedK3sServer, flags, secondIp: 'fd00::11' }
+    expect(compareK3sSettings({ ...SERVER, existing })).toEqual({
       ...NO_DIFFERENCES,
       kept: { ...flags, 'node-ip': ['10.0.0.11', 'fd00::11'] },
     })

@@ -1,10 +1,10 @@
 import { type ConfigValue, ConfigValueSchema, type ExistingK3s, type K3sConfig } from '@drover/protocol'
 import {
   nodeAddressesOf,
-  effectiveSettings,
-  type Flags,
+  effectiveK3sSettings,
+  type K3sFlagValues,
   configToFlags,
-  type HostDefaults,
+  type K3sHostDefaults,
 } from './effective-settings.ts'
 
 /*
@@ -64,18 +64,16 @@ const GENERATED_FLAGS: readonly string[] = [
   'write-kubeconfig-mode',
 ]
 
-const comparable = (flags: Flags): Flags =>
+const comparable = (flags: K3sFlagValues): K3sFlagValues =>
   Object.fromEntries(Object.entries(flags).filter(([flag]) => !UNCOMPARED_FLAGS.test(flag)))
 
-const changesBetween = (now: Flags, next: Flags): readonly SettingChange[] =>
+const changesBetween = (now: K3sFlagValues, next: K3sFlagValues): readonly SettingChange[] =>
   Object.keys({ ...now, ...next })
     .toSorted()
     .map((flag) => ({ flag, from: now[flag] ?? [], to: next[flag] ?? [] }))
     .filter(({ from, to }) => from.join('\n') !== to.join('\n'))
 
-/**
- * Returns undefined if unknown: a k3s agent has no `cluster-cidr` flag, and its Node may have no pod range.
- */
+/** Returns undefined if unknown: a k3s agent has no `cluster-cidr` flag, and its Node may have no pod range. */
 const isDualStack = ({ dualStack, role, flags }: ExistingK3s): boolean | undefined =>
   role === 'server' ? (flags['cluster-cidr']?.length ?? 1) > 1 : dualStack
 
@@ -118,9 +116,9 @@ const isWritable = (values: readonly string[]): boolean =>
   !values.includes('********') && ConfigValueSchema.safeParse(asValue(values)).success
 
 /** Decides what 60-adopted.yaml keeps, and compares k3s's next start with the settings that it runs with. */
-export const compareSettings = (compared: SettingsComparisonInput): SettingsDiff => {
+export const compareK3sSettings = (compared: SettingsComparisonInput): SettingsDiff => {
   const { existing, wanted, defaultInterface: iface } = compared
-  const host: HostDefaults = {
+  const host: K3sHostDefaults = {
     role: existing.role,
     name: existing.node,
     ips: nodeAddressesOf(existing),
@@ -128,8 +126,8 @@ export const compareSettings = (compared: SettingsComparisonInput): SettingsDiff
   }
   // Compare using the Node's actual name, which already reflects `node-name` and `with-node-id`. The name is
   // validated elsewhere.
-  const settingsOf = (flags: Flags): Flags =>
-    effectiveSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
+  const settingsOf = (flags: K3sFlagValues): K3sFlagValues =>
+    effectiveK3sSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
   const running = settingsOf(existing.flags)
   const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
   // The second comparison includes the flags that the spec doesn't set, because k3s derives other values from

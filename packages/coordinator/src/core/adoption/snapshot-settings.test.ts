@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { snapshotFields, snapshotLosses } from './snapshot-settings.ts'
+import { snapshotSpecFromFlags, findLostSnapshotSettings } from './snapshot-settings.ts'
 
 it.each([
   ['0 * * * *', '48', { schedule: '0 * * * *', keep: 48 }, []],
@@ -13,14 +13,17 @@ it.each([
   'carries schedule %s with retention %s into the spec, or reports it as lost',
   (...[cron, retention, fields, lost]) => {
     const flags = { 'etcd-snapshot-schedule-cron': [cron], 'etcd-snapshot-retention': [retention] }
-    expect(snapshotFields(flags)).toEqual(fields)
+    expect(snapshotSpecFromFlags(flags)).toEqual(fields)
     const snapshots = { schedule: '0 */6 * * *', timeZone: 'UTC', ...fields }
-    expect(snapshotLosses(flags, snapshots)).toEqual({ uploadsToS3: false, flags: lost })
+    expect(findLostSnapshotSettings(flags, snapshots)).toEqual({ uploadsToS3: false, flags: lost })
   },
 )
 
 it('no settings are lost if k3s snapshots are off, and all are if the spec disables snapshots', () => {
   const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['8'] }
-  expect(snapshotLosses({ ...flags, 'etcd-disable-snapshots': ['true'] }, false)).toBeNull()
-  expect(snapshotLosses(flags, false)).toEqual({ uploadsToS3: true, flags: ['etcd-snapshot-retention=8'] })
+  expect(findLostSnapshotSettings({ ...flags, 'etcd-disable-snapshots': ['true'] }, false)).toBeNull()
+  expect(findLostSnapshotSettings(flags, false)).toEqual({
+    uploadsToS3: true,
+    flags: ['etcd-snapshot-retention=8'],
+  })
 })

@@ -1,5 +1,5 @@
 import { type ClusterSpec, CronSchema } from '@drover/protocol'
-import type { Flags } from './effective-settings.ts'
+import type { K3sFlagValues } from './effective-settings.ts'
 
 const [CRON, RETENTION] = ['etcd-snapshot-schedule-cron', 'etcd-snapshot-retention']
 const MAX_KEEP = 64
@@ -31,7 +31,7 @@ const withNumbers = (cron: string): string =>
     return day < 0 ? name : String(day)
   })
 
-const scheduleOf = (flags: Flags): SnapshotFields => {
+const scheduleOf = (flags: K3sFlagValues): SnapshotFields => {
   const [, timeZone, text = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(flags[CRON]?.join() ?? '') ?? []
   const schedule = DESCRIPTORS.get(text) ?? withNumbers(text.trim().replaceAll(/\s+/g, ' '))
   if (!CronSchema.safeParse(schedule).success) return {}
@@ -39,21 +39,24 @@ const scheduleOf = (flags: Flags): SnapshotFields => {
 }
 
 /** The schedule and retention of k3s's snapshots. A retention of 0, which keeps all, becomes the maximum. */
-export const snapshotFields = (flags: Flags): SnapshotFields => {
+export const snapshotSpecFromFlags = (flags: K3sFlagValues): SnapshotFields => {
   const keep = Number(flags[RETENTION]?.join())
   if (!Number.isInteger(keep)) return scheduleOf(flags)
   return { ...scheduleOf(flags), keep: keep < 1 ? MAX_KEEP : Math.min(keep, MAX_KEEP) }
 }
 
 /** The k3s snapshot behaviour that is lost when Drover's snapshots replace it. */
-export type SnapshotLosses = {
+export type LostSnapshotSettings = {
   readonly uploadsToS3: boolean
   /** Snapshot flags that have no effect afterwards, as `name=value`. */
   readonly flags: readonly string[]
 }
 
 /** Compares k3s's snapshot settings with a spec's. Returns null if k3s's snapshots are disabled. */
-export const snapshotLosses = (flags: Flags, snapshots: ClusterSpec['snapshots']): SnapshotLosses | null => {
+export const findLostSnapshotSettings = (
+  flags: K3sFlagValues,
+  snapshots: ClusterSpec['snapshots'],
+): LostSnapshotSettings | null => {
   if (flags['etcd-disable-snapshots']?.join() === 'true') return null
   const { schedule, timeZone } = scheduleOf(flags)
   const isFollowed = (flag: string, value: string): boolean => {

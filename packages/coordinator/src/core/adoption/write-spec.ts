@@ -4,7 +4,7 @@ import { isUsableSan } from '../spec/checks/names.ts'
 import { defaultCidrFlags } from './effective-settings.ts'
 import type { AdoptableHost } from './adoptable-host.ts'
 import { findSharedSettings } from './shared-settings.ts'
-import { snapshotFields } from './snapshot-settings.ts'
+import { snapshotSpecFromFlags } from './snapshot-settings.ts'
 
 /** The inputs for an adopted cluster's spec that don't come from the running k3s. */
 export type AdoptedSpecOptions = {
@@ -119,7 +119,8 @@ export const writeAdoptedSpec = (hosts: readonly AdoptableHost[], options: Adopt
       k3s: { version, ...hashesOf(hosts, options) },
       datastore: datastore === 'etcd' && servers.length === 1 ? 'etcd' : null,
       snapshots:
-        servers.map(({ existing }) => snapshotFields(existing.flags)).find((one) => !isEmpty(one)) ?? null,
+        servers.map(({ existing }) => snapshotSpecFromFlags(existing.flags)).find((one) => !isEmpty(one)) ??
+        null,
       servers: {
         names: servers.map(({ name }) => name),
         ...shared.servers,

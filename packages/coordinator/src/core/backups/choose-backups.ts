@@ -6,7 +6,7 @@ import {
   type SnapshotFact,
   type Time,
 } from '@drover/protocol'
-import { isMisdated } from './misdated.ts'
+import { isSnapshotFutureDated } from './misdated.ts'
 
 /** How many automatic backups are kept when the spec has no snapshot schedule. */
 export const DEFAULT_BACKUPS_KEPT = 8
@@ -88,7 +88,7 @@ const isWanted = (
   { host, snapshot }: HostSnapshot,
 ): boolean =>
   isRestorableSnapshot(snapshot, cluster) &&
-  (!isMisdated(snapshot, clockOf(host)) ||
+  (!isSnapshotFutureDated(snapshot, clockOf(host)) ||
     asked.has(snapshot.name) ||
     copies.every(({ damage }) => damage !== undefined))
 
@@ -117,7 +117,7 @@ const chooseSources = (input: BackupSelectionInput): readonly HostSnapshot[] => 
   return [...chosen.values()]
 }
 
-const hasWrongDate = ({ snapshot, since }: CachedBackup): boolean => isMisdated(snapshot, since)
+const hasWrongDate = ({ snapshot, since }: CachedBackup): boolean => isSnapshotFutureDated(snapshot, since)
 
 /**
  * Returns the intact backups newer than `one`, from a list sorted newest first. A future-dated backup never

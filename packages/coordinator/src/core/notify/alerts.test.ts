@@ -71,4 +71,6 @@ it.each<[string, Scenario, readonly string[]]>([
     { causes: () => [silent('a'), cause('failed', 'lost', 'b')], quietUntil: 500 },
     ['30 begun failed b', '500 begun silent a'],
   ],
-])('the alerts sent over 20 simulated minutes are: %s', (_, scenario, lines) => expect(sent(scenario)).toEqual(lines))
+])('the alerts sent over 20 simulated minutes are: %s', (_, scenario, lines) =>
+  expect(sent(scenario)).toEqual(lines),
+)

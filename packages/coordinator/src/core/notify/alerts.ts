@@ -1,4 +1,4 @@
-import { type Summary, CONCERN_KINDS } from '@drover/protocol/summary'
+import { type Summary, SUMMARY_KINDS } from '@drover/protocol/summary'
 
 /** One problem, and the state of its delivery to a notification channel. */
 export type TrackedAlert = {
@@ -35,7 +35,7 @@ const overlaps = (one: Summary, other: Summary): boolean =>
   familyOf(one) === familyOf(other) && one.about.some((name) => other.about.includes(name))
 
 const isWorse = (now: Summary, previous: Summary): boolean =>
-  CONCERN_KINDS.indexOf(now.kind) < CONCERN_KINDS.indexOf(previous.kind)
+  SUMMARY_KINDS.indexOf(now.kind) < SUMMARY_KINDS.indexOf(previous.kind)
 
 /** True if a summary describes a problem that needs the operator. */
 export const needsAlert = ({ mark }: Summary): boolean =>

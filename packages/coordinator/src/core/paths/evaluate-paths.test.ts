@@ -3,7 +3,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import type { ProbeEndpoint } from './choose-paths.ts'
-import { evaluatePaths } from './evaluate-paths.ts'
+import { findNetworkPathProblems } from './evaluate-paths.ts'
 
 const endpoint = (name: string): ProbeEndpoint => ({
   id: hostIdOf(name),
@@ -25,7 +25,7 @@ const findingsFor = (change: Partial<NetworkPath>): readonly string[] => {
     ...change,
   }
   const probed = ['a', 'b'].map((from) => ({ from: endpoint(from), to: endpoint('c'), path }))
-  return evaluatePaths(buildSpec(), probed).map(
+  return findNetworkPathProblems(buildSpec(), probed).map(
     ({ level, said: message }) => `${level}: ${formatMessage(message)}; ${String(remedyFor(message))}`,
   )
 }
@@ -60,7 +60,7 @@ it('a two-way pod network failure is attributed to the one host that is cut off'
     to: endpoint(pair.charAt(1)),
     path,
   }))
-  expect(evaluatePaths(buildSpec(), probed).map(({ said: message }) => formatMessage(message))).toEqual([
-    expect.stringContaining('from a, b to c and back'),
-  ])
+  expect(
+    findNetworkPathProblems(buildSpec(), probed).map(({ said: message }) => formatMessage(message)),
+  ).toEqual([expect.stringContaining('from a, b to c and back')])
 })

@@ -104,7 +104,10 @@ const orientTowardsCause = (all: readonly ProbedPath[]): ((one: ProbedPath) => P
  * Turns probe results into findings. Each problem is reported once for the target host, and lists all source
  * hosts that hit it.
  */
-export const evaluatePaths = (spec: ClusterSpec, all: readonly ProbedPath[]): readonly Finding[] => {
+export const findNetworkPathProblems = (
+  spec: ClusterSpec,
+  all: readonly ProbedPath[],
+): readonly Finding[] => {
   const problemsByKey = new Map<
     string,
     { readonly fault: PathProblem; readonly to: ProbeEndpoint; readonly from: string[] }

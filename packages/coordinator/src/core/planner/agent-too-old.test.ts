@@ -1,7 +1,7 @@
 import { type Action, remedyFor, formatMessage, createMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withCapability, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withAgentCapability, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -10,7 +10,7 @@ import { checkAgentCapabilities } from './agent-too-old.ts'
 
 const ONE = hostIdOf('one')
 const spec = buildSpec({ servers: { names: ['one'] } })
-const input = convergedInput(buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
+const input = convergedPlannerInput(buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
 
 it('reports a fatal finding with update instructions when an agent is too old for a step', () => {
   const cordoned = {
@@ -18,7 +18,7 @@ it('reports a fatal finding with update instructions when an agent is too old fo
     isIdle: true,
   } as const
   expect(planRound(cordoned).findings).toEqual([])
-  const { findings } = planRound(withCapability(cordoned, ONE, 1))
+  const { findings } = planRound(withAgentCapability(cordoned, ONE, 1))
   expect(
     findings.map(({ level, said: message, on }) => [level, formatMessage(message), remedyFor(message), on]),
   ).toEqual([
@@ -37,8 +37,11 @@ it.each([
   ['firewall.stage', { ruleset: {} }, 0],
   ['firewall.stage', { ruleset: { outside: ['eth0'] } }, 1],
   ['k3s.start', { certificates: 1 }, 0],
-])('step %s with params %j yields %i too-old findings on a Drover agent of capability level 1', (kind, params, count) => {
-  const action = { kind, params, host: ONE, why: createMessage('why.label') } as Action
-  expect(checkAgentCapabilities(withCapability(input, ONE, 1), [action])).toHaveLength(count)
-  expect(checkAgentCapabilities(withCapability(input, ONE, 2), [action])).toEqual([])
-})
+])(
+  'step %s with params %j yields %i too-old findings on a Drover agent of capability level 1',
+  (kind, params, count) => {
+    const action = { kind, params, host: ONE, why: createMessage('why.label') } as Action
+    expect(checkAgentCapabilities(withAgentCapability(input, ONE, 1), [action])).toHaveLength(count)
+    expect(checkAgentCapabilities(withAgentCapability(input, ONE, 2), [action])).toEqual([])
+  },
+)

@@ -3,11 +3,11 @@ import { isDisruptive } from './actions/action.ts'
 import { deletionRequestOf } from './requests.ts'
 import {
   type ServerChangeInFlight,
-  changedServer,
+  serverChangedBy,
   serverBeingChanged,
 } from './cluster-state/server-being-changed.ts'
 import { isSkippedAgentWait, withSkippedAgents } from './waits/wait-skipped-agent.ts'
-import { waitOrder } from './waits/wait.ts'
+import { waitForStepInFlight } from './waits/wait.ts'
 
 /**
  * The result of a planning round so far. `isBlocked`: a planner rule that later rules depend on has
@@ -27,7 +27,7 @@ type DraftRound = {
  * planner rule that changes a server. Deleting a cluster may change all servers at once.
  */
 const mayChange = (input: PlannerInput, draft: DraftRound, action: Action): boolean => {
-  const server = changedServer(input, action)
+  const server = serverChangedBy(input, action)
   if (server === null) return true
   const { now, next } = draft
   const isItsTurn = now === null || (now.server === server && now.isJoining && action.class === 'membership')
@@ -52,7 +52,7 @@ const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
   for (const action of result.kind === 'act' ? result.actions : []) {
     if (!isAllowed(input, draft, { rule, action })) continue
     draft.actions.set(action.key, action)
-    draft.next ??= changedServer(input, action)
+    draft.next ??= serverChangedBy(input, action)
   }
   draft.isBlocked ||= !rule.independent && (result.kind === 'act' || !waits.every(isSkippedAgentWait))
 }
@@ -61,11 +61,11 @@ const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
  * Runs the planner rules in order and collects their actions and waits. Drops actions already sent to a host,
  * and drops disruptive actions while an earlier blocking rule has unfinished work.
  */
-export const applyRules = (input: PlannerInput, rules: readonly Rule[]): Omit<Round, 'findings'> => {
+export const applyPlannerRules = (input: PlannerInput, rules: readonly Rule[]): Omit<Round, 'findings'> => {
   const now = serverBeingChanged(input)
   const draft: DraftRound = { actions: new Map(), waits: new Map(), now, next: null, isBlocked: false }
   for (const rule of rules) addRule(input, draft, rule)
-  const orders = input.open.map((order) => waitOrder(order, input.view.hosts[order.host]))
+  const orders = input.open.map((order) => waitForStepInFlight(order, input.view.hosts[order.host]))
   for (const wait of withSkippedAgents(input, orders)) draft.waits.set(wait.key, wait)
   const inFlight = new Set(input.open.map(({ key }) => key))
   return {

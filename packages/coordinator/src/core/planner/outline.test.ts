@@ -35,7 +35,9 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
     'changes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
   ],
   [ONE, ONE, 'makes the hosts match the spec'],
-])("a plan's summary says how the spec change affects the cluster (case %#)", (spec, before, expected) => expect(summaryOf(spec, before)).toBe(expected))
+])("a plan's summary says how the spec change affects the cluster (case %#)", (spec, before, expected) =>
+  expect(summaryOf(spec, before)).toBe(expected),
+)
 
 it.each([
   ['delete-cluster', {}, 'deletes home with all its data'],

@@ -9,7 +9,7 @@ import {
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { TEST_ARTIFACTS, buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
@@ -23,7 +23,7 @@ const hosts = [
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
 const bare = deepFreeze(buildPlannerInput({ hosts }).input)
-const ready = deepFreeze(convergedInput(bare))
+const ready = deepFreeze(convergedPlannerInput(bare))
 const request = (kind: Request['kind'], state: Request['state'] = 'open'): Request =>
   buildRequest(kind, {}, { state })
 
@@ -32,7 +32,7 @@ const actionsOf = (input: PlannerInput): readonly string[] =>
 const waits = (input: PlannerInput): readonly string[] =>
   planRound(input).waits.map((wait: Wait) => wait.key.replace(ONE, 'one').replace(TWO, 'two'))
 const prepared = (name: 'one' | 'two'): Partial<HostFacts> => ({
-  ...convergedFacts(bare, hostIdOf(name)),
+  ...convergedHostFacts(bare, hostIdOf(name)),
   k3s: {
     role: name === 'one' ? 'server' : 'agent',
     state: 'stopped',
@@ -43,7 +43,7 @@ const prepared = (name: 'one' | 'two'): Partial<HostFacts> => ({
   node: 'absent',
 })
 const k3s = (name: 'one' | 'two', patch: Partial<NonNullable<HostFacts['k3s']>>): Partial<HostFacts> => {
-  const { k3s: running } = convergedFacts(bare, hostIdOf(name))
+  const { k3s: running } = convergedHostFacts(bare, hostIdOf(name))
   return { k3s: running === null ? null : { ...running, ...patch } }
 }
 
@@ -51,7 +51,7 @@ describe('two bare hosts', () => {
   it("on bare hosts, the planner installs the k3s binary, then the config, and doesn't start k3s yet", () => {
     expect(actionsOf(bare)).toEqual(['binary.install one', 'binary.install two'])
     expect(
-      actionsOf(withFacts(bare, { [TWO]: { binary: convergedFacts(bare, TWO).binary ?? null } })),
+      actionsOf(withFacts(bare, { [TWO]: { binary: convergedHostFacts(bare, TWO).binary ?? null } })),
     ).toEqual(['binary.install one', 'k3s.config two'])
     expect(waits(bare)).toEqual(['claim@one', 'api@one'])
     expect(planRound(bare).findings).toEqual([])
@@ -88,11 +88,13 @@ describe('two bare hosts', () => {
       initialises: true,
       datastore: 'sqlite',
     })
-    expect(actionsOf(withFacts(input, { [ONE]: convergedFacts(bare, ONE) }, 'up'))).toEqual(['k3s.start two'])
+    expect(actionsOf(withFacts(input, { [ONE]: convergedHostFacts(bare, ONE) }, 'up'))).toEqual([
+      'k3s.start two',
+    ])
   })
 
   it("waits for a started server's API, then for its Node", () => {
-    const started = withFacts(ready, { [ONE]: { ...convergedFacts(bare, ONE), node: 'notReady' } })
+    const started = withFacts(ready, { [ONE]: { ...convergedHostFacts(bare, ONE), node: 'notReady' } })
     expect(waits(withFacts(started, {}, 'down'))).toEqual(['api@one'])
     expect(waits(started)).toEqual(['node@one'])
     expect(
@@ -188,7 +190,7 @@ describe('a spec change', () => {
   })
 
   it('restarts the server before the agents, with the same action as its first start', () => {
-    const text = (id: typeof ONE): Partial<HostFacts> => ({ config: convergedFacts(changed, id).config })
+    const text = (id: typeof ONE): Partial<HostFacts> => ({ config: convergedHostFacts(changed, id).config })
     const stale = withFacts(changed, {
       [ONE]: { ...text(ONE), ...k3s('one', { current: false }) },
       [TWO]: { ...text(TWO), ...k3s('two', { current: false }) },
@@ -304,7 +306,7 @@ describe('requests', () => {
 
   it('cluster deletion skips a host that now belongs to another cluster', () => {
     const input = { ...ready, requests: [request('delete-cluster')] }
-    const { claim } = convergedFacts(ready, TWO)
+    const { claim } = convergedHostFacts(ready, TWO)
     const other = claim === null ? null : { ...claim, cluster: 'shop' as never }
     expect(actionsOf(withFacts(input, { [TWO]: { claim: other } }))).toEqual(['k3s.uninstall one'])
   })
@@ -320,7 +322,7 @@ describe('many agents', () => {
   const input = buildPlannerInput({ hosts: many.flatMap((host) => (host === undefined ? [] : [host])) }).input
 
   it('restarts a tenth of the agents at a time', () => {
-    const running = convergedInput(input)
+    const running = convergedPlannerInput(input)
     const stale = withFacts(
       running,
       Object.fromEntries(

@@ -3,8 +3,8 @@ import { checkAgentCapabilities } from './agent-too-old.ts'
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from './requests.ts'
-import { adoptExisting } from './adoption/adopt-existing.ts'
-import { applyRules } from './apply-rules.ts'
+import { adoptExistingK3s } from './adoption/adopt-existing.ts'
+import { applyPlannerRules } from './apply-rules.ts'
 import { awaitQuorum } from './membership/await-quorum.ts'
 import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
 import { commitFirewall } from './firewall/commit-firewall.ts'
@@ -20,14 +20,14 @@ import { rejoinAfterAddressChange } from './membership/rejoin-after-address-chan
 import { removeFirewall } from './firewall/remove-firewall.ts'
 import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
 import { removeMembers } from './membership/remove-members.ts'
-import { repairSettings } from './adoption/repair-settings.ts'
+import { repairAdoptedSettings } from './adoption/repair-settings.ts'
 import { replaceFirewallFrontEnd } from './firewall/replace-front-end.ts'
-import { restartChanged } from './host-setup/restart-changed.ts'
-import { rotateDatastore } from './rotation/rotate-datastore.ts'
+import { restartOutdatedK3s } from './host-setup/restart-changed.ts'
+import { rotateDatastoreCredential } from './rotation/rotate-datastore.ts'
 import { deleteClusterRule } from './membership/delete-cluster.ts'
 import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
 import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
-import { setAsideOldMembers } from './restore/set-aside-old-members.ts'
+import { stopPreRestoreMembers } from './restore/set-aside-old-members.ts'
 import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
 import { setSnapshotSchedule } from './snapshots/set-schedule.ts'
 import { setSysctls } from './host-setup/set-sysctls.ts'
@@ -50,11 +50,11 @@ import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
  */
 const RULES: readonly Rule[] = [
   // First, so that k3s is never restarted with settings known to be damaged.
-  repairSettings,
+  repairAdoptedSettings,
   // Requests that affect the whole cluster, and data left from before a restore.
   deleteClusterRule,
   restoreSnapshotRule,
-  setAsideOldMembers,
+  stopPreRestoreMembers,
   // Prepare each host and set up its firewall.
   installBinary,
   setSysctls,
@@ -80,8 +80,8 @@ const RULES: readonly Rule[] = [
   uncordonUpgraded,
   labelNodes,
   snapshotBeforeChange,
-  rotateDatastore,
-  restartChanged,
+  rotateDatastoreCredential,
+  restartOutdatedK3s,
   removeMembers,
   deleteStaleNodes,
   // Install add-ons, one at a time.
@@ -103,12 +103,12 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]
   if (isAwaitingAdoptedTokens(input)) return []
   const pending = membersToAdopt(input)
-  if (pending.some(({ role }) => role === 'server')) return [adoptExisting]
+  if (pending.some(({ role }) => role === 'server')) return [adoptExistingK3s]
   // Schedule snapshots even while k3s agents remain to be adopted, because an offline agent can delay that
   // for a long time.
-  if (pending.length > 0) return [adoptExisting, setSnapshotSchedule, takeSnapshots]
+  if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
   return restoreRequestOf(input) !== undefined && !isSnapshotRestored(input)
-    ? [repairSettings, restoreSnapshotRule]
+    ? [repairAdoptedSettings, restoreSnapshotRule]
     : RULES
 }
 
@@ -119,7 +119,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  */
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
-  const { actions, waits } = applyRules(input, rulesFor(input))
+  const { actions, waits } = applyPlannerRules(input, rulesFor(input))
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),

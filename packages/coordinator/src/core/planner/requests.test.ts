@@ -1,7 +1,7 @@
 import type { OpenOrder } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
@@ -17,7 +17,7 @@ describe('requests', () => {
     expect(approvedRequests([read, remove], null)).toEqual([read])
     expect(approvedRequests([read, remove], buildPlan(input))).toEqual([read])
     expect(
-      approvedRequests([read, remove], buildPlan({ ...convergedInput(input), requests: [remove] })),
+      approvedRequests([read, remove], buildPlan({ ...convergedPlannerInput(input), requests: [remove] })),
     ).toEqual([read, remove])
   })
 

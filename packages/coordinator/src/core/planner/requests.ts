@@ -5,7 +5,7 @@ import {
   type PlannerInput,
   type Request,
   type RequestKind,
-  type RequestOf,
+  type RequestOfKind,
   REQUESTS,
 } from '@drover/protocol'
 import { hasDroverFirewall, hasClusterFiles } from './cluster-state/left-on-host.ts'
@@ -15,7 +15,7 @@ import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
 /** Returns a type guard for requests of one kind. */
 export const isRequestOfKind =
   <K extends RequestKind>(kind: K) =>
-  (request: Request): request is Extract<Request, RequestOf<K>> =>
+  (request: Request): request is Extract<Request, RequestOfKind<K>> =>
     request.kind === kind
 
 /**
@@ -24,13 +24,13 @@ export const isRequestOfKind =
  */
 export const deletionRequestOf = ({
   requests,
-}: Pick<PlannerInput, 'requests'>): RequestOf<'delete-cluster'> | undefined =>
+}: Pick<PlannerInput, 'requests'>): RequestOfKind<'delete-cluster'> | undefined =>
   requests.filter(isRequestOfKind('delete-cluster')).find(({ state }) => state === 'open' || state === 'done')
 
 /** Returns the open request to restore a snapshot, if any. */
 export const restoreRequestOf = ({
   requests,
-}: Pick<PlannerInput, 'requests'>): RequestOf<'restore'> | undefined =>
+}: Pick<PlannerInput, 'requests'>): RequestOfKind<'restore'> | undefined =>
   requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
 
 /** True for request kinds that need an approved plan. The other kinds only need an authorized user. */
@@ -45,7 +45,7 @@ export const approvedRequests = (requests: readonly Request[], plan: Plan | null
 
 /** Returns the hosts that a cluster deletion leaves untouched, because they are permanently offline. */
 export const hostsSkippedByDeletion = (
-  request: RequestOf<'delete-cluster'> | undefined,
+  request: RequestOfKind<'delete-cluster'> | undefined,
 ): ReadonlySet<HostId> => new Set(request?.params.without)
 
 /**
@@ -66,7 +66,7 @@ export const awaitedOrders = (
 /** Returns the members that still have something for a cluster deletion to uninstall. */
 export const membersToUninstall = (
   input: PlannerInput,
-  request: RequestOf<'delete-cluster'>,
+  request: RequestOfKind<'delete-cluster'>,
 ): readonly Member[] => {
   const skipped = hostsSkippedByDeletion(request)
   return membersOf(input).filter(
@@ -77,7 +77,7 @@ export const membersToUninstall = (
 /** Returns the members on which a cluster deletion has removed everything except the firewall. */
 export const membersWithLeftoverFirewall = (
   input: PlannerInput,
-  request: RequestOf<'delete-cluster'>,
+  request: RequestOfKind<'delete-cluster'>,
 ): readonly Member[] => {
   const skipped = hostsSkippedByDeletion(request)
   return membersOf(input).filter(
@@ -118,15 +118,11 @@ export const unusedSnapshotName = (input: PlannerInput, name: string): string =>
 export const isSnapshotRestored = (input: PlannerInput): boolean =>
   (firstServerOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
 
-/**
- * The name of the first snapshot taken after a restore, which is used to report how much data was restored.
- */
+/** The name of the first snapshot taken after a restore, which is used to report how much data was restored. */
 export const postRestoreSnapshotName = (input: PlannerInput): string =>
   unusedSnapshotName(input, defaultPostRestoreName(input.settled.incarnation))
 
-/**
- * The default name of the first snapshot after a restore, built from the restore generation (incarnation).
- */
+/** The default name of the first snapshot after a restore, built from the restore generation (incarnation). */
 export const defaultPostRestoreName = (incarnation: number): string => `restored-${String(incarnation)}`
 
 /** True if any server has a complete snapshot with this name. */

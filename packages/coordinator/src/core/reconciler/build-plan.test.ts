@@ -2,13 +2,13 @@ import { type HostFacts, type HostId, type HostView, formatMessage, type Role } 
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
-import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
+import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { buildPlan, maxRoundsOf } from './build-plan.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
@@ -66,17 +66,17 @@ describe('buildPlan', () => {
 
   it('a plan has no phases when the cluster already matches the spec', () => {
     const facts = Object.fromEntries(
-      Object.keys(built.settled.roles).map((id) => [id, convergedFacts(built.input, id as HostId)]),
+      Object.keys(built.settled.roles).map((id) => [id, convergedHostFacts(built.input, id as HostId)]),
     )
     expect(buildPlan(withFacts(built.input, facts, 'up')).phases).toEqual([])
   })
 
   it('a plan that only has to wait has one phase with no actions', () => {
-    const facts = { ...convergedFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
+    const facts = { ...convergedHostFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
     const { phases } = buildPlan(
       withFacts(
         built.input,
-        { [hostIdOf('one')]: convergedFacts(built.input, hostIdOf('one')), [hostIdOf('two')]: facts },
+        { [hostIdOf('one')]: convergedHostFacts(built.input, hostIdOf('one')), [hostIdOf('two')]: facts },
         'up',
       ),
     )
@@ -95,8 +95,8 @@ describe('buildPlan', () => {
   it("reports a plan that doesn't converge only when no other fatal finding explains it", () => {
     const seed = hostIdOf('one')
     const input = withFacts(built.input, {
-      [seed]: { ...convergedFacts(built.input, seed), binary: null },
-      [hostIdOf('two')]: convergedFacts(built.input, hostIdOf('two')),
+      [seed]: { ...convergedHostFacts(built.input, seed), binary: null },
+      [hostIdOf('two')]: convergedHostFacts(built.input, hostIdOf('two')),
     })
     const stuck = { ...input, settled: { ...input.settled, artifacts: {} } }
     const bare = withFacts(stuck, { [seed]: { k3s: null } })
@@ -160,7 +160,7 @@ describe('plans for random hosts in random states', () => {
       const facts = Object.fromEntries(
         ids.map((id) => [
           id,
-          anyFacts(random, convergedFacts(built.input, id), built.settled.roles[id] ?? 'agent'),
+          anyFacts(random, convergedHostFacts(built.input, id), built.settled.roles[id] ?? 'agent'),
         ]),
       )
       const requests =
@@ -186,7 +186,7 @@ describe('plans for random hosts in random states', () => {
 
       let { view } = input
       for (const { lines, waits } of phases) {
-        view = applyEffects(
+        view = applyPredictedEffects(
           view,
           lines.map(({ action }) => action),
           input.now,

@@ -9,7 +9,7 @@ import {
   type View,
   type Wait,
 } from '@drover/protocol'
-import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
+import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { finding } from '../planner/finding.ts'
 import { checkOverwrittenManifests } from '../planner/preflight/overwritten-manifests.ts'
 import { MAX_STEP_RETRIES } from './check-approval.ts'
@@ -73,7 +73,7 @@ const predict = (input: PlannerInput, rounds: number): Prediction => {
     const { plan } = decideRound(now, null, null)
     plans.push(plan)
     if (plan.actions.length > 0) {
-      view = applyEffects(view, plan.actions, input.now)
+      view = applyPredictedEffects(view, plan.actions, input.now)
       phases.push({ lines: linesOf(input, plan, view), waits: [] })
     } else if (plan.waits.length > 0) {
       view = applyPatches(

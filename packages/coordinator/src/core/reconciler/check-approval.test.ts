@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
 import { startRun, transitionRun } from '../run/run.ts'
@@ -17,7 +17,7 @@ import { type ApprovalContext, checkApprovals, plannedToleranceBefore } from './
 import { buildPlan } from './build-plan.ts'
 import { makeAction } from '../planner/actions/action.ts'
 import { planRound } from '../planner/plan-round.ts'
-import { AFTER_CA_CHANGE } from '../planner/host-setup/write-config.ts'
+import { CA_CHANGE_AUTHORIZATION } from '../planner/host-setup/write-config.ts'
 import { withCleanupAuthority } from '../planner/membership/replace-host-lost-hosts.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 
@@ -134,7 +134,7 @@ describe("an action that isn't in the approved plan", () => {
     const hosts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [
         id,
-        { binary: convergedFacts(built.input, id as HostId).binary },
+        { binary: convergedHostFacts(built.input, id as HostId).binary },
       ]),
     )
     const other = {
@@ -183,7 +183,7 @@ describe('a config write that pins tokens to another CA', () => {
     { ...config.params, held: { ca: 1 } },
     createMessage('why.config.ca', { host: 'one', cluster }),
   )
-  const renamed: Action = { ...other, authority: AFTER_CA_CHANGE }
+  const renamed: Action = { ...other, authority: CA_CHANGE_AUTHORIZATION }
   const rotate = (what: 'ca' | 'server-token'): Plan => {
     const action = makeAction(['k3s.rotate', config.host], { cluster, incarnation, what, to: 1 }, config.why)
     const [phase] = predicted.phases

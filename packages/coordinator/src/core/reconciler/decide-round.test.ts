@@ -1,5 +1,5 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { describe, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ const ONE = hostIdOf('one')
 const built = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
 const approved = buildPlan(built.input, built)
 const run = startRun('run-1', 'fc')
-const converged = convergedInput(built.input)
+const converged = convergedPlannerInput(built.input)
 
 describe('decideRound', () => {
   it('sends approved actions, counts the attempts and records when each wait started', () => {

@@ -86,9 +86,7 @@ const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecisio
   }
 }
 
-/**
- * Drops the list of hosts to force-drain, because that choice applies only to the plan it was approved with.
- */
+/** Drops the list of hosts to force-drain, because that choice applies only to the plan it was approved with. */
 const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
   const { forced, ...rest } = resolved
   return forced === undefined ? resolved : rest

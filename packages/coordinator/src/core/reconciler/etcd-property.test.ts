@@ -10,12 +10,12 @@ import {
 } from '@drover/protocol'
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
-import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { applyEffects, applyPatches } from '../planner/actions/apply-patch.ts'
+import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { buildPlan, maxRoundsOf } from './build-plan.ts'
 import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
 
@@ -86,7 +86,7 @@ const anyInput = (random: Random): PlannerInput => {
   const isBare = random() < 0.3
   const facts = ids.map((id): [HostId, Partial<HostFacts>] => {
     if (isBare || input.settled.roles[id] === 'agent') return [id, BARE_HOST_FACTS]
-    return [id, anyServer(random, convergedFacts(input, id), id === input.settled.seed)]
+    return [id, anyServer(random, convergedHostFacts(input, id), id === input.settled.seed)]
   })
   return deepFreeze(withFacts(input, Object.fromEntries(facts), !isBare && random() < 0.7 ? 'up' : 'down'))
 }
@@ -147,7 +147,7 @@ describe('plans for random etcd clusters', () => {
             view.hosts[host]?.own.k3s?.wasActive !== true
           )
             initialised += 1
-        view = applyEffects(view, actions, input.now)
+        view = applyPredictedEffects(view, actions, input.now)
         view = applyPatches(
           view,
           [...waits, ...lines.flatMap((line) => line.waits)]
@@ -192,7 +192,7 @@ const anyShrink = (random: Random): PlannerInput => {
   const ids = Object.keys(input.settled.roles) as HostId[]
   const leaving = ids.filter((id) => id !== input.settled.seed && random() < 0.5)
   const stateOf = (id: HostId): Partial<HostFacts> => {
-    const converged = convergedFacts(input, id)
+    const converged = convergedHostFacts(input, id)
     const bare: Partial<HostFacts> = {
       ...converged,
       ...BARE_HOST_FACTS,
@@ -238,7 +238,7 @@ describe('plans for removing random members', () => {
             ),
           ).size,
         ).toBeLessThanOrEqual(1)
-        view = applyEffects(view, actions, input.now)
+        view = applyPredictedEffects(view, actions, input.now)
         const voting = listedIn(view).filter((id) => view.hosts[id as HostId]?.own.etcd === 'voter').length
         expect(voting).toBeGreaterThanOrEqual(quorumOf(listedIn(view).length))
         view = applyPatches(

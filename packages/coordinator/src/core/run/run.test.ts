@@ -100,7 +100,9 @@ describe('run state machine', () => {
       { kind: 'order-failed', key: 'k', code: 'binary.hash', said: message },
       ['asking', 'asking', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
-  ])('every run state has the expected next state after the event: %s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
+  ])('every run state has the expected next state after the event: %s', (_what, event, kinds) =>
+    expect(all(event)).toEqual(kinds),
+  )
 
   it("a run counts each action's sends, successes and failures, even after it is cancelled", () => {
     const events: readonly RunEvent[] = [

@@ -1,5 +1,5 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { planRotation } from '../plan-rotation.ts'
@@ -19,7 +19,7 @@ const finish = async (plan: Awaited<ReturnType<typeof api>>) => {
   fixture.coordinator.clock.advance(1_000)
   expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
   await fixture.until('done')
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 const REFUSED = { status: 409, json: { code: 'forecast.stale' } }
 

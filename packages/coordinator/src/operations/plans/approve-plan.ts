@@ -9,7 +9,7 @@ import { compactRun } from '../../core/run/run.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { readPlanNote } from '../../store/plan-notes.ts'
+import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { type PlanRow, readRunIdOfPlan, countPlanSteps, parsePlanRow } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
@@ -146,7 +146,7 @@ const assertUndecided = async ({ db }: Deps, id: string): Promise<void> => {
   const run = await readRunIdOfPlan(db, id)
   if (run !== null)
     throw new DroverError('resource.conflict', `this plan has already been approved, as run ${run}`)
-  const { discardedBy } = await readPlanNote(db, id)
+  const { discardedBy } = await readPlanMetadata(db, id)
   if (discardedBy !== null)
     throw new DroverError('resource.conflict', `${discardedBy} has discarded this plan`)
 }

@@ -10,11 +10,11 @@ import {
 import type { Context } from '../../context/context.ts'
 import { reportedIncarnationOf, withHostIncarnation } from '../../state/host-incarnation.ts'
 import {
-  type NamedConfig,
+  type NamedClusterConfig,
   serverNeedingAgentUpdate,
   type TokenHolder,
-  tokenHolders,
-  withRotations,
+  hostsWithClusterTokens,
+  withReportedRotations,
 } from '../../state/token-holders.ts'
 import { memberHostsOf, type FleetState } from '../../state/fleet-state.ts'
 import { requiredTokenNames } from '../../orders/secrets/cluster-tokens.ts'
@@ -26,8 +26,8 @@ type Deps = Pick<Context, 'db' | 'state' | 'keys'>
  * Returns the hosts that already run a cluster that is missing from the database, because it was created
  * after the database backup.
  */
-const membersOfUnknownCluster = ({ state }: Deps, plan: NamedConfig): readonly TokenHolder[] =>
-  state.clusters.has(plan.name) ? [] : tokenHolders(state, plan)
+const membersOfUnknownCluster = ({ state }: Deps, plan: NamedClusterConfig): readonly TokenHolder[] =>
+  state.clusters.has(plan.name) ? [] : hostsWithClusterTokens(state, plan)
 
 /**
  * If the database doesn't know the cluster, adds the restores and rotations that its hosts report to the
@@ -36,7 +36,7 @@ const membersOfUnknownCluster = ({ state }: Deps, plan: NamedConfig): readonly T
 export const withHostHistory = (context: Deps, name: string, chosen: ResolvedConfig): ResolvedConfig => {
   if (context.state.clusters.has(name)) return chosen
   const resolved = withHostIncarnation(context.state, { name, settled: chosen })
-  return withRotations(
+  return withReportedRotations(
     resolved,
     membersOfUnknownCluster(context, { name, settled: resolved }).map(({ held }) => held),
   )
@@ -48,7 +48,7 @@ const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, settled: resolved } = plan
   const { state } = context
-  const error = (named: NamedConfig, host: string): Finding => ({
+  const error = (named: NamedClusterConfig, host: string): Finding => ({
     level: 'fatal',
     said: explainUnknownToken(context, named, host),
     on: [],

@@ -22,7 +22,7 @@ import type { HostConnection } from '../../core/planner/resolve/resolve-input.ts
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../state/no-op-plan.ts'
 import { withHostIncarnation } from '../../state/host-incarnation.ts'
-import { planBaseOf, type ClusterRow } from '../../store/clusters.ts'
+import { planBaseVersionOf, type ClusterRow } from '../../store/clusters.ts'
 import { type PlanRow, insertPlan } from '../../store/plans.ts'
 import { openOrders } from '../../state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
@@ -52,9 +52,7 @@ export type PlanRequest = {
   readonly among?: HostScope
   /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
-  /**
-   * Lets a member host that has lost its IP address use another one. Set when the operator applies the spec.
-   */
+  /** Lets a member host that has lost its IP address use another one. Set when the operator applies the spec. */
   readonly followsAddresses?: true
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
@@ -174,7 +172,11 @@ export const createRequestPlan = async (context: Deps, options: RequestPlanOptio
 }
 
 /** Resolves a spec against the current state without storing anything. */
-export const previewConfig = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): ResolvedConfig => {
+export const previewResolvedConfig = (
+  context: Deps,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): ResolvedConfig => {
   const cluster = context.state.clusters.get(spec.cluster)
   return resolveConfig({
     ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
@@ -187,7 +189,7 @@ export const previewConfig = (context: Deps, spec: ClusterSpec, scope: HostScope
 
 /** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
 export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
-  (Object.keys(previewConfig(context, spec, scope).roles) as HostId[]).filter(
+  (Object.keys(previewResolvedConfig(context, spec, scope).roles) as HostId[]).filter(
     (id) => (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
   )
 
@@ -244,7 +246,7 @@ const storePlan = async (
     created_by: by,
     approved_at: null,
     approved_by: null,
-    base: planBaseOf(base),
+    base: planBaseVersionOf(base),
     quiet: isNoOpPlan(context.state, plan) ? 1 : 0,
   }
   await insertPlan(context.db, row)

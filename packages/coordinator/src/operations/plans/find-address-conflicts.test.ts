@@ -1,5 +1,5 @@
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
-import { answerProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
+import { answerPortProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -33,7 +33,7 @@ const findingLevels = async (outcome: Outcome, spec = SPEC): Promise<readonly st
     body: { spec },
   })
   while (sentProbes().length === 0) await new Promise((resolve) => void setTimeout(resolve, 5))
-  await answerProbes(coordinator, one)
+  await answerPortProbes(coordinator, one)
   const { findings } = (await plan).json as { findings: { level: string; said: { code: string } }[] }
   return findings
     .filter(({ said: message }) => /(?:vip|pool)-used/.test(message.code))
@@ -45,13 +45,16 @@ it.each<[Outcome, readonly string[]]>([
   ['refused', ['fatal']],
   ['open', ['fatal']],
   ['timeout', ['asks']],
-])('planning probes a new virtual IP, and reports the right severity when the outcome is %s', async (outcome, levels) => {
-  expect(await findingLevels(outcome)).toEqual(levels)
-  expect(sentProbes()).toMatchObject([
-    { from: '10.0.0.11', targets: [{ host: fixture.one.id, ip: '10.0.0.50', port: 6443 }] },
-  ])
-  expect(fixture.coordinator.context.state.addressProbes.size).toBe(0)
-})
+])(
+  'planning probes a new virtual IP, and reports the right severity when the outcome is %s',
+  async (outcome, levels) => {
+    expect(await findingLevels(outcome)).toEqual(levels)
+    expect(sentProbes()).toMatchObject([
+      { from: '10.0.0.11', targets: [{ host: fixture.one.id, ip: '10.0.0.50', port: 6443 }] },
+    ])
+    expect(fixture.coordinator.context.state.addressProbes.size).toBe(0)
+  },
+)
 
 it("planning probes every address of a MetalLB pool, but none outside the server's subnet", async () => {
   const pools = 'addons: [{ name: metallb, pool: [10.0.0.100-10.0.0.150, 10.0.9.0/24] }]'

@@ -17,7 +17,7 @@ import {
   type AddressPool,
   parseAddressPool,
 } from '../../core/spec/address-pool.ts'
-import { type HostScope, previewConfig } from './create-plan.ts'
+import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
@@ -113,7 +113,7 @@ export const findAddressConflicts = async (
     .flatMap(({ pool }) => firstAddressesOf(pool))
     .filter((ip) => !before.some(({ pool }) => isInPool(pool, ip)))
   const server =
-    fresh.length === 0 ? undefined : chooseProbingServer(context, previewConfig(context, spec, among))
+    fresh.length === 0 ? undefined : chooseProbingServer(context, previewResolvedConfig(context, spec, among))
   if (server === undefined) return []
   const ips = fresh.filter((ip) => isInPool(server.network, ip)).slice(0, MAX_ADDRESSES)
   const batches = ips.flatMap((_, at) =>

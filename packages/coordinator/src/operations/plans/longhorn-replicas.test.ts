@@ -1,5 +1,5 @@
 import type { HostTraits } from '@drover/protocol'
-import { SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
@@ -21,7 +21,7 @@ beforeEach(async () => {
   if (session === undefined || state === undefined) throw new Error('the server is not connected')
   const sections = { state: { ...state, traits: { longhornVolumes } } }
   await handlers.inventory(session, { ageMs: { state: 0 }, sections }, { id: 'i', waitedMs: 0 })
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
 })
 
 const refreshes = (): number =>
@@ -41,7 +41,7 @@ it('a plan names the Longhorn volumes whose last healthy replica is on a host th
 
 it("a plan warns that Longhorn volumes will be lost when the leaving host isn't drained", async () => {
   Object.assign(fixture.site.nodes['node-2'] ?? {}, { cordoned: true })
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   expect((await fixture.forecast(WITHOUT_AGENTS)).text).toMatch(
     /finding\.longhorn-loses[^}]*shop\/db, shop\/files/,
   )

@@ -1,5 +1,5 @@
 import type { ToAgentBody } from '@drover/protocol'
-import { answerProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
+import { answerPortProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -37,7 +37,7 @@ const rttOf = ({ id }: ScriptedHost): Readonly<Record<string, number>> =>
 const answers = async (hosts: readonly ScriptedHost[]): Promise<void> => {
   while (hosts.some((host) => sentProbes(host).length === 0))
     await new Promise((resolve) => void setTimeout(resolve, 5))
-  for (const host of hosts) await answerProbes(fixture.coordinator, host)
+  for (const host of hosts) await answerPortProbes(fixture.coordinator, host)
 }
 
 it('measures round trips between etcd servers from their node addresses, and only once', async () => {

@@ -1,20 +1,20 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  driveUntil,
-  enrolSite,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 
-const fixture = {} as { coordinator: TestCoordinator; site: ScriptedSite; operator: string }
+const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; operator: string }
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
   fixture.operator = await fixture.coordinator.token('operator')
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
 })
 afterEach(() => fixture.coordinator.remove())
 
@@ -60,7 +60,7 @@ it('requests no inventory from a host that just reported or already runs k3s', a
     token: fixture.operator,
     body: { hash: fullPlan['hash'] },
   })
-  await driveUntil(fixture.coordinator, fixture.site, {
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
   fixture.coordinator.clock.advance(30_000)

@@ -1,9 +1,9 @@
 import type { ClusterSpec, HostId } from '@drover/protocol'
 import type { Context, PlanningDeps } from '../../context/context.ts'
-import { type HostScope, previewConfig, previewNewMembers } from './create-plan.ts'
+import { type HostScope, previewResolvedConfig, previewNewMembers } from './create-plan.ts'
 import { refreshServerFacts } from './refresh-server-facts.ts'
 import { waitUntil } from '../../context/wait-until.ts'
-import { sendRefresh } from '../../orders/request-inventory.ts'
+import { sendInventoryRefresh } from '../../orders/request-inventory.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -14,7 +14,7 @@ type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 export const refreshInventories = async (context: Deps, ids: readonly HostId[]): Promise<void> => {
   const requestedAt = context.now()
   const hosts = ids.filter((id) => seenAt(context, id) < requestedAt)
-  const sent = await Promise.all(hosts.map((id) => sendRefresh(context, id)))
+  const sent = await Promise.all(hosts.map((id) => sendInventoryRefresh(context, id)))
   const waiting = hosts.filter((_, index) => sent[index] === true)
   await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= requestedAt))
 }
@@ -49,7 +49,7 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
   const hasLonghorn =
     cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
     servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
-  return hasLonghorn && (previewConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
+  return hasLonghorn && (previewResolvedConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
 }
 
 const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0

@@ -5,9 +5,7 @@ import { waitUntil } from '../../context/wait-until.ts'
 
 type Deps = Pick<Context, 'state' | 'hostWaitTimeoutMs' | 'now' | 'hub'>
 
-/**
- * Asks a host to report every second for 10 s, which is long enough for a busy host to report at least once.
- */
+/** Asks a host to report every second for 10 s, which is long enough for a busy host to report at least once. */
 const OBSERVE_PACE = { everyMs: 1000, forMs: 10_000 } as const
 
 /**

@@ -1,7 +1,7 @@
 import { type Plan, formatMessage, type Message } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isHeldAfterRestore } from '../../state/recovery.ts'
+import { isDbRestoreUnconfirmed } from '../../state/recovery.ts'
 import { policyFailure, type PolicyTask } from '../../state/tasks.ts'
 import { approvePlan } from '../plans/approve-plan.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
@@ -53,7 +53,7 @@ export const planAndAutoApprove = async (
   }
   const check = (): void => {
     // Check again, because a database restore may have been detected while the plan was being created.
-    if (isHeldAfterRestore(context.state))
+    if (isDbRestoreUnconfirmed(context.state))
       throw new Error(
         "the coordinator's database is from a backup: check it, then run drover recovery confirm",
       )

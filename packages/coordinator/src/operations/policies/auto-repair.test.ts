@@ -1,10 +1,10 @@
 import { formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
-  enrolLargeSite,
-  type ScriptedSite,
+  enrolThreeServersAndWorker,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
@@ -25,8 +25,8 @@ const SPEC = `${SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { 
 const MINUTE_MS = 60_000
 
 /** Three servers, an agent, and a fourth host that may be a server. */
-const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
-  const { hosts, nodes } = await enrolLargeSite(coordinator)
+const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
+  const { hosts, nodes } = await enrolThreeServersAndWorker(coordinator)
   const spare = makeScriptedHost({ name: 'node-5', ip: '10.0.0.15', labels: { role: 'server' } })
   await enrolHost(coordinator, spare)
   return { hosts: [...hosts, spare], nodes }
@@ -49,7 +49,7 @@ describe('automatic repair of a dead server', () => {
     for (const host of fixture.site.hosts)
       if (fixture.coordinator.hub.session(host.id) !== undefined)
         await connectHost(fixture.coordinator, host, fixture.site.nodes)
-    for (let second = 0; second < 2; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 2; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
   }
   /** Disconnects the host for a minute, the given number of times. */
   const flap = async (host: ScriptedHost, times: number): Promise<void> => {
@@ -105,7 +105,7 @@ describe('automatic repair of a dead server', () => {
     third.volumes = volumes
     fixture.coordinator.clock.advance(MINUTE_MS)
     await connectHost(fixture.coordinator, third, fixture.site.nodes)
-    for (let second = 0; second < 20; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 20; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     return () => third.ledger.slice(before).map(({ kind }) => kind)
   }
 
@@ -146,15 +146,15 @@ describe('automatic repair of a dead server', () => {
     const { facts } = second ?? {}
     if (second === undefined || facts === undefined) throw new Error('no second server')
     second.facts = { ...facts, etcd: 'unhealthy' }
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await runTask(fixture.coordinator.context, REPAIR_TASK)
     expect((await eventTexts()).at(-1)).toContain('only 1 of the 3 servers')
     second.facts = facts
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await runTask(fixture.coordinator.context, REPAIR_TASK)
     expect(lastApprover()).toBe('admin-person')
     fixture.coordinator.clock.advance(15_000)
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await runTask(fixture.coordinator.context, REPAIR_TASK)
     expect(lastApprover()).toBe('repair in the spec')
   })
@@ -172,7 +172,7 @@ describe('automatic repair of a dead server', () => {
     await advanceMinutes(16)
     await runTask(context, REPAIR_TASK)
     expect(lastApprover()).toBe('repair in the spec')
-    for (let second = 0; second < 100; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 100; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     const spare = fixture.site.hosts.find(({ name }) => name === 'node-5')
     expect(spare?.ledger.map(({ kind }) => kind)).toContain('k3s.start')
     expect(context.state.plans.get('home')?.waits.map(({ key }) => key)).toEqual(['window@upgrade'])

@@ -2,7 +2,7 @@ import { type HostId, createMessage } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { flapTimesOf } from '../../state/flapping.ts'
+import { flappingDisconnectTimes } from '../../state/flapping.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
 import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
 import { planAndAutoApprove } from './auto-approve.ts'
@@ -59,7 +59,7 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (
     host === null ||
-    flapTimesOf(state, host.id, now()).length > 0 ||
+    flappingDisconnectTimes(state, host.id, now()).length > 0 ||
     livenessSeenByCluster(state, { cluster, host }, now()) !== null
   )
     return null

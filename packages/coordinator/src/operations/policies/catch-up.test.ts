@@ -1,6 +1,11 @@
 import { formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { enrolSite, type ScriptedSite, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  enrolServerAndWorker,
+  type ScriptedFleet,
+  SMALL_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
   disconnectHost,
@@ -18,8 +23,8 @@ import { runTask } from '../../tasks/runner.ts'
 const LATER = SMALL_SPEC.replace('v1.36.2', 'v1.36.3').replace('a'.repeat(64), 'b'.repeat(64))
 
 /** A server and two agents. */
-const withAgents = async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
-  const { hosts, nodes } = await enrolSite(coordinator)
+const withAgents = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
+  const { hosts, nodes } = await enrolServerAndWorker(coordinator)
   const more = makeScriptedHost({ name: 'node-3', ip: '10.0.0.13', labels: { role: 'worker' } })
   await enrolHost(coordinator, more)
   return { hosts: [...hosts, more], nodes }
@@ -45,7 +50,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
   }
   const comeBack = async (): Promise<void> => {
     await connectHost(fixture.coordinator, third(), fixture.site.nodes)
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await runTask(fixture.coordinator.context, CATCH_UP_TASK)
   }
   const read = async (path: string): Promise<string> =>
@@ -82,7 +87,7 @@ describe('an agent node that is offline during a k3s upgrade', () => {
     await upgradeWithout()
     const [, second] = fixture.site.hosts
     second.facts = { ...second.facts, config: { text: 'debug: true\n', overridden: {} } }
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     await comeBack()
     expect(fixture.coordinator.context.state.runs.get('home')?.approvedBy).toBe('admin-person')
     expect(await read('clusters/home')).toContain('finding.catch-up-blocked')

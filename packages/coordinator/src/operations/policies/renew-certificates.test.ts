@@ -1,6 +1,6 @@
 import { formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
@@ -60,7 +60,7 @@ describe('automatic renewal of k3s certificates', () => {
     )
     // The host's last report still shows the old certificates, which must not trigger another renewal.
     await runRenewalTask()
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     expect(renewed()).toEqual([1, 1])
   })
 

@@ -1,6 +1,6 @@
 import { type HostId, createMessage } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
-import { isWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
+import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
@@ -42,7 +42,7 @@ const isIdle = ({ state }: Deps, { name }: ClusterRow): boolean => {
  * completed.
  */
 export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
-  isWindowOpen(cluster.spec, context.now()) &&
+  isMaintenanceWindowOpen(cluster.spec, context.now()) &&
   isIdle(context, cluster) &&
   earliestExpiry(context, cluster) !== null
 

@@ -1,5 +1,10 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
-import { driveUntil, runStateOf, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  advanceSecondsUntil,
+  runStateOf,
+  SMALL_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
@@ -29,7 +34,7 @@ describe('deleting a cluster', () => {
     })
     expect(response).toMatchObject({ status: 201 })
     expect((await approve(response)).status).toBe(201)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => !fixture.coordinator.context.state.clusters.has('home'),
     })
     expect(
@@ -60,14 +65,14 @@ describe('deleting a cluster', () => {
     const progress = { isAnswered: false }
     const answering = requestDeletion().finally(() => void (progress.isAnswered = true))
     while (!progress.isAnswered) {
-      await tickSite(fixture.coordinator, fixture.site)
+      await advanceOneSecond(fixture.coordinator, fixture.site)
       await new Promise((resolve) => void setTimeout(resolve, 20))
     }
     const response = await answering
     expect(response).toMatchObject({ status: 201 })
-    for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 3; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect((await approve(response)).status).toBe(201)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => !fixture.coordinator.context.state.clusters.has('home'),
     })
     expect(ledger().filter((line) => line.endsWith('uninstall'))).toEqual([
@@ -126,7 +131,7 @@ describe('deleting a cluster', () => {
       ],
     })
     expect((await approve(response)).status).toBe(201)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => !fixture.coordinator.context.state.clusters.has('home'),
     })
     expect(ledger().filter((line) => line.endsWith('uninstall'))).toEqual(['node-1 k3s.uninstall'])
@@ -139,7 +144,7 @@ describe('deleting a cluster', () => {
       token: fixture.admin,
       body: { confirm: 'home' },
     })
-    for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 3; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect(ledger()).toEqual(BRING_UP)
     expect((await approve(await plan(`${SMALL_SPEC}options: { disable: [traefik] }\n`))).status).toBe(201)
     expect((await approve(response)).json).toMatchObject({ code: 'forecast.stale' })

@@ -1,7 +1,7 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
-import { newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { unstartedOrdersOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { expect, it } from 'vitest'
 import { commit } from '../../context/commit.ts'
 import { handleOrderReport } from '../../sessions/handle-order-report.ts'
@@ -42,7 +42,7 @@ it("records an adoption result that arrives after the cluster's deletion, but st
   const { db, keys } = coordinator.context
   await fixture.startRun()
   await coordinator.plan()
-  const [sent] = newOrders(coordinator, host)
+  const [sent] = unstartedOrdersOf(coordinator, host)
   const row = await readOrder(db, sent?.id ?? '')
   if (sent === undefined || row === null) throw new Error('no order')
   const id = 'ord-aaaaaaaaaaaaaaaa' as typeof sent.id

@@ -1,16 +1,16 @@
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import {
-  driveUntil,
-  enrolLargeSite,
+  advanceSecondsUntil,
+  enrolThreeServersAndWorker,
   LARGE_SPEC,
   runStateOf,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { connectHost, disconnectHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const { approve, forecast: plan, until } = fixture
 const restoration = (body: unknown): Promise<TestResponse> =>
   callApi(fixture.coordinator, 'POST /api/v1/clusters/home/restoration', { token: fixture.admin, body })
@@ -34,7 +34,7 @@ const codes = ({ json }: TestResponse): string[] =>
 
 const disconnect = async (...names: string[]): Promise<void> => {
   for (const name of names) await disconnectHost(fixture.coordinator, hostNamed(name))
-  for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
+  for (let second = 0; second < 60; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
 }
 
 beforeEach(async () => {
@@ -42,7 +42,7 @@ beforeEach(async () => {
   await until('done')
   for (const name of ['node-1', 'node-3'])
     hostNamed(name).facts = { ...hostNamed(name).facts, snapshots: SNAPSHOT }
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   seen.at = fixture.coordinator.clock.now()
 })
 
@@ -69,7 +69,7 @@ describe('restoring a snapshot on three etcd servers', () => {
     const planned = await restoration({ snapshot: 'first' })
     expect(codes(planned)).toContain('finding.restore-late')
     await approve(planned)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () =>
         hostNamed('node-3').facts.etcd === 'voter' && hostNamed('node-3').facts.claim?.incarnation === 2,
     })
@@ -88,7 +88,7 @@ describe('restoring a snapshot on three etcd servers', () => {
     const planned = await restoration({ snapshot: null })
     expect(codes(planned)).toEqual(expect.arrayContaining(['finding.restore-seed', 'finding.restore-late']))
     await approve(planned)
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () =>
         hostNamed('node-4').facts.etcd === 'voter' && hostNamed('node-4').facts.claim?.incarnation === 2,
     })
@@ -121,7 +121,7 @@ describe('restoring a snapshot on three etcd servers', () => {
     hostNamed('node-1').script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
     await approve(await restoration({ snapshot: 'first' }))
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => ['asking', 'failed'].includes(runStateOf(fixture.coordinator)),
     })
     await approve(await plan(LARGE_SPEC))

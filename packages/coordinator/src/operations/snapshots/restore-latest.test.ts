@@ -1,5 +1,10 @@
 import { formatMessage } from '@drover/protocol'
-import { driveUntil, enrolLargeSite, LARGE_SPEC, runStateOf } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  advanceSecondsUntil,
+  enrolThreeServersAndWorker,
+  LARGE_SPEC,
+  runStateOf,
+} from '@drover/test/kit/coordinator/drive.ts'
 import {
   disconnectHost,
   enrolHost,
@@ -10,7 +15,7 @@ import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-bac
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 
-const fixture = useSite(enrolLargeSite)
+const fixture = useSite(enrolThreeServersAndWorker)
 const { takeSnapshot: take, advanceSeconds: pass, api, live } = useBackups(fixture)
 const hosts = (...names: readonly string[]): ScriptedHost[] =>
   fixture.site.hosts.filter(({ name }) => names.includes(name))
@@ -120,6 +125,6 @@ it('a restore deletes the Nodes of former and removed members, but no Node that 
     return null
   }
   await fixture.approve(await restore({}))
-  await driveUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
   expect(Object.keys(site.nodes).toSorted()).toEqual(['by-hand', 'node-1', 'node-2', 'node-3', 'node-4'])
 })

@@ -1,12 +1,12 @@
 import type { Snapshot } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import {
-  enrolLargeSite,
-  enrolSite,
+  enrolThreeServersAndWorker,
+  enrolServerAndWorker,
   LARGE_SPEC,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
@@ -16,8 +16,8 @@ import { patchState } from '../../state/patch-state.ts'
 
 /** Adds one spare host, which belongs to no cluster, to a site. */
 const withSpare =
-  (enrol: (coordinator: TestCoordinator) => Promise<ScriptedSite>) =>
-  async (coordinator: TestCoordinator): Promise<ScriptedSite> => {
+  (enrol: (coordinator: TestCoordinator) => Promise<ScriptedFleet>) =>
+  async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
     const { hosts, nodes } = await enrol(coordinator)
     const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
     await enrolHost(coordinator, spare)
@@ -25,8 +25,8 @@ const withSpare =
   }
 
 describe.each([
-  ['the only server', { enrol: enrolSite, spec: SMALL_SPEC, datastore: 'sqlite' }],
-  ['all three servers', { enrol: enrolLargeSite, spec: LARGE_SPEC, datastore: 'etcd' }],
+  ['the only server', { enrol: enrolServerAndWorker, spec: SMALL_SPEC, datastore: 'sqlite' }],
+  ['all three servers', { enrol: enrolThreeServersAndWorker, spec: LARGE_SPEC, datastore: 'etcd' }],
 ] as const)('after losing %s of a cluster', (_which, { enrol, spec, datastore }) => {
   const fixture = useSite(withSpare(enrol))
   const restore = (body: object): Promise<TestResponse> =>
@@ -53,7 +53,7 @@ describe.each([
   const loseServers = async (): Promise<void> => {
     for (const host of fixture.site.hosts)
       if (host.labels['role'] === 'server') await disconnectHost(fixture.coordinator, host)
-    for (let second = 0; second < 60; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 60; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
   }
 
   it('planning a restore fetches checksums without the lock, and fails if the backup is deleted meanwhile', async () => {

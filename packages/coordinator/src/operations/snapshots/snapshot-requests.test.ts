@@ -2,16 +2,16 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  driveUntil,
-  enrolSite,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { readEvents } from '../../store/events.ts'
 
-type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; admin: string }
+type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 const fixture = {} as Fixture
 
 const post = (path: string, body: unknown = {}): Promise<TestResponse> =>
@@ -21,7 +21,9 @@ const get = (path: string): Promise<TestResponse> =>
 const approve = ({ json }: TestResponse): Promise<TestResponse> =>
   post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
 const until = (state: string): Promise<void> =>
-  driveUntil(fixture.coordinator, fixture.site, { until: () => runStateOf(fixture.coordinator) === state })
+  advanceSecondsUntil(fixture.coordinator, fixture.site, {
+    until: () => runStateOf(fixture.coordinator) === state,
+  })
 /** Lists the steps that each host has started since the cluster came up, without backup uploads. */
 const ledger = (): string[][] =>
   fixture.site.hosts.map((host) =>
@@ -36,13 +38,13 @@ const names = async (): Promise<unknown[]> =>
 const take = async (): Promise<string> => {
   const response = await post('clusters/home/snapshots')
   expect(response).toMatchObject({ status: 202, json: { kind: 'snapshot', state: 'open' } })
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   return `manual-${String(response.json['id']).slice(4)}`
 }
 
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   await approve(await post('clusters/home/forecast', { spec: SMALL_SPEC }))
   await until('done')
@@ -52,7 +54,7 @@ afterEach(() => fixture.coordinator.remove())
 describe('snapshot requests', () => {
   it('a requested snapshot is taken exactly once and needs no approval', async () => {
     const response = await post('clusters/home/snapshots')
-    for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 3; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect((await get(`requests/${String(response.json['id'])}`)).json).toMatchObject({
       state: 'done',
       message: null,
@@ -64,7 +66,7 @@ describe('snapshot requests', () => {
   it("a snapshot request that fails on the server is marked refused, with the server's error", async () => {
     fixture.site.hosts[0].script = () => ({ code: 'step.space', message: '3 MB are free' })
     const response = await post('clusters/home/snapshots')
-    for (let second = 0; second < 5; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 5; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect((await get(`requests/${String(response.json['id'])}`)).json).toMatchObject({
       state: 'refused',
       message: '3 MB are free',
@@ -76,7 +78,7 @@ describe('snapshot requests', () => {
     const name = await take()
     const plan = await post(`clusters/home/snapshots/${name}/deletion`)
     expect(plan).toMatchObject({ status: 201, json: { quiet: false } })
-    for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 3; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect(await names()).toEqual([name])
     await approve(plan)
     await until('done')
@@ -118,7 +120,7 @@ describe('snapshot restore', () => {
   it('a restore does nothing until it is approved, and repeating the request stores no duplicate', async () => {
     await take()
     for (let times = 0; times < 3; times += 1) await post('clusters/home/restoration', { snapshot: null })
-    for (let second = 0; second < 3; second += 1) await tickSite(fixture.coordinator, fixture.site)
+    for (let second = 0; second < 3; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
     expect(fixture.site.hosts[0].ledger.some(({ kind }) => kind === 'k3s.restore')).toBe(false)
     expect(fixture.coordinator.context.state.requests.size).toBe(1)
     expect((await get('clusters/home')).json).toMatchObject({ incarnation: 1 })
@@ -129,7 +131,7 @@ describe('snapshot restore', () => {
     fixture.site.hosts[0].script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
     await approve(await post('clusters/home/restoration', { snapshot: null }))
-    await driveUntil(fixture.coordinator, fixture.site, {
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => ['asking', 'failed'].includes(runStateOf(fixture.coordinator)),
     })
     const plan = await post('clusters/home/forecast', { spec: SMALL_SPEC })

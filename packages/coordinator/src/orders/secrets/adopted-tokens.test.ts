@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { type HostId, type Order, tokensSealContextOf } from '@drover/protocol'
+import { type HostId, type Order, clusterTokensSealContext } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, decryptAtRest, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { createMemoryLog } from '@drover/test/kit/coordinator/memory-log.ts'
 import { expect, it } from 'vitest'
@@ -13,7 +13,7 @@ const doneOrder = (result: object, kind = 'k3s.adopt'): OrderRow =>
   ({ ...ORDER, kind, state: { kind: 'done', result, elapsedMs: 1 } }) as unknown as OrderRow
 
 const sealed = async (value: unknown, order = ORDER.id): Promise<string> => {
-  const context = tokensSealContextOf({ id: order, cluster: 'home', audience: ORDER.host } as Order)
+  const context = clusterTokensSealContext({ id: order, cluster: 'home', audience: ORDER.host } as Order)
   const key = fromBase64Url(tokenSealingPublicKey(kek, ORDER.id)) ?? new Uint8Array()
   return toBase64Url(await sealSecret(utf8(JSON.stringify(value)), context, key))
 }

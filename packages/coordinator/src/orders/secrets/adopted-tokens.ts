@@ -1,6 +1,13 @@
 import { hkdfSync } from 'node:crypto'
-import { type Order, tokensSealContextOf } from '@drover/protocol'
-import { fromBase64Url, openSealed, readJsonAs, sealPairFrom, toBase64Url, utf8 } from '@drover/protocol/node'
+import { type Order, clusterTokensSealContext } from '@drover/protocol'
+import {
+  fromBase64Url,
+  openSealed,
+  readJsonAs,
+  deriveEncryptionKeyPair,
+  toBase64Url,
+  utf8,
+} from '@drover/protocol/node'
 import * as z from 'zod'
 import type { Context } from '../../context/context.ts'
 import type { OrderRow } from '../../store/orders.ts'
@@ -12,7 +19,9 @@ import { stringFieldOf } from '../../system/string-field.ts'
  * to one step order and never stored.
  */
 const deriveKeyPair = (kek: Uint8Array, order: string) =>
-  sealPairFrom(new Uint8Array(hkdfSync('sha256', kek, new Uint8Array(), `drover adoption 1 ${order}`, 32)))
+  deriveEncryptionKeyPair(
+    new Uint8Array(hkdfSync('sha256', kek, new Uint8Array(), `drover adoption 1 ${order}`, 32)),
+  )
 
 /**
  * Returns the public key with which a host must encrypt the cluster's k3s tokens when it answers the given
@@ -38,7 +47,7 @@ export const unsealReportedTokens = async (
   const { secret } = deriveKeyPair(keys.kek, order.id)
   const opened = await openSealed(
     fromBase64Url(sealed) ?? new Uint8Array(),
-    tokensSealContextOf(header),
+    clusterTokensSealContext(header),
     secret,
   )
   const read = opened.ok ? readJsonAs(TokensSchema, opened.secret) : null

@@ -1,12 +1,17 @@
-import { type Order, sealContextOf } from '@drover/protocol'
+import { type Order, orderSecretSealContext } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, openSealed, serverTokenFingerprint, utf8 } from '@drover/protocol/node'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { connectSite, runStateOf, SMALL_SPEC, tickSite } from '@drover/test/kit/coordinator/drive.ts'
-import { copyDatabaseUnmarked, restoreDatabaseBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
-import { connectHost, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectAllHosts,
+  runStateOf,
+  SMALL_SPEC,
+  advanceOneSecond,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { copyDatabaseManually, restoreDatabaseBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { connectHost, unstartedOrdersOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it } from 'vitest'
 import { readSecret } from '../../store/secrets.ts'
 
@@ -27,7 +32,7 @@ const written = async (): Promise<{ server: string; agent: string }> => {
   const open = async (name: string): Promise<string> => {
     const opened = await openSealed(
       fromBase64Url(order.sealed[name] ?? '') ?? utf8(''),
-      sealContextOf(order, name),
+      orderSecretSealContext(order, name),
       keys.sealSecret,
     )
     return (opened.ok && fromUtf8(opened.secret)) || 'unreadable'
@@ -39,7 +44,9 @@ const written = async (): Promise<{ server: string; agent: string }> => {
 const answerRead = async (tokens: object | null): Promise<void> => {
   const [{ coordinator }, [server]] = [fixture, fixture.site.hosts]
   await coordinator.plan()
-  const [order, ...others] = newOrders(coordinator, server).filter(({ kind }) => kind !== 'snapshot.copy')
+  const [order, ...others] = unstartedOrdersOf(coordinator, server).filter(
+    ({ kind }) => kind !== 'snapshot.copy',
+  )
   if (order === undefined) throw new Error('the server has no new order')
   expect([order.kind, others]).toEqual(['tokens.read', []])
   const result = { sealed: await sealTokens(order, tokens), held: { ...server.facts.config?.held } }
@@ -51,8 +58,8 @@ const answerRead = async (tokens: object | null): Promise<void> => {
       ? { state: 'refused', code: 'order.policy', message: 'deny_types includes tokens.read' }
       : { state: 'done', result, recovered: false, elapsedMs: 1 }),
   })
-  await tickSite(coordinator, fixture.site)
-  await tickSite(coordinator, fixture.site)
+  await advanceOneSecond(coordinator, fixture.site)
+  await advanceOneSecond(coordinator, fixture.site)
 }
 
 /**
@@ -60,16 +67,16 @@ const answerRead = async (tokens: object | null): Promise<void> => {
  * has.
  */
 const loseChangesByRestore = async (later: () => Promise<void>) => {
-  const file = await copyDatabaseUnmarked(fixture)
+  const file = await copyDatabaseManually(fixture)
   await later()
   await restoreDatabaseBackup(fixture, file)
-  await connectSite(fixture.coordinator, fixture.site)
+  await connectAllHosts(fixture.coordinator, fixture.site)
   return written()
 }
 /** Reconnects the server with these facts in its handshake. */
 const greetAs = async (facts: object): Promise<void> => {
   const [server] = fixture.site.hosts
-  const greeting = greetingOf(server.keys, { facts: { ...server.keys.facts, ...facts } })
+  const greeting = buildAuthenticatedHello(server.keys, { facts: { ...server.keys.facts, ...facts } })
   await fixture.coordinator.decide.resume({ ...greeting, claimed: null })
   await connectHost(fixture.coordinator, server, fixture.site.nodes)
 }
@@ -117,7 +124,7 @@ describe('with a database backup from before a token rotation', () => {
     await create()
     await loseChangesByRestore(() => approveAndRun(rotation('server-token')))
     await greetAs(OLD_AGENT)
-    await tickSite(fixture.coordinator, fixture.site)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
     expect((await fixture.forecast()).text).toContain('finding.tokens-old-agent')
     expect(fixture.ledger()).not.toContain('node-1 tokens.read')
     await approveAndRun(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))

@@ -5,11 +5,11 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hasSecret, readSecret, secretId } from '../../store/secrets.ts'
 import {
-  type NamedConfig,
+  type NamedClusterConfig,
   serverNeedingAgentUpdate,
   type TokenHolder,
-  tokenHolders,
-  withRotations,
+  hostsWithClusterTokens,
+  withReportedRotations,
 } from '../../state/token-holders.ts'
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
@@ -39,7 +39,7 @@ const hasRevisions = async (
   }
   // Check that the host has no newer rotation than the config. The server token is ignored, because a
   // snapshot restore can legitimately take the config back to an older one.
-  return withRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
+  return withReportedRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
 }
 
 const hasServerToken = async (context: Deps, cluster: string, fingerprint: string): Promise<boolean> => {
@@ -92,7 +92,7 @@ export const findHostWithUnknownToken = async (
   cluster: ClusterRow,
 ): Promise<string | null> => {
   if (isAdopting(context, cluster.name)) return null
-  for (const holder of tokenHolders(context.state, cluster).filter(({ isOnline }) => isOnline)) {
+  for (const holder of hostsWithClusterTokens(context.state, cluster).filter(({ isOnline }) => isOnline)) {
     const isKnown =
       (await hasRevisions(context, cluster, holder)) && (await opensSnapshot(context, cluster, holder))
     if (!isKnown) return holder.host.name
@@ -104,9 +104,9 @@ export const findHostWithUnknownToken = async (
  * Builds the message for a host that uses a token that the coordinator lacks, with the reason why it can't be
  * read yet.
  */
-export const explainUnknownToken = ({ state }: Deps, named: NamedConfig, host: string): Message => {
+export const explainUnknownToken = ({ state }: Deps, named: NamedClusterConfig, host: string): Message => {
   const args = { host, cluster: named.name }
-  const outdated = serverNeedingAgentUpdate(tokenHolders(state, named))
+  const outdated = serverNeedingAgentUpdate(hostsWithClusterTokens(state, named))
   if (outdated !== undefined) return createMessage('finding.tokens-old-agent', { ...args, server: outdated })
   const read = state.recovery.tokenReads.get(named.name)
   if (read === undefined || read.result === null || read.result === 'taken')

@@ -6,7 +6,7 @@ import type { CommitDeps, Context } from '../../context/context.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../store/secrets.ts'
-import { withRotations } from '../../state/token-holders.ts'
+import { withReportedRotations } from '../../state/token-holders.ts'
 import { unsealReportedTokens } from './adopted-tokens.ts'
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
@@ -52,7 +52,7 @@ const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | nul
       ...(await rows('server-token', tokens.server)),
       ...(await rows('agent-token', tokens.agent)),
     ],
-    clusters: [{ ...cluster, settled: withRotations(cluster.settled, [held]) }],
+    clusters: [{ ...cluster, settled: withReportedRotations(cluster.settled, [held]) }],
     events: [{ at: context.now(), cluster: cluster.name, host, said: message }],
   }
 }

@@ -1,13 +1,13 @@
-import { type HostId, createMessage, type Prober } from '@drover/protocol'
+import { type HostId, createMessage, type FirewallProber } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { evaluateTrial } from '../../core/planner/firewall/evaluate-trial.ts'
+import { evaluateFirewallTrial } from '../../core/planner/firewall/evaluate-trial.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import { isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'wake' | 'emitEvent'>
 
 /** Returns the display name of the host, coordinator or CLI that tests a firewall from outside. */
-export const proberName = ({ state }: Deps, prober: Prober): string => {
+export const firewallProberName = ({ state }: Deps, prober: FirewallProber): string => {
   if (prober === 'coordinator') return 'the coordinator'
   return prober === 'operator' ? 'the drover command' : hostNameOf(state, prober)
 }
@@ -31,14 +31,14 @@ export const concludeFirewallTrial = async (
   const results = entries.flatMap(([prober, { ports, reached }]) =>
     reached === null ? [] : [{ witness: prober, asked: ports, reached }],
   )
-  const verdict = evaluateTrial(trial.required, results)
+  const verdict = evaluateFirewallTrial(trial.required, results)
   if (verdict.kind === 'open') return trial
   const name = hostNameOf(context.state, host)
-  const by = results.map(({ witness: prober }) => proberName(context, prober)).join(', ')
+  const by = results.map(({ witness: prober }) => firewallProberName(context, prober)).join(', ')
   const doubt =
     verdict.kind === 'doubted'
       ? createMessage('witness.doubt', {
-          witness: proberName(context, verdict.witness),
+          witness: firewallProberName(context, verdict.witness),
           ports: verdict.missed.join(', '),
         })
       : null

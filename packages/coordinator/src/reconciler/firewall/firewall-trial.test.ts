@@ -3,13 +3,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
-  connectSite,
-  driveUntil,
-  enrolSite,
+  connectAllHosts,
+  advanceSecondsUntil,
+  enrolServerAndWorker,
   runStateOf,
-  type ScriptedSite,
+  type ScriptedFleet,
   SMALL_SPEC,
-  tickSite,
+  advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
@@ -19,13 +19,13 @@ import {
   processOrders,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 
-type Fixture = { coordinator: TestCoordinator; site: ScriptedSite; third: ScriptedHost; admin: string }
+type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet; third: ScriptedHost; admin: string }
 const fixture = {} as Fixture
 const WITH_FIREWALL = `${SMALL_SPEC}firewall: { admins: [198.51.100.0/24], expose: [{ ports: [80, 443], to: anyone, on: agents }] }\n`
 
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
-  fixture.site = await enrolSite(fixture.coordinator)
+  fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.third = makeScriptedHost({ name: 'node-3', ip: '10.0.0.13', labels: { role: 'worker' } })
   await enrolHost(fixture.coordinator, fixture.third)
   fixture.admin = await fixture.coordinator.token('admin')
@@ -46,7 +46,7 @@ const ledger = (kind: RegExp): string[] =>
     .flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`))
     .filter((line) => kind.test(line))
 const advanceSecond = async (): Promise<void> => {
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   await processOrders(fixture.coordinator, fixture.third, fixture.site.nodes)
 }
 const until = async (isTrue: () => boolean, maxSeconds = 60): Promise<void> => {
@@ -200,7 +200,7 @@ describe('firewall trial probes', () => {
     fixture.coordinator = await startTestCoordinator({ root, clock })
     fixture.admin = await fixture.coordinator.token('admin', { owner: 'again' })
     for (const host of all()) host.probeOutcome = () => 'refused'
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     await connectHost(fixture.coordinator, fixture.third, fixture.site.nodes)
     await until(isDone)
     expect(first.ledger.map(({ kind }) => kind).filter((kind) => kind.startsWith('firewall'))).toEqual([
@@ -268,7 +268,7 @@ describe('firewall lifecycle', () => {
       ...server.facts,
       firewall: { ...server.facts.firewall, inCharge: 'ufw: ENABLED=yes in /etc/ufw/ufw.conf' },
     }
-    await connectSite(fixture.coordinator, fixture.site)
+    await connectAllHosts(fixture.coordinator, fixture.site)
     const { json } = await post('clusters/home/forecast', { spec: WITH_FIREWALL })
     expect(JSON.stringify(json['findings'])).toContain('node-1')
     expect(await post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })).toMatchObject({
@@ -279,7 +279,9 @@ describe('firewall lifecycle', () => {
 
   it('sends no firewall order when the spec has no firewall', async () => {
     await begin(SMALL_SPEC)
-    await driveUntil(fixture.coordinator, fixture.site, { until: () => ledger(/k3s\.start/).length >= 2 })
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
+      until: () => ledger(/k3s\.start/).length >= 2,
+    })
     expect(ledger(/firewall/)).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
-import type { ToCoordinatorBody, HostId, Prober } from '@drover/protocol'
+import type { ToCoordinatorBody, HostId, FirewallProber } from '@drover/protocol'
 import type { CommitDeps, Context } from '../../context/context.ts'
-import type { TrialProbe, FirewallTrial } from '../../state/firewall-trial.ts'
+import type { FirewallTrialProbe, FirewallTrial } from '../../state/firewall-trial.ts'
 import { recordRoundTrips } from '../record-round-trips.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
@@ -17,7 +17,7 @@ const isReached = (result: ProbeReport['results'][number]): boolean =>
  */
 export const handleFirewallProbeResult = async (
   context: Deps,
-  prober: Prober,
+  prober: FirewallProber,
   report: ProbeReport,
 ): Promise<void> => {
   for (const [host, trial] of context.state.trials) {
@@ -45,9 +45,9 @@ export const handleFirewallProbeResult = async (
  * instead, because a busy machine occasionally drops a connection.
  */
 const withResult = (
-  probe: TrialProbe,
+  probe: FirewallTrialProbe,
   source: { readonly host: HostId; readonly told: ProbeReport },
-): TrialProbe => {
+): FirewallTrialProbe => {
   const results = source.told.results.filter(
     (result) => result.host === source.host && result.ip === probe.ip && isReached(result),
   )

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { rulesetAllows, type HostId, type PlannerInput, type Prober } from '@drover/protocol'
+import { rulesetAllows, type HostId, type PlannerInput, type FirewallProber } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../context/context.ts'
 import { portsToProbe } from '../../core/planner/firewall/ports-to-probe.ts'
 import type { DesiredFirewall } from '../../core/planner/firewall/ruleset.ts'
@@ -10,7 +10,7 @@ import {
 } from '../../core/planner/firewall/firewall-state.ts'
 import { MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../core/planner/cluster-state/members.ts'
-import { type TrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
+import { type FirewallTrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
 import { isCloned } from '../../state/fleet-state.ts'
 import { handleFirewallProbeResult } from './handle-probe-result.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
@@ -66,7 +66,7 @@ type TrialContext = {
  * that address reach.
  */
 type ProbeRoute = {
-  readonly witness: Prober
+  readonly witness: FirewallProber
   readonly from: string | null
   readonly ports: readonly number[]
 }
@@ -96,7 +96,7 @@ const requestMoreProbes = (context: Deps, scope: TrialContext): FirewallTrial =>
 const nextRoutes = (
   context: Deps,
   scope: TrialContext,
-  asked: ReadonlyMap<Prober, TrialProbe>,
+  asked: ReadonlyMap<FirewallProber, FirewallTrialProbe>,
 ): readonly ProbeRoute[] => {
   const active = [...asked.values()].filter(
     (entry) => entry.reached !== null || isProbePending(entry, context.now()),
@@ -119,7 +119,7 @@ const nextRoutes = (
   return [...chosen, ...more]
 }
 
-const isAvailable = (context: Deps, prober: Prober): boolean => {
+const isAvailable = (context: Deps, prober: FirewallProber): boolean => {
   if (prober === 'coordinator' || prober === 'operator') return true
   const host = context.state.hosts.get(prober)
   return context.hub().session(prober)?.state === 'active' && host?.state === 'active' && !isCloned(host)
@@ -129,7 +129,7 @@ const isAvailable = (context: Deps, prober: Prober): boolean => {
  * Returns the source addresses from which a machine could test the firewall. A cluster member uses its node
  * address; any other machine needs one in the admin networks.
  */
-const addressesOf = (context: Deps, { input }: TrialContext, prober: Prober): readonly string[] => {
+const addressesOf = (context: Deps, { input }: TrialContext, prober: FirewallProber): readonly string[] => {
   if (prober === 'coordinator') return context.location.addresses
   if (prober === 'operator')
     return [input.settled.firewall?.operator ?? ''].filter((address) => address !== '')
@@ -140,7 +140,7 @@ const addressesOf = (context: Deps, { input }: TrialContext, prober: Prober): re
   )
 }
 
-const routeOf = (context: Deps, scope: TrialContext, prober: Prober): ProbeRoute => {
+const routeOf = (context: Deps, scope: TrialContext, prober: FirewallProber): ProbeRoute => {
   const { ruleset, keep } = scope.wanted
   const routes = addressesOf(context, scope, prober).map((from) => ({
     witness: prober,
@@ -169,7 +169,7 @@ const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext):
  * Returns the address to probe: normally the host's node address. A retry from outside the cluster uses the
  * external address, because there may be no route into the node network.
  */
-const addressFor = (scope: TrialContext, prober: Prober, again: boolean): string => {
+const addressFor = (scope: TrialContext, prober: FirewallProber, again: boolean): string => {
   const { node } = scope.input.settled
   const outside = again && !Object.hasOwn(node, prober) ? outsideAddress(scope) : undefined
   return outside ?? node[scope.member.id]?.ip ?? ''
@@ -179,7 +179,7 @@ const sendProbe = (
   context: Deps,
   scope: TrialContext,
   options: { readonly way: ProbeRoute; readonly again: boolean },
-): TrialProbe => {
+): FirewallTrialProbe => {
   const { witness: prober, from, ports } = options.way
   const [{ member }, id, ip] = [scope, randomUUID(), addressFor(scope, prober, options.again)]
   if (prober === 'coordinator') probeFromCoordinator(context, { id, host: member.id, ip, ports })

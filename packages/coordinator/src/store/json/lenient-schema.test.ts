@@ -33,7 +33,10 @@ it.each([
   expect(lenientSchemaOf(INPUT, 'filled').safeParse({ ...STORED, ...overrides }).success).toBe(false)
 })
 
-it.each([undefined, {}])('a missing field with a default is rejected in mode `required` and filled in mode `filled` (%o)', (more) => {
-  expect(lenientSchemaOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
-  expect(lenientSchemaOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
-})
+it.each([undefined, {}])(
+  'a missing field with a default is rejected in mode `required` and filled in mode `filled` (%o)',
+  (more) => {
+    expect(lenientSchemaOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
+    expect(lenientSchemaOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
+  },
+)

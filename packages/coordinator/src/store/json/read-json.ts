@@ -6,16 +6,20 @@ import { JSON_VERSION, upgradeStoredJson } from './upgrades.ts'
 export type JsonDocument<T> = { readonly name: string; readonly schema: z.ZodType<T> }
 
 /** The row that JSON is read from, and the version that it was written in. */
-export type RowRef = { readonly table: string; readonly id: string | number; readonly version: number }
+export type StoredJsonRowRef = {
+  readonly table: string
+  readonly id: string | number
+  readonly version: number
+}
 
 /** The error for a row that can't be used. It never quotes the row, which may hold secrets. */
-export const invalidRowError = ({ table, id }: RowRef, problem: string): DroverError =>
+export const invalidRowError = ({ table, id }: StoredJsonRowRef, problem: string): DroverError =>
   new DroverError(
     'internal',
     `row ${String(id)} of table ${table} in the coordinator's database ${problem}. Restore a backup of the database with drover-coordinator restore FILE, or correct the row.`,
   )
 
-const parse = (name: string, text: string, row: RowRef): unknown => {
+const parse = (name: string, text: string, row: StoredJsonRowRef): unknown => {
   try {
     return JSON.parse(text)
   } catch {
@@ -24,7 +28,11 @@ const parse = (name: string, text: string, row: RowRef): unknown => {
 }
 
 /** Parses, upgrades and validates stored JSON; throws an error that names the row and the field. */
-export const parseStoredJson = <T>({ name, schema }: JsonDocument<T>, text: string, row: RowRef): T => {
+export const parseStoredJson = <T>(
+  { name, schema }: JsonDocument<T>,
+  text: string,
+  row: StoredJsonRowRef,
+): T => {
   if (row.version > JSON_VERSION)
     throw new DroverError(
       'internal',

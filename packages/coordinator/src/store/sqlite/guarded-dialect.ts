@@ -20,7 +20,7 @@ export type OnCommit = (when: 'before' | 'after') => void
  * A Kysely SQLite dialect that rejects queries that would deadlock waiting for their own transaction's
  * connection.
  */
-export class GuardedDialect extends SqliteDialect {
+export class DeadlockGuardDialect extends SqliteDialect {
   readonly #database: Database.Database
   readonly #onCommit: OnCommit
   /** `onCommit` is for tests. */

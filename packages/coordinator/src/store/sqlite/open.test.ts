@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import Database from 'better-sqlite3'
 import { describe, expect, it } from 'vitest'
 import { readSetting, writeSetting } from '../settings.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 import { openSqlite } from './open.ts'
 
-const fixture = useStore()
+const fixture = useTestDatabase()
 const raw = <T>(work: (database: Database.Database) => T): T => {
   const database = new Database(fixture.file)
   try {

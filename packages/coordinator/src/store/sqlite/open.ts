@@ -5,7 +5,7 @@ import { Kysely } from 'kysely'
 import { DroverError } from '@drover/protocol'
 import type { Schema } from '../schema.ts'
 import { writeSqliteBackup, nativeBindingOption, markAsBackup } from './backup.ts'
-import { GuardedDialect, type OnCommit } from './guarded-dialect.ts'
+import { DeadlockGuardDialect, type OnCommit } from './guarded-dialect.ts'
 import { migrateDatabase } from './migrate.ts'
 
 /** An open database: `db` for queries, and `backup` to write a complete, verified backup. */
@@ -45,7 +45,7 @@ export const openSqlite = async (file: string, options: OpenDatabaseOptions): Pr
   assertDurable(raw, file)
   if (!fresh) assertIntact(raw, file)
   await migrateDatabase(source, { file, fresh, now: options.now })
-  const db = new Kysely<Schema>({ dialect: new GuardedDialect(raw, options.onCommit) })
+  const db = new Kysely<Schema>({ dialect: new DeadlockGuardDialect(raw, options.onCommit) })
   return { db, backup: async (to) => writeSqliteBackup(source, to, markAsBackup), close: () => db.destroy() }
 }
 

@@ -1,14 +1,14 @@
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
-import { CHECK_MESSAGES } from './check-messages.ts'
-import { CHOICE_MESSAGES } from './choice-messages.ts'
+import { HOST_CHECK_MESSAGES } from './check-messages.ts'
+import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
-import { OUTLINE_MESSAGES } from './outline-messages.ts'
+import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
@@ -33,13 +33,13 @@ export const MESSAGES = {
   ...NETWORK_MESSAGES,
   ...NODE_MESSAGES,
   ...PORT_MESSAGES,
-  ...CHECK_MESSAGES,
+  ...HOST_CHECK_MESSAGES,
   ...RECOVERY_MESSAGES,
   ...RUN_MESSAGES,
   ...EVENT_MESSAGES,
-  ...CHOICE_MESSAGES,
+  ...ROLE_AND_ADDRESS_MESSAGES,
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,
   ...LOG_MESSAGES,
-  ...OUTLINE_MESSAGES,
+  ...PLAN_SUMMARY_MESSAGES,
 } as const

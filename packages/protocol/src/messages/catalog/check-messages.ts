@@ -2,7 +2,7 @@
  * The texts of one host check. A plan prints `is` followed by `why`. `fix` is printed after "next:" and
  * includes the command if there is one.
  */
-export type CheckText = {
+export type HostCheckText = {
   /** The check's name, as shown in the list of passed checks. */
   readonly about: string
   /** The problem on a host that fails the check. */
@@ -184,18 +184,18 @@ export const HOST_CHECKS = {
     why: 'the two would fight over ports, containers and packet rules',
     fix: 'remove it on {host} with {command}, or choose another host',
   },
-} as const satisfies Readonly<Record<`finding.${string}`, CheckText>>
+} as const satisfies Readonly<Record<`finding.${string}`, HostCheckText>>
 
 /** A host check's code, which is also the code of its finding. */
-export type CheckCode = keyof typeof HOST_CHECKS
+export type HostCheckCode = keyof typeof HOST_CHECKS
 
-const textsOf = (of: (text: CheckText) => string): Readonly<Record<CheckCode, string>> =>
+const textsOf = (of: (text: HostCheckText) => string): Readonly<Record<HostCheckCode, string>> =>
   Object.fromEntries(Object.entries(HOST_CHECKS).map(([code, text]) => [code, of(text)])) as Record<
-    CheckCode,
+    HostCheckCode,
     string
   >
 
 /** The message that a plan shows for each failed host check. */
-export const CHECK_MESSAGES = textsOf(({ is, why }) => `${is}; ${why}`)
+export const HOST_CHECK_MESSAGES = textsOf(({ is, why }) => `${is}; ${why}`)
 /** The remedy for each failed host check. */
-export const CHECK_FIXES = textsOf(({ fix }) => fix)
+export const HOST_CHECK_FIXES = textsOf(({ fix }) => fix)

@@ -2,7 +2,7 @@
  * Messages that explain a host's role and address. Only the CLI uses them, so the web page doesn't include
  * them.
  */
-export const CHOICE_MESSAGES = {
+export const ROLE_AND_ADDRESS_MESSAGES = {
   'role.pinned': '{host} has the role {role}: the spec names it',
   'role.selected': '{host} has the role {role}, chosen by selector: {selector}',
   'role.graded': '{host} was chosen as a server: {grade}',

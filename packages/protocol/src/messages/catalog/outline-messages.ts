@@ -1,5 +1,5 @@
 /** Phrases that summarise a plan. Each one continues the sentence "This plan …". */
-export const OUTLINE_MESSAGES = {
+export const PLAN_SUMMARY_MESSAGES = {
   'outline.create': 'creates {cluster} with {hosts}',
   'outline.delete': 'deletes {cluster} with all its data',
   'outline.release': 'releases {cluster} from Drover and leaves its k3s running',

@@ -25,7 +25,7 @@ const GO_CODES: Readonly<Record<string, string>> = {
 }
 
 /** Formats a transport error as Go's HTTP client would. */
-export function goTransportText(url: string, options: ClientRequest, error: unknown): string {
+export function formatGoTransportError(url: string, options: ClientRequest, error: unknown): string {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : ''
   const verb = `${(options.method ?? 'GET').slice(0, 1)}${(options.method ?? 'GET').slice(1).toLowerCase()}`
   const address = `${new URL(url).hostname}:${new URL(url).port || '443'}`
@@ -42,7 +42,7 @@ export function goTransportText(url: string, options: ClientRequest, error: unkn
 /** Sends one request on a new connection. Rejects with a Go-style error message. */
 export function sendRequest(access: ServerAccess, options: ClientRequest): Promise<ClientResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<ClientResponse>()
-  const fail = (error: unknown): void => reject(new Error(goTransportText(access.url, options, error)))
+  const fail = (error: unknown): void => reject(new Error(formatGoTransportError(access.url, options, error)))
   const headers = {
     connection: 'close',
     ...(options.body === undefined ? {} : { 'content-type': 'application/json' }),

@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { readText, writeAtomically } from '../files.ts'
-import { pause, type StandInContext } from '../context.ts'
+import { pause, type FakeK3sContext } from '../context.ts'
 import { type ServerAccess, type ClientResponse, statusMessageOf, sendRequest } from './client.ts'
 
 /** Returns the host's node password, generating it on first use. */
-export function ensureNodePassword(context: StandInContext): string {
+export function ensureNodePassword(context: FakeK3sContext): string {
   const stored = readText(context.paths.nodePassword)
   if (stored !== undefined && stored.trim() !== '') return stored.trim()
   const generated = randomBytes(16).toString('hex')
@@ -16,7 +16,7 @@ export function ensureNodePassword(context: StandInContext): string {
 }
 
 /** Returns the kubelet's certificate from an earlier start, if there is one. */
-export function readKubeletCertificate(context: StandInContext): { cert: string; key: string } | undefined {
+export function readKubeletCertificate(context: FakeK3sContext): { cert: string; key: string } | undefined {
   const [cert, key] = [
     readText(`${context.paths.agent}/client-kubelet.crt`),
     readText(`${context.paths.agent}/client-kubelet.key`),
@@ -27,7 +27,7 @@ export function readKubeletCertificate(context: StandInContext): { cert: string;
 const REJECTED = (file: string): string =>
   `Node password rejected, duplicate hostname or contents of '${file}' may not match server node-passwd entry, try enabling a unique node name with the --with-node-id flag`
 
-function saveKeyPair(context: StandInContext, name: string, body: string): void {
+function saveKeyPair(context: FakeK3sContext, name: string, body: string): void {
   const cut = body.indexOf('-----BEGIN EC PRIVATE KEY-----')
   writeAtomically(`${context.paths.agent}/${name}.crt`, body.slice(0, cut))
   writeAtomically(`${context.paths.agent}/${name}.key`, body.slice(cut))
@@ -35,7 +35,7 @@ function saveKeyPair(context: StandInContext, name: string, body: string): void 
 
 /** The inputs that a joining node needs to request its certificates. */
 export type JoiningNode = {
-  readonly context: StandInContext
+  readonly context: FakeK3sContext
   readonly access: ServerAccess
   readonly ip: string
 }

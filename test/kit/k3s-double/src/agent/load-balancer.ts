@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { writeAtomically } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** How long a server may take to accept before the next one is tried. */
 const CONNECT_MS = 2000
@@ -35,7 +35,7 @@ function pipe(client: Socket, [address, ...others]: readonly string[]): void {
  * Listens on 127.0.0.1:6444 and proxies each connection to the first server that accepts it, trying the
  * configured server last. Persists the server list to disk.
  */
-export async function startLoadBalancer(context: StandInContext, serverUrl: string): Promise<LoadBalancer> {
+export async function startLoadBalancer(context: FakeK3sContext, serverUrl: string): Promise<LoadBalancer> {
   const first = new URL(serverUrl)
   const fallback = `${first.hostname}:${first.port || '443'}`
   const known: string[] = []

@@ -1,7 +1,7 @@
 import { objectAt } from '../api/kube-object.ts'
 import { existsSync } from 'node:fs'
 import { readLedger } from '../../ledger.ts'
-import { parseToken, tokenFrom } from '../config/token.ts'
+import { parseToken, readConfiguredToken } from '../config/token.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { checkFlannelInterface, chooseNodeIp } from '../kubelet/addresses.ts'
 import { importImages } from '../kubelet/images.ts'
@@ -11,14 +11,14 @@ import { hasStaticPod, prepareNode, startPod, unpackRelease } from '../kubelet/s
 import { FatalError } from '../log.ts'
 import { PACKAGED_ADD_ONS } from '../server/supervisor.ts'
 import { waitForTokenFiles } from '../token-files.ts'
-import { longVersion, pause, type StandInContext } from '../context.ts'
+import { longVersion, pause, type FakeK3sContext } from '../context.ts'
 import { type ServerAccess, sendRequest } from './client.ts'
 import { readKubeletCertificate, waitForCredentials } from './credentials.ts'
 import { type LoadBalancer, startLoadBalancer } from './load-balancer.ts'
 import { fetchClusterCa } from './trust.ts'
 
 async function waitForTrust(
-  context: StandInContext,
+  context: FakeK3sContext,
   from: { url: string; shown: string; token: string },
 ): Promise<string | undefined> {
   const token = parseToken(from.token)
@@ -45,7 +45,7 @@ async function readServers(access: ServerAccess): Promise<string[]> {
 
 /** Polls the server list, so the load balancer also uses servers that join later. */
 async function refreshServers(
-  context: StandInContext,
+  context: FakeK3sContext,
   access: ServerAccess,
   balancer: LoadBalancer,
 ): Promise<void> {
@@ -55,8 +55,8 @@ async function refreshServers(
   }
 }
 
-function checkArguments(context: StandInContext, options: K3sOptions): { url: string; token: string } {
-  const token = tokenFrom(options, '') ?? ''
+function checkArguments(context: FakeK3sContext, options: K3sOptions): { url: string; token: string } {
+  const token = readConfiguredToken(options, '') ?? ''
   const url = options.one('server') ?? ''
   if (token === '' && readKubeletCertificate(context) === undefined)
     throw new FatalError('Error: --token is required')
@@ -64,7 +64,7 @@ function checkArguments(context: StandInContext, options: K3sOptions): { url: st
   return { url, token }
 }
 
-function recordWipe(context: StandInContext): void {
+function recordWipe(context: FakeK3sContext): void {
   const last = readLedger(context.paths.ledger).findLast(
     (line) => line.event === 'registered' || line.event === 'wiped',
   )
@@ -81,7 +81,7 @@ const hasAddOns = (config: unknown): boolean =>
  * is unreachable.
  */
 export async function runAgent(
-  context: StandInContext,
+  context: FakeK3sContext,
   options: K3sOptions,
   ready: () => void,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import type { Datastore, DatastoreEntry } from '../datastore/datastore.ts'
 import { mergePatch } from './kube-object.ts'
 import { handleObjectRequest, createObjectStore } from './objects.ts'
 import type { RouteRequest, RouteResponse } from './reply.ts'
-import { parseTarget, storeKey } from './resources.ts'
+import { parseApiTarget, datastoreKeyOf } from './resources.ts'
 
 it.each([
   ['/api/v1/nodes', '/registry/minions/'],
@@ -12,14 +12,14 @@ it.each([
   ['/api/v1/namespaces/kube-system/secrets/x', '/registry/secrets/kube-system/x'],
   ['/apis/coordination.k8s.io/v1/namespaces/a/leases', '/registry/leases/a/'],
 ])('the fake API server stores the object at %s under the datastore key %s', (path, key) => {
-  const target = parseTarget(path)
-  expect(target === undefined ? undefined : storeKey(target)).toBe(key)
+  const target = parseApiTarget(path)
+  expect(target === undefined ? undefined : datastoreKeyOf(target)).toBe(key)
 })
 
 it.each(['/api/v1/nosuch', '/api/v1/namespaces/a/nodes', '/apis/made/up'])(
   'parseTarget returns undefined for the unknown resource path %s',
   (path) => {
-    expect(parseTarget(path)).toBeUndefined()
+    expect(parseApiTarget(path)).toBeUndefined()
   },
 )
 
@@ -66,7 +66,7 @@ describe('object API', () => {
       body: JSON.stringify(body),
       remote: '',
     }
-    const target = parseTarget(url.pathname)
+    const target = parseApiTarget(url.pathname)
     if (target === undefined) throw new Error(path)
     return handleObjectRequest(objects, target, call)
   }

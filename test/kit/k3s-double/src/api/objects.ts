@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { Datastore } from '../datastore/datastore.ts'
-import { type KubeObject, mergePatch, parseObject, objectAt } from './kube-object.ts'
+import { type KubeObject, mergePatch, parseKubeObject, objectAt } from './kube-object.ts'
 import { type RouteRequest, statusFailure, jsonReply, type RouteResponse } from './reply.ts'
-import { storeKey, type ApiTarget } from './resources.ts'
+import { datastoreKeyOf, type ApiTarget } from './resources.ts'
 import { tableOf } from './tables.ts'
 
 /** Computes the new version of an object. Returning undefined leaves it unchanged. */
@@ -35,30 +35,32 @@ function completed(target: ApiTarget, object: KubeObject, old: KubeObject | unde
 export function createObjectStore(store: Datastore): ObjectStore {
   const change: ObjectStore['change'] = async (target, next) => {
     for (;;) {
-      const entry = await store.get(storeKey(target))
+      const entry = await store.get(datastoreKeyOf(target))
       const old = entry === undefined ? undefined : withVersion(entry)
       const object = next(old)
       if (object === undefined) return undefined
       const full = completed(target, object, old)
-      const revision = await store.put(storeKey(target), JSON.stringify(full), entry?.revision ?? 0)
+      const revision = await store.put(datastoreKeyOf(target), JSON.stringify(full), entry?.revision ?? 0)
       if (revision !== undefined)
         return { ...full, metadata: { ...full.metadata, resourceVersion: String(revision) } }
     }
   }
   return {
     read: async (target) => {
-      const entry = await store.get(storeKey(target))
+      const entry = await store.get(datastoreKeyOf(target))
       return entry === undefined ? undefined : withVersion(entry)
     },
     list: async (target) =>
-      (await store.list(storeKey({ ...target, name: '' }))).flatMap((entry) => withVersion(entry) ?? []),
+      (await store.list(datastoreKeyOf({ ...target, name: '' }))).flatMap(
+        (entry) => withVersion(entry) ?? [],
+      ),
     change,
-    remove: (target) => store.remove(storeKey(target)),
+    remove: (target) => store.remove(datastoreKeyOf(target)),
   }
 }
 
 function withVersion(entry: { readonly value: string; readonly revision: number }): KubeObject | undefined {
-  const object = parseObject(entry.value)
+  const object = parseKubeObject(entry.value)
   return object === undefined
     ? undefined
     : { ...object, metadata: { ...object.metadata, resourceVersion: String(entry.revision) } }
@@ -71,7 +73,7 @@ const notFound = (target: ApiTarget): RouteResponse =>
   })
 
 async function create(objects: ObjectStore, target: ApiTarget, call: RouteRequest): Promise<RouteResponse> {
-  const object = parseObject(call.body)
+  const object = parseKubeObject(call.body)
   if (object === undefined)
     return statusFailure(400, 'the object provided is unrecognized (must be of type Object with a name)')
   const place = { ...target, name: object.metadata.name }
@@ -100,7 +102,7 @@ async function change(objects: ObjectStore, target: ApiTarget, call: RouteReques
       return undefined
     }
     const merged = call.method === 'PUT' ? body : mergePatch(old, body)
-    return parseObject(
+    return parseKubeObject(
       JSON.stringify({
         ...objectAt(merged),
         metadata: { ...objectAt(merged, 'metadata'), name: target.name },

@@ -46,7 +46,7 @@ export const RESOURCES: readonly Resource[] = [
 export type ApiTarget = { readonly resource: Resource; readonly namespace?: string; readonly name?: string }
 
 /** Reads `/api/v1/…` and `/apis/<group>/<version>/…`; undefined for anything that is not a stored resource. */
-export function parseTarget(path: string): ApiTarget | undefined {
+export function parseApiTarget(path: string): ApiTarget | undefined {
   const parts = path
     .split('/')
     .filter((piece) => piece !== '')
@@ -70,7 +70,7 @@ const optionalField = <K extends string>(key: K, value: string | undefined): { [
   value === undefined ? {} : (Object.fromEntries([[key, value]]) as { [P in K]?: string })
 
 /** The datastore key of an object, or the prefix of a list. */
-export function storeKey(target: ApiTarget): string {
+export function datastoreKeyOf(target: ApiTarget): string {
   const folder = target.resource.name === 'nodes' ? 'minions' : target.resource.name
   return `/registry/${folder}/${target.namespace === undefined ? '' : `${target.namespace}/`}${target.name ?? ''}`
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { runCertificate } from './certificate.ts'
+import { runCertificateCommand } from './certificate.ts'
 
 const fixture = { root: '' }
 const agent = (): string => join(fixture.root, 'var/lib/rancher/k3s/agent')
@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(fixture.root, { recursive: true, force: true }))
 
 const rotate = (...options: readonly string[]): number | Promise<number> =>
-  runCertificate({
+  runCertificateCommand({
     given: ['rotate', ...options],
     env: { K3S_DOUBLE_ROOT: fixture.root },
     write: () => {},

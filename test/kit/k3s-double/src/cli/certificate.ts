@@ -1,5 +1,5 @@
 import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
-import { DATA_DIR, makePaths, type Paths } from '../paths.ts'
+import { DATA_DIR, buildK3sPaths, type K3sPaths } from '../paths.ts'
 import { FatalError, makeLog } from '../log.ts'
 import { LEAF_FILES } from '../pki/cluster-pki.ts'
 import { rotateCa } from './rotate-ca.ts'
@@ -35,7 +35,7 @@ type CommandInput = {
  * Moves the leaf certificates to a backup directory, so the next start regenerates them. With `--service` it
  * moves all node certificates and nothing else, whichever services are named.
  */
-const backUpCertificates = (options: readonly string[], paths: Paths): string => {
+const backUpCertificates = (options: readonly string[], paths: K3sPaths): string => {
   refuseUnknown(options)
   const isServer = existsSync(paths.server) && !options.includes('--service')
   const backupDir = `${isServer ? paths.server : paths.agent}/tls-${String(Math.floor(Date.now() / 1000))}`
@@ -47,9 +47,9 @@ const backUpCertificates = (options: readonly string[], paths: Paths): string =>
 }
 
 /** Implements `k3s certificate rotate` and `rotate-ca`. Other subcommands aren't supported. */
-export function runCertificate({ given, env, write, out }: CommandInput): number | Promise<number> {
+export function runCertificateCommand({ given, env, write, out }: CommandInput): number | Promise<number> {
   const [verb = '', ...options] = given
-  const paths = makePaths(env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
+  const paths = buildK3sPaths(env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
   if (verb === 'rotate-ca') return rotateCa(options, { paths, out })
   if (verb !== 'rotate') throw new FatalError(`Error: this stand-in has no "certificate ${verb}"`)
   makeLog(write)(

@@ -3,7 +3,7 @@ import { parseToken } from '../config/token.ts'
 import { BOOTSTRAP_FILES } from '../datastore/bootstrap.ts'
 import { readText } from '../files.ts'
 import { FatalError } from '../log.ts'
-import type { Paths } from '../paths.ts'
+import type { K3sPaths } from '../paths.ts'
 
 /**
  * Implements `k3s certificate rotate-ca --path=DIR`, which makes the local server store the CAs from that
@@ -11,7 +11,7 @@ import type { Paths } from '../paths.ts'
  */
 export async function rotateCa(
   options: readonly string[],
-  { paths, out }: { readonly paths: Paths; readonly out: (text: string) => void },
+  { paths, out }: { readonly paths: K3sPaths; readonly out: (text: string) => void },
 ): Promise<number> {
   const path = options.find((word) => word.startsWith('--path='))?.slice('--path='.length) ?? ''
   const files = BOOTSTRAP_FILES.map((name) => [

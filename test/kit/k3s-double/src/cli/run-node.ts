@@ -5,10 +5,10 @@ import { type K3sOptions, readOptions } from '../config/options.ts'
 import { runAgent } from '../agent/run.ts'
 import { ExitError, FatalError, makeLog } from '../log.ts'
 import { notifyReady } from '../notify.ts'
-import { DATA_DIR, makePaths } from '../paths.ts'
+import { DATA_DIR, buildK3sPaths } from '../paths.ts'
 import { runServer } from '../server/run.ts'
 import { readSettings } from '../settings.ts'
-import { createStandInContext, type StandInContext } from '../context.ts'
+import { createFakeK3sContext, type FakeK3sContext } from '../context.ts'
 
 /** The version, arguments, environment and log sink that the process was started with. */
 export type Invocation = {
@@ -22,21 +22,21 @@ export type Invocation = {
 function prepare(
   role: 'server' | 'agent',
   invocation: Invocation,
-  lifecycle: Pick<StandInContext, 'stopping' | 'onStop'>,
-): { context: StandInContext; options: K3sOptions } {
+  lifecycle: Pick<FakeK3sContext, 'stopping' | 'onStop'>,
+): { context: FakeK3sContext; options: K3sOptions } {
   const root = invocation.env['K3S_DOUBLE_ROOT'] ?? ''
   const log = makeLog(invocation.write)
   const flags = role === 'server' ? SERVER_FLAGS : AGENT_FLAGS
-  const configFile = makePaths(root, DATA_DIR).config
+  const configFile = buildK3sPaths(root, DATA_DIR).config
   const options = readOptions(
     { command: role, flags, given: invocation.given, env: invocation.env, configFile },
     log,
   )
-  const paths = makePaths(root, options.one('data-dir') ?? DATA_DIR)
+  const paths = buildK3sPaths(root, options.one('data-dir') ?? DATA_DIR)
   const node = (options.one('node-name') ?? hostname()).toLowerCase()
   return {
     options,
-    context: createStandInContext({
+    context: createFakeK3sContext({
       version: invocation.version,
       node,
       paths,

@@ -4,17 +4,17 @@ import { statusMessageOf, sendRequest } from '../agent/client.ts'
 import { parseToken } from '../config/token.ts'
 import { readText } from '../files.ts'
 import { FatalError, makeLog } from '../log.ts'
-import { DATA_DIR, makePaths } from '../paths.ts'
+import { DATA_DIR, buildK3sPaths } from '../paths.ts'
 import type { Invocation } from './run-node.ts'
 
 /**
  * Implements `k3s etcd-snapshot …` by calling the running server. Every subcommand fails, as it does on a
  * SQLite server.
  */
-export async function runSnapshot(invocation: Invocation): Promise<number> {
+export async function runEtcdSnapshotCommand(invocation: Invocation): Promise<number> {
   const log = makeLog(invocation.write)
   const [, ...rest] = invocation.given
-  const paths = makePaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
+  const paths = buildK3sPaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
   readOptions(
     {
       command: 'etcd-snapshot',

@@ -6,7 +6,7 @@ const letters = (count: number): string =>
   Array.from({ length: count }, () => LETTERS[randomInt(LETTERS.length)] ?? '0').join('')
 
 /** Implements `k3s token generate`, which prints a bootstrap token. Other subcommands fail as unsupported. */
-export function runToken(from: {
+export function runTokenCommand(from: {
   readonly given: readonly string[]
   readonly out: (text: string) => void
 }): number {

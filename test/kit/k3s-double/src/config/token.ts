@@ -46,7 +46,7 @@ export function caHashOf(pem: string): string {
  * Reads the token from `token` or `token-file` (or their `agent-` variants). Returns undefined if neither is
  * set.
  */
-export function tokenFrom(options: K3sOptions, prefix: '' | 'agent-'): string | undefined {
+export function readConfiguredToken(options: K3sOptions, prefix: '' | 'agent-'): string | undefined {
   const file = options.one(`${prefix}token-file`)
   if (file === undefined || file === '') return options.one(`${prefix}token`)
   const text = readText(file)

@@ -4,7 +4,7 @@ import { bootstrapFailedMessage, K3S_ETCD_LOG } from '../../../etcd-model/k3s-lo
 import { readText, writeAtomically } from '../files.ts'
 import { FatalError } from '../log.ts'
 import { CA_FILES } from '../pki/cluster-pki.ts'
-import { pause, type StandInContext } from '../context.ts'
+import { pause, type FakeK3sContext } from '../context.ts'
 import type { Datastore, DatastoreEntry } from './datastore.ts'
 
 const LOCK_ATTEMPTS = 5
@@ -46,7 +46,7 @@ export const BOOTSTRAP_FILES = [
  * Serializes the bootstrap files on this server's disk as a map from path in `server/tls` to content. This is
  * what is stored and sent to joining servers.
  */
-export const bootstrapText = (context: StandInContext): string =>
+export const serializeBootstrapFiles = (context: FakeK3sContext): string =>
   JSON.stringify(
     Object.fromEntries(BOOTSTRAP_FILES.map((name) => [name, readText(`${context.paths.tls}/${name}`) ?? ''])),
   )
@@ -63,7 +63,7 @@ const MAX_SKEW_S = 3
  *
  * @throws FatalError if the files on disk are newer
  */
-export function restoreToDisk(context: StandInContext, text: string): void {
+export function restoreBootstrapFiles(context: FakeK3sContext, text: string): void {
   context.log('info', 'Reconciling bootstrap data between datastore and disk')
   const { savedAt = Date.now() / 1000, ...contents } = JSON.parse(text) as { readonly savedAt?: number }
   const files = Object.entries<string>(contents).map(([name, content]) => ({
@@ -89,7 +89,7 @@ export function restoreToDisk(context: StandInContext, text: string): void {
  * @throws FatalError if the bootstrap data is missing or was encrypted with another token
  */
 export function reconcileBootstrap(
-  context: StandInContext,
+  context: FakeK3sContext,
   found: readonly Pick<DatastoreEntry, 'key' | 'value'>[],
   secret: string,
 ): void {
@@ -97,7 +97,7 @@ export function reconcileBootstrap(
   if (ours === undefined && found.length > 0)
     throw new FatalError(bootstrapFailedMessage(`failed to reconcile with local datastore: ${OTHER_TOKEN}`))
   if (ours === undefined || ours.value === '') throw new FatalError(bootstrapFailedMessage(K3S_ETCD_LOG.cut))
-  restoreToDisk(context, decryptBootstrap(secret, ours.value))
+  restoreBootstrapFiles(context, decryptBootstrap(secret, ours.value))
 }
 
 /**
@@ -105,7 +105,7 @@ export function reconcileBootstrap(
  * holds it.
  */
 async function attempt(
-  context: StandInContext,
+  context: FakeK3sContext,
   store: Datastore,
   secret: string,
 ): Promise<'locked' | 'loaded' | 'wait'> {
@@ -119,7 +119,7 @@ async function attempt(
   const ours = found.find((entry) => entry.key === key)
   if (ours === undefined) throw new FatalError(bootstrapFailedMessage(OTHER_TOKEN))
   if (ours.value === '') return 'wait'
-  restoreToDisk(context, decryptBootstrap(secret, ours.value))
+  restoreBootstrapFiles(context, decryptBootstrap(secret, ours.value))
   return 'loaded'
 }
 
@@ -130,7 +130,7 @@ const OTHER_TOKEN = 'bootstrap data already found and encrypted with different t
  * after five polls, `lockWaitMs` apart. With `firstStart: etcd` the start always fails instead.
  */
 export async function loadBootstrap(
-  context: StandInContext,
+  context: FakeK3sContext,
   store: Datastore,
   secret: string,
 ): Promise<'fresh' | 'loaded'> {
@@ -155,7 +155,7 @@ export async function loadBootstrap(
  * `server/tls`.
  */
 export async function saveBootstrap(
-  context: StandInContext,
+  context: FakeK3sContext,
   store: Datastore,
   secret: string,
 ): Promise<void> {
@@ -166,7 +166,7 @@ export async function saveBootstrap(
     return
   }
   if (stored !== undefined) context.log('info', 'Bootstrap key lock is held')
-  await store.put(keyOf(secret), encryptBootstrap(secret, withTimestamp(bootstrapText(context))))
+  await store.put(keyOf(secret), encryptBootstrap(secret, withTimestamp(serializeBootstrapFiles(context))))
 }
 
 /** Reads and decrypts the bootstrap data for a token's secret. Returns null if there is none. */
@@ -181,7 +181,7 @@ export async function replaceBootstrap(store: Datastore, secret: string, text: s
 }
 
 /** Re-encrypts the stored bootstrap data with a new token's secret. */
-export async function rotateSecret(store: Datastore, secret: string, next: string): Promise<void> {
+export async function reencryptBootstrapData(store: Datastore, secret: string, next: string): Promise<void> {
   const stored = await store.get(keyOf(secret))
   if (stored === undefined || secret === next) return
   await store.put(keyOf(next), encryptBootstrap(next, decryptBootstrap(secret, stored.value)))

@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:https'
-import { isJson, type Json } from '../api/kube-object.ts'
+import { isJsonObject, type Json } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** An error that etcd returned, as opposed to a transport failure. */
 export class EtcdApiError extends Error {
@@ -23,7 +23,7 @@ const TIMEOUT_MS = 10_000
  * Creates a client for the local member (`https://127.0.0.1:2379`) or another one, authenticated with
  * `etcd/client.crt`.
  */
-export function etcdApi(context: StandInContext, url: string): EtcdApi {
+export function etcdApi(context: FakeK3sContext, url: string): EtcdApi {
   const file = (name: string): string => readText(`${context.paths.tls}/etcd/${name}`) ?? ''
   const agent = new Agent({
     keepAlive: true,
@@ -60,7 +60,7 @@ function callOnce(agent: Agent, url: URL, body: string): Promise<Json> {
 
 function parseResponse(status: number, text: string): Json {
   const value: unknown = JSON.parse(text)
-  if (!isJson(value)) throw new Error(`etcd answered ${text}`)
+  if (!isJsonObject(value)) throw new Error(`etcd answered ${text}`)
   if (status === 200) return value
   throw new EtcdApiError(typeof value['message'] === 'string' ? value['message'] : text)
 }

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import type { K3sOptions } from '../config/options.ts'
-import { makePaths } from '../paths.ts'
-import { createStandInContext } from '../context.ts'
+import { buildK3sPaths } from '../paths.ts'
+import { createFakeK3sContext } from '../context.ts'
 import { readSettings } from '../settings.ts'
 import { etcdArguments, ensureMemberName, writeEtcdConfig } from './config.ts'
 
@@ -27,8 +27,8 @@ it('numbers and booleans in etcd-arg options are converted to typed etcd config 
 it('the etcd config has a stable member name, and etcd-arg options override its defaults', () => {
   const root = mkdtempSync(join(tmpdir(), 'etcd-config-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
-  const paths = makePaths(root, '/var/lib/rancher/k3s')
-  const context = createStandInContext({
+  const paths = buildK3sPaths(root, '/var/lib/rancher/k3s')
+  const context = createFakeK3sContext({
     version: 'v1',
     node: 'p1',
     paths,

@@ -5,7 +5,7 @@ import { clientUrl, memberName, peerUrl, withPort } from '../../../etcd-model/me
 import type { K3sOptions } from '../config/options.ts'
 import { readText, writeAtomically } from '../files.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /**
  * How an etcd member starts: its initial cluster (`name=url`, including itself) and whether that cluster
@@ -21,20 +21,20 @@ export type EtcdStartOptions = {
 
 /** The name, node address and options of this server's etcd member. */
 export type LocalMember = {
-  readonly context: StandInContext
+  readonly context: FakeK3sContext
   readonly options: K3sOptions
   readonly name: string
   readonly ip: string
 }
 
 /** The directory with the member's data, configuration and name. */
-export const etcdFolder = (context: StandInContext): string => `${context.paths.db}/etcd`
+export const etcdFolder = (context: FakeK3sContext): string => `${context.paths.db}/etcd`
 
 /** The marker file that a cluster reset leaves until the next start, so the reset isn't repeated. */
-export const resetFlag = (context: StandInContext): string => `${context.paths.db}/reset-flag`
+export const clusterResetFlagPath = (context: FakeK3sContext): string => `${context.paths.db}/reset-flag`
 
 /** Reads the member's name from `server/db/etcd/name`, generating it on first use. */
-export function ensureMemberName(context: StandInContext): string {
+export function ensureMemberName(context: FakeK3sContext): string {
   const file = `${etcdFolder(context)}/name`
   const stored = readText(file)
   if (stored !== undefined && stored !== '') return stored
@@ -44,10 +44,10 @@ export function ensureMemberName(context: StandInContext): string {
 }
 
 /** True if this server's etcd has run before, which means its write-ahead log exists. */
-export const isEtcdInitialized = (context: StandInContext): boolean =>
+export const isEtcdInitialized = (context: FakeK3sContext): boolean =>
   existsSync(`${etcdFolder(context)}/member/wal`)
 
-const tls = (context: StandInContext, pair: string, authority: string) => ({
+const tls = (context: FakeK3sContext, pair: string, authority: string) => ({
   'cert-file': `${context.paths.tls}/etcd/${pair}.crt`,
   'client-cert-auth': true,
   'key-file': `${context.paths.tls}/etcd/${pair}.key`,

@@ -1,4 +1,4 @@
-import { isJson, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import { isJsonObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
 import type { EtcdApi } from './api.ts'
 
 /** A member as etcd lists it. `id` is a decimal string, and `name` is empty until the member has started once. */
@@ -63,7 +63,7 @@ export async function readMemberStatus(api: EtcdApi): Promise<MemberStatus> {
   return {
     id: stringOr(objectAt(answer, 'header')['member_id'], '0'),
     leader: stringOr(answer['leader'], '0'),
-    isLearner: isJson(answer) && answer['isLearner'] === true,
+    isLearner: isJsonObject(answer) && answer['isLearner'] === true,
     version: stringOr(answer['version']),
     size: stringOr(answer['dbSize'], '0'),
     used: stringOr(answer['dbSizeInUse'], '0'),

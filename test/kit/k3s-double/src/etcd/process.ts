@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** A running etcd; `ended` resolves with its exit code, or null after a signal. */
 export type EtcdProcess = { readonly ended: Promise<number | null>; readonly stop: () => Promise<void> }
@@ -15,7 +15,7 @@ const STOP_TIMEOUT_MS = 5000
 
 /** Starts etcd with a config file. By default it logs to this process's output. */
 export function startEtcd(
-  context: StandInContext,
+  context: FakeK3sContext,
   configFile: string,
   log: 'inherit' | 'ignore' = 'inherit',
 ): EtcdProcess {

@@ -1,15 +1,15 @@
 import { existsSync, renameSync } from 'node:fs'
 import { K3S_ETCD_LOG } from '../../../etcd-model/k3s-log-messages.ts'
 import { writeAtomically } from '../files.ts'
-import { pause, type StandInContext } from '../context.ts'
+import { pause, type FakeK3sContext } from '../context.ts'
 import { type EtcdApi, etcdApi } from './api.ts'
 import { etcdFolder } from './config.ts'
 import { listMembers } from './members.ts'
 
-const tombstone = (context: StandInContext): string => `${etcdFolder(context)}/tombstone`
+const tombstone = (context: FakeK3sContext): string => `${etcdFolder(context)}/tombstone`
 
 /** True if the first reachable member doesn't list a member with this name. */
-async function isMissing(context: StandInContext, name: string, urls: readonly string[]): Promise<boolean> {
+async function isMissing(context: FakeK3sContext, name: string, urls: readonly string[]): Promise<boolean> {
   for (const url of urls) {
     const api = etcdApi(context, url)
     const members = await listMembers(api).catch(() => undefined)
@@ -21,7 +21,7 @@ async function isMissing(context: StandInContext, name: string, urls: readonly s
 
 /** If the other members no longer list this one, logs that and writes a tombstone, so the next start rejoins. */
 export async function markIfRemoved(
-  context: StandInContext,
+  context: FakeK3sContext,
   name: string,
   others: readonly string[],
 ): Promise<boolean> {
@@ -32,15 +32,15 @@ export async function markIfRemoved(
 }
 
 /** True if this server's member was removed from its cluster. */
-export const hasTombstone = (context: StandInContext): boolean => existsSync(tombstone(context))
+export const hasTombstone = (context: FakeK3sContext): boolean => existsSync(tombstone(context))
 
 /** Moves a removed member's data to a backup directory. */
-export function backUpRemovedMemberData(context: StandInContext): void {
+export function backUpRemovedMemberData(context: FakeK3sContext): void {
   context.log('info', K3S_ETCD_LOG.rejoins)
   renameSync(etcdFolder(context), `${context.paths.db}/etcd-backup-${Math.floor(Date.now() / 1000)}`)
 }
 
-async function removeOnce(context: StandInContext, api: EtcdApi, name: string): Promise<void> {
+async function removeOnce(context: FakeK3sContext, api: EtcdApi, name: string): Promise<void> {
   const member = (await listMembers(api)).find((one) => one.name === name)
   if (member === undefined) return
   context.log(
@@ -52,7 +52,7 @@ async function removeOnce(context: StandInContext, api: EtcdApi, name: string): 
 }
 
 /** Removes a member by name, retrying every second, because etcd refuses shortly after peers have reconnected. */
-export async function removeMember(context: StandInContext, api: EtcdApi, name: string): Promise<void> {
+export async function removeMember(context: FakeK3sContext, api: EtcdApi, name: string): Promise<void> {
   while (!context.stopping.aborted) {
     try {
       return await removeOnce(context, api, name)

@@ -2,7 +2,7 @@ import { K3S_ETCD_LOG } from '../../../etcd-model/k3s-log-messages.ts'
 import { clientUrl } from '../../../etcd-model/member.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
 import { ExitError, FatalError } from '../log.ts'
-import { pause, type StandInContext } from '../context.ts'
+import { pause, type FakeK3sContext } from '../context.ts'
 import { type EtcdApi, etcdApi } from './api.ts'
 import { type EtcdStartOptions, type LocalMember, writeEtcdConfig } from './config.ts'
 import { openGateway } from './gateway.ts'
@@ -26,7 +26,7 @@ export type EtcdServer = {
  * Returns the k3s log message for why the member isn't usable yet, or undefined if it is a voter and a quorum
  * read succeeds.
  */
-async function faultOf(context: StandInContext, api: EtcdApi): Promise<string | undefined> {
+async function faultOf(context: FakeK3sContext, api: EtcdApi): Promise<string | undefined> {
   const status = await readMemberStatus(api).catch(() => undefined)
   if (status === undefined) return K3S_ETCD_LOG.silent
   if (status.isLearner) return K3S_ETCD_LOG.notPromoted
@@ -39,7 +39,7 @@ async function faultOf(context: StandInContext, api: EtcdApi): Promise<string | 
   return undefined
 }
 
-async function untilVoter(context: StandInContext, api: EtcdApi): Promise<void> {
+async function untilVoter(context: FakeK3sContext, api: EtcdApi): Promise<void> {
   while (!context.stopping.aborted) {
     const fault = await faultOf(context, api)
     if (fault === undefined) {
@@ -66,7 +66,7 @@ function leadership(api: EtcdApi): () => Promise<boolean> {
 }
 
 /** Polls the other members' URLs every five seconds, so they are still known after the local member stops. */
-function watchPeers(context: StandInContext, api: EtcdApi, ip: string): () => readonly string[] {
+function watchPeers(context: FakeK3sContext, api: EtcdApi, ip: string): () => readonly string[] {
   let cached: readonly string[] = []
   const poll = async (): Promise<void> => {
     while (!context.stopping.aborted) {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 import { etcdFolder } from './config.ts'
 import { readVarint } from './varint.ts'
 
@@ -44,7 +44,7 @@ export function bootstrapRecords(bytes: Buffer): StoredRecord[] {
  *
  * @throws Error if there is no database yet
  */
-export function readStoredBootstrap(context: StandInContext): StoredRecord[] {
+export function readStoredBootstrap(context: FakeK3sContext): StoredRecord[] {
   try {
     return bootstrapRecords(readFileSync(`${etcdFolder(context)}/member/snap/db`))
   } catch {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { parseAllDocuments } from 'yaml'
-import { parseObject, objectListAt, stringOr } from '../api/kube-object.ts'
+import { parseKubeObject, objectListAt, stringOr } from '../api/kube-object.ts'
 import type { KubectlArgs } from './arguments.ts'
 import { kubectlRequest, KubectlError } from './connect.ts'
 import { findResource, resourcePath, type KubectlSession } from './session.ts'
@@ -19,7 +19,7 @@ const objectsIn = (text: string): unknown[] =>
 export async function applyObjects(session: KubectlSession, args: KubectlArgs): Promise<void> {
   const file = args.flags.get('filename') ?? '-'
   for (const value of objectsIn(readFileSync(file === '-' ? 0 : file, 'utf8'))) {
-    const object = parseObject(JSON.stringify(value))
+    const object = parseKubeObject(JSON.stringify(value))
     if (object === undefined)
       throw new KubectlError(`error: error validating "${file}": no object with a name`)
     const resource = findResource(stringOr(object['kind']))

@@ -1,4 +1,4 @@
-import { parseObject, objectAt } from '../api/kube-object.ts'
+import { parseKubeObject, objectAt } from '../api/kube-object.ts'
 import type { KubectlArgs } from './arguments.ts'
 import { kubectlRequest, KubectlError } from './connect.ts'
 import { findResource, resourcePath, type KubectlSession } from './session.ts'
@@ -81,7 +81,7 @@ export async function createObject(session: KubectlSession, args: KubectlArgs): 
   if (resource.name !== 'configmaps' && resource.name !== 'namespaces')
     throw new KubectlError(`error: this stand-in cannot create ${type}`)
   const [key = '', ...value] = (args.flags.get('from-literal') ?? '').split('=')
-  const body = parseObject(
+  const body = parseKubeObject(
     JSON.stringify({ metadata: { name }, ...(key === '' ? {} : { data: { [key]: value.join('=') } }) }),
   )
   await kubectlRequest(

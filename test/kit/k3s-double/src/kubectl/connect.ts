@@ -6,7 +6,7 @@ import {
   statusMessageOf,
   sendRequest,
 } from '../agent/client.ts'
-import { isJson, objectAt, objectListAt } from '../api/kube-object.ts'
+import { isJsonObject, objectAt, objectListAt } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
 
 /** A kubectl failure: printed as it is on standard error, exit code 1. */
@@ -25,7 +25,7 @@ export function readKubeconfigAccess(file: string): ServerAccess {
       'The connection to the server localhost:8080 was refused - did you specify the right host or port?',
     )
   const document: unknown = parse(text)
-  if (!isJson(document))
+  if (!isJsonObject(document))
     throw new KubectlError(`error: error loading config file "${file}": not a kubeconfig`)
   const [cluster] = objectListAt(document, 'clusters')
   const [user] = objectListAt(document, 'users')

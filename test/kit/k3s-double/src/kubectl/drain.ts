@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { type Json, type KubeObject, parseObject, objectAt, objectListAt } from '../api/kube-object.ts'
+import { type Json, type KubeObject, parseKubeObject, objectAt, objectListAt } from '../api/kube-object.ts'
 import type { KubectlArgs } from './arguments.ts'
 import { setCordon } from './change.ts'
 import { kubectlRequest, KubectlError } from './connect.ts'
@@ -16,7 +16,7 @@ const listOf = async (session: KubectlSession, type: string, query = ''): Promis
     `get ${type}`,
   )
   return objectListAt(JSON.parse(answer.body), 'items').flatMap(
-    (item) => parseObject(JSON.stringify(item)) ?? [],
+    (item) => parseKubeObject(JSON.stringify(item)) ?? [],
   )
 }
 

@@ -1,8 +1,8 @@
-import { type KubeObject, parseObject, objectListAt } from '../api/kube-object.ts'
+import { type KubeObject, parseKubeObject, objectListAt } from '../api/kube-object.ts'
 import type { Resource } from '../api/resources.ts'
 import type { KubectlArgs } from './arguments.ts'
 import { kubectlRequest, KubectlError } from './connect.ts'
-import { asList, nodeTable, plainTable, printAs, formatTable } from './print.ts'
+import { asList, nodeTable, nameAndAgeTable, formatOutputAs, formatTable } from './print.ts'
 import { findResource, resourcePath, type KubectlSession } from './session.ts'
 
 type Item = { readonly kind: string; readonly resource: Resource; readonly object: KubeObject }
@@ -24,7 +24,7 @@ async function readList(session: KubectlSession, args: KubectlArgs, resource: Re
   )
   const items = objectListAt(JSON.parse(answer.body), 'items')
   return items.flatMap((item) => {
-    const object = parseObject(
+    const object = parseKubeObject(
       JSON.stringify({ apiVersion: resource.apiVersion, kind: resource.kind, ...item }),
     )
     return object === undefined ? [] : [{ kind: resource.kind.toLowerCase(), resource, object }]
@@ -48,7 +48,7 @@ async function readOne(
       throw error
     },
   )
-  const object = answer === undefined ? undefined : parseObject(answer.body)
+  const object = answer === undefined ? undefined : parseKubeObject(answer.body)
   return object === undefined
     ? []
     : [{ kind: what.resource.kind.toLowerCase(), resource: what.resource, object }]
@@ -88,7 +88,7 @@ function print(session: KubectlSession, args: KubectlArgs, items: readonly Item[
   const rows =
     items[0]?.resource.name === 'nodes'
       ? nodeTable(objects, wide)
-      : plainTable(objects, args.flags.has('all-namespaces'))
+      : nameAndAgeTable(objects, args.flags.has('all-namespaces'))
   session.out(formatTable(args.flags.has('no-headers') ? rows.slice(1) : rows))
 }
 
@@ -98,7 +98,7 @@ export async function getObjects(session: KubectlSession, args: KubectlArgs): Pr
   const [first] = items
   const value = single && first !== undefined ? first.object : asList(items.map((item) => item.object))
   const form = args.flags.get('output') ?? ''
-  const printed = single && first === undefined ? '' : printAs(form, value, items)
+  const printed = single && first === undefined ? '' : formatOutputAs(form, value, items)
   if (printed !== undefined) session.out(printed)
   else if (items.length === 0) throw new KubectlError('No resources found')
   else print(session, args, items)

@@ -1,10 +1,10 @@
 import { stringify } from 'yaml'
-import { isJson, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import { isJsonObject, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
 import { isNodeReady, nodeNameOf } from '../kubelet/node-object.ts'
 
 const ordered = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(ordered)
-  if (!isJson(value)) return value
+  if (!isJsonObject(value)) return value
   return Object.fromEntries(
     Object.keys(value)
       .sort()
@@ -84,7 +84,7 @@ export function nodeTable(nodes: readonly KubeObject[], wide: boolean): string[]
 }
 
 /** Builds the table for resources other than Nodes: the namespace if requested, the name and the age. */
-export function plainTable(items: readonly KubeObject[], allNamespaces: boolean): string[][] {
+export function nameAndAgeTable(items: readonly KubeObject[], allNamespaces: boolean): string[][] {
   const rows = items.map((item) => [
     ...(allNamespaces ? [stringOr(item.metadata['namespace'])] : []),
     item.metadata.name,
@@ -124,16 +124,18 @@ function pick(value: unknown, key: string): unknown[] {
   const [, field, wanted] = /^\[\?\(@\.(\w+)(?:=="([^"]*)")?\)\]$/.exec(key) ?? []
   if (field !== undefined)
     return Array.isArray(value)
-      ? value.filter((one) => isJson(one) && (wanted === undefined ? field in one : one[field] === wanted))
+      ? value.filter(
+          (one) => isJsonObject(one) && (wanted === undefined ? field in one : one[field] === wanted),
+        )
       : []
   if (key.startsWith('['))
     return Array.isArray(value) ? value.slice(Number(key.slice(1, -1))).slice(0, 1) : []
-  const next = isJson(value) ? value[key.replaceAll('\\.', '.')] : undefined
+  const next = isJsonObject(value) ? value[key.replaceAll('\\.', '.')] : undefined
   return next === undefined ? [] : [next]
 }
 
 /** Formats an object or list. Returns undefined if the format isn't json, yaml, name or jsonpath. */
-export function printAs(
+export function formatOutputAs(
   form: string,
   value: unknown,
   items: readonly { kind: string; object: KubeObject }[],

@@ -1,5 +1,5 @@
 import type { Invocation } from '../cli/run-node.ts'
-import { DATA_DIR, makePaths } from '../paths.ts'
+import { DATA_DIR, buildK3sPaths } from '../paths.ts'
 import { versionDocument } from '../server/apiserver.ts'
 import { type KubectlArgs, parseKubectlArgs } from './arguments.ts'
 import { kubectlRequest, KubectlError, readKubeconfigAccess } from './connect.ts'
@@ -64,7 +64,7 @@ export async function runKubectl(
     const args: KubectlArgs = { words, flags }
     const run = VERBS[verb]
     if (run === undefined) throw new KubectlError(`error: unknown command "${verb}" for "kubectl"`)
-    const paths = makePaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
+    const paths = buildK3sPaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
     const file = args.flags.get('kubeconfig') ?? (invocation.env['KUBECONFIG'] || paths.kubeconfig)
     await run({ access: readKubeconfigAccess(file), version: invocation.version, out: invocation.out }, args)
     return 0

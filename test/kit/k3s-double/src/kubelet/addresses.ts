@@ -10,7 +10,7 @@ const firstV4 = (device: string): string | undefined =>
 export const loopbackOf = (ip: string): string => (ip.includes(':') ? '::1' : '127.0.0.1')
 
 /** The device of the default route with the lowest metric, from `/proc/net/route`. */
-export function defaultDevice(table: string): string | undefined {
+export function defaultRouteInterface(table: string): string | undefined {
   return table
     .split('\n')
     .slice(1)
@@ -41,7 +41,7 @@ export function chooseNodeIp(options: K3sOptions): string {
     if (address === undefined) throw new FatalError(`Error: failed to find ip of interface ${device}`)
     return address
   }
-  const found = defaultDevice(readText('/proc/net/route') ?? '')
+  const found = defaultRouteInterface(readText('/proc/net/route') ?? '')
   const address = found === undefined ? undefined : firstV4(found)
   if (address === undefined)
     throw new FatalError('Error: no default routes found in "/proc/net/route" or "/proc/net/ipv6_route"')

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** Logs an import of every archive in the images directory, as containerd would. Nothing is unpacked. */
-export function importImages(context: StandInContext): void {
+export function importImages(context: FakeK3sContext): void {
   const archives = (): string[] => {
     try {
       return readdirSync(context.paths.images).filter((name) =>

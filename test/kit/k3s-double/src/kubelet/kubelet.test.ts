@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { K3sOptions } from '../config/options.ts'
-import { defaultDevice } from './addresses.ts'
+import { defaultRouteInterface } from './addresses.ts'
 import { KERNEL_DEFAULTS, kernelDefaultErrors, refusedLabels } from './kernel.ts'
 import { parseLabels, parseTaints } from './node-object.ts'
 
@@ -42,13 +42,13 @@ it('the default route with the lowest metric determines the default interface', 
   const row = (device: string, destination: string, metric: number): string =>
     `${device}\t${destination}\t0100000A\t0003\t0\t0\t${metric}\t${destination === '00000000' ? '00000000' : '00FFFFFF'}`
   expect(
-    defaultDevice(
+    defaultRouteInterface(
       [head, row('eth1', '00000000', 100), row('eth0', '00000000', 10), row('eth2', '0000000A', 0)].join(
         '\n',
       ),
     ),
   ).toBe('eth0')
-  expect(defaultDevice(head)).toBeUndefined()
+  expect(defaultRouteInterface(head)).toBeUndefined()
 })
 
 it('node-label and node-taint values are parsed in the k3s syntax', () => {

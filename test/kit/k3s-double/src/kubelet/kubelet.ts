@@ -1,9 +1,9 @@
-import { parseObject } from '../api/kube-object.ts'
+import { parseKubeObject } from '../api/kube-object.ts'
 import { type ServerAccess, type ClientResponse, sendRequest } from '../agent/client.ts'
 import { ExitError } from '../log.ts'
 import { pause } from '../context.ts'
 import { kernelDefaultErrors, refusedLabels } from './kernel.ts'
-import { buildNode, type LocalNode, nodeStatus, nodeUpdate } from './node-object.ts'
+import { buildNode, type LocalNode, nodeStatus, nodeMetadataPatch } from './node-object.ts'
 
 const patch = (access: ServerAccess, path: string, value: unknown): Promise<ClientResponse> =>
   sendRequest(access, {
@@ -29,9 +29,9 @@ async function register(self: LocalNode, access: ServerAccess): Promise<void> {
     self.context.log('info', 'Successfully registered node', { logger: 'k3s', node: self.context.node })
     return
   }
-  if (found.status !== 200 || parseObject(found.body) === undefined)
+  if (found.status !== 200 || parseKubeObject(found.body) === undefined)
     throw new Error(`Unable to read the node: ${found.body}`)
-  await patch(access, pathOf(self), nodeUpdate(self))
+  await patch(access, pathOf(self), nodeMetadataPatch(self))
 }
 
 async function renewLease(self: LocalNode, access: ServerAccess): Promise<void> {

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import { cpus, release, totalmem } from 'node:os'
-import { isJson, type Json, type KubeObject, objectAt, objectListAt } from '../api/kube-object.ts'
+import { isJsonObject, type Json, type KubeObject, objectAt, objectListAt } from '../api/kube-object.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { readText } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** The data from which the kubelet builds its Node object. */
 export type LocalNode = {
-  readonly context: StandInContext
+  readonly context: FakeK3sContext
   readonly options: K3sOptions
   readonly ip: string
   /** Whether the node is a server with an etcd member. */
@@ -50,7 +50,7 @@ const VOTER = condition('EtcdIsVoter', 'True', [
 ])
 
 /** Builds the four Node conditions that the kubelet reports. */
-export function conditions(ready: boolean): Json[] {
+export function kubeletConditions(ready: boolean): Json[] {
   return [
     condition('MemoryPressure', 'False', [
       'KubeletHasSufficientMemory',
@@ -67,7 +67,7 @@ export function conditions(ready: boolean): Json[] {
   ]
 }
 
-function nodeInfo(context: StandInContext): Json {
+function nodeInfo(context: FakeK3sContext): Json {
   const machine = (readText('/etc/machine-id') ?? '').trim()
   return {
     architecture: arch,
@@ -108,7 +108,7 @@ function annotations(self: LocalNode): Json {
 }
 
 /** Returns the labels that every Node gets, plus those from the `node-label` option. */
-export const labels = (self: LocalNode): Json => ({
+export const buildNodeLabels = (self: LocalNode): Json => ({
   'beta.kubernetes.io/arch': arch,
   'beta.kubernetes.io/instance-type': 'k3s',
   'beta.kubernetes.io/os': 'linux',
@@ -127,7 +127,7 @@ const status = (self: LocalNode, ready: boolean): Json => ({
   ],
   allocatable: resources(),
   capacity: resources(),
-  conditions: [...(self.isMember === true ? [VOTER] : []), ...conditions(ready)].map((one) => ({
+  conditions: [...(self.isMember === true ? [VOTER] : []), ...kubeletConditions(ready)].map((one) => ({
     ...one,
     lastHeartbeatTime: now(),
     lastTransitionTime: now(),
@@ -152,7 +152,7 @@ export function buildNode(self: LocalNode): KubeObject {
     metadata: {
       name: self.context.node,
       annotations: annotations(self),
-      labels: labels(self),
+      labels: buildNodeLabels(self),
       finalizers: ['wrangler.cattle.io/node'],
     },
     spec: {
@@ -167,8 +167,8 @@ export function buildNode(self: LocalNode): KubeObject {
  * The patch that a restarted kubelet applies to its Node. Labels and annotations are merged, taints are
  * untouched, and the status is posted separately.
  */
-export const nodeUpdate = (self: LocalNode): Json => ({
-  metadata: { annotations: annotations(self), labels: labels(self) },
+export const nodeMetadataPatch = (self: LocalNode): Json => ({
+  metadata: { annotations: annotations(self), labels: buildNodeLabels(self) },
 })
 
 /** The status a kubelet posts. */
@@ -177,7 +177,7 @@ export const nodeStatus = (self: LocalNode, ready: boolean): Json => ({ status: 
 /** Whether a Node's Ready condition is True. */
 export const isNodeReady = (node: KubeObject): boolean =>
   objectListAt(node, 'status', 'conditions').some(
-    (one) => isJson(one) && one['type'] === 'Ready' && one['status'] === 'True',
+    (one) => isJsonObject(one) && one['type'] === 'Ready' && one['status'] === 'True',
   )
 
 export const nodeNameOf = (node: KubeObject): string => String(objectAt(node, 'metadata')['name'])

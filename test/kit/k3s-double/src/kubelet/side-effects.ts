@@ -2,21 +2,22 @@ import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { replaceSymlink, readLink, readText, writeAtomically } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 const runQuietly = (command: string, ...args: readonly string[]): boolean =>
   spawnSync(command, args, { stdio: 'ignore' }).status === 0
 
 /** The name of the directory in `data` that a k3s release unpacks into. */
-export const unpackedName = (version: string): string => createHash('sha256').update(version).digest('hex')
+export const unpackedReleaseDirName = (version: string): string =>
+  createHash('sha256').update(version).digest('hex')
 
 /**
  * Creates `data/<hash>/bin` and `data/current`, plus `data/previous` after an upgrade. Returns false if the
  * release was already unpacked.
  */
-export function unpackRelease(context: StandInContext): boolean {
+export function unpackRelease(context: FakeK3sContext): boolean {
   const data = `${context.paths.data}/data`
-  const name = unpackedName(context.version)
+  const name = unpackedReleaseDirName(context.version)
   if (existsSync(`${data}/${name}/bin/containerd-shim-runc-v2`)) return false
   context.log('info', `Acquiring lock file ${data}/.lock`)
   context.log('info', `Preparing data dir ${data}/${name}`)
@@ -38,7 +39,7 @@ const IPTABLES = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-sav
 const XTABLES = '/usr/sbin/xtables-nft-multi'
 
 /** Installs the bundled tools and appends them to PATH, after the host's own, as k3s does. */
-function installBundledTools(context: StandInContext): void {
+function installBundledTools(context: FakeK3sContext): void {
   const folder = `${context.paths.data}/data/current/bin/aux`
   mkdirSync(folder, { recursive: true })
   if (existsSync(XTABLES)) for (const name of IPTABLES) replaceSymlink(`${folder}/${name}`, XTABLES)
@@ -46,7 +47,7 @@ function installBundledTools(context: StandInContext): void {
   process.env['PATH'] = `${process.env['PATH'] ?? ''}:${folder}`
 }
 
-function shimRuns(context: StandInContext): boolean {
+function shimRuns(context: FakeK3sContext): boolean {
   const wanted = `${context.paths.data}/data/`
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -54,9 +55,9 @@ function shimRuns(context: StandInContext): boolean {
 }
 
 /** Starts a fake containerd shim. It outlives the unit, because the unit only kills its main process. */
-function startShim(context: StandInContext): void {
+function startShim(context: FakeK3sContext): void {
   if (shimRuns(context)) return
-  const shim = `${context.paths.data}/data/${unpackedName(context.version)}/bin/containerd-shim-runc-v2`
+  const shim = `${context.paths.data}/data/${unpackedReleaseDirName(context.version)}/bin/containerd-shim-runc-v2`
   spawn(shim, ['infinity'], { detached: true, stdio: 'ignore' }).unref()
 }
 
@@ -81,7 +82,7 @@ const CHAINS = [
 ] as const
 
 /** Creates what a node has even without pods: directories, the VXLAN link and netfilter chains. */
-export function prepareNode(context: StandInContext, podCidr: string): void {
+export function prepareNode(context: FakeK3sContext, podCidr: string): void {
   mkdirSync(`${context.paths.run}/containerd`, { recursive: true, mode: 0o711 })
   mkdirSync(`${context.paths.kubelet}/pods`, { recursive: true, mode: 0o750 })
   for (const folder of [
@@ -102,13 +103,13 @@ export function prepareNode(context: StandInContext, podCidr: string): void {
 }
 
 /** True if `agent/pod-manifests` contains a static pod. */
-export function hasStaticPod(context: StandInContext): boolean {
+export function hasStaticPod(context: FakeK3sContext): boolean {
   const folder = `${context.paths.agent}/pod-manifests`
   return existsSync(folder) && readdirSync(folder).length > 0
 }
 
 /** Creates the side effects of a first pod: a shim process, its mounts, the bridge and an IP reservation. */
-export function startPod(context: StandInContext): void {
+export function startPod(context: FakeK3sContext): void {
   if (!context.settings.sideEffects) return
   startShim(context)
   mountOnce('shm', `${context.paths.run}/containerd/io.containerd.grpc.v1.cri/sandboxes/1f0e/shm`)

@@ -27,7 +27,7 @@ export type Authority = {
 }
 
 /** A leaf certificate to be made. */
-export type Leaf = {
+export type LeafCertificateRequest = {
   readonly commonName: string
   readonly organization?: string
   readonly use: 'client' | 'server' | 'both'
@@ -80,7 +80,11 @@ export async function readAuthority(certificate: string, keyPem: string): Promis
 }
 
 /** Signs a leaf certificate that is valid for a year. As in k3s, the PEM contains the leaf followed by the CA. */
-export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Promise<string> {
+export async function signLeaf(
+  authority: Authority,
+  leaf: LeafCertificateRequest,
+  key: Key,
+): Promise<string> {
   const organization = leaf.organization === undefined ? '' : `,O=${leaf.organization}`
   const names = (leaf.names ?? []).map((value) => ({
     type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const),

@@ -1,8 +1,14 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { readText, writeAtomically } from '../files.ts'
-import type { StandInContext } from '../context.ts'
-import { type Authority, type Leaf, newAuthority, readAuthority, signLeaf } from './certificates.ts'
+import type { FakeK3sContext } from '../context.ts'
+import {
+  type Authority,
+  type LeafCertificateRequest,
+  newAuthority,
+  readAuthority,
+  signLeaf,
+} from './certificates.ts'
 import { newKey, readKey } from './keys.ts'
 
 /** The two CAs that a running server signs with. */
@@ -17,7 +23,7 @@ export const CA_FILES: readonly (readonly [file: string, name: string])[] = [
   ['etcd/peer-ca', 'etcd-peer-ca'],
 ]
 
-type LeafFile = { readonly file: string; readonly by: string; readonly leaf: Leaf }
+type LeafFile = { readonly file: string; readonly by: string; readonly leaf: LeafCertificateRequest }
 
 const client = (file: string, commonName: string, organization?: string): LeafFile => ({
   file,
@@ -84,7 +90,7 @@ const KEYS_ONLY = [
   'service.current',
 ]
 
-async function ensureAuthority(context: StandInContext, file: string, name: string): Promise<Authority> {
+async function ensureAuthority(context: FakeK3sContext, file: string, name: string): Promise<Authority> {
   const base = `${context.paths.tls}/${file}`
   const [certificate, key] = [readText(`${base}.crt`), readText(`${base}.key`)]
   if (certificate !== undefined && key !== undefined) return readAuthority(certificate, key)
@@ -104,13 +110,13 @@ const validity = (days: number): string =>
   `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`
 
 /** True if an existing certificate covers every IP address that the leaf needs. */
-function coversAddresses(certificate: string | undefined, leaf: Leaf): boolean {
+function coversAddresses(certificate: string | undefined, leaf: LeafCertificateRequest): boolean {
   if (certificate === undefined) return false
   const made = new X509Certificate(certificate)
   return (leaf.names ?? []).every((name) => isIP(name) === 0 || made.checkIP(name) !== undefined)
 }
 
-async function ensureLeaf(context: StandInContext, leafFile: LeafFile, by: Authority): Promise<void> {
+async function ensureLeaf(context: FakeK3sContext, leafFile: LeafFile, by: Authority): Promise<void> {
   const base = `${context.paths.tls}/${leafFile.file}`
   if (coversAddresses(readText(`${base}.crt`), leafFile.leaf)) return
   const key = await newKey()
@@ -124,7 +130,7 @@ async function ensureLeaf(context: StandInContext, leafFile: LeafFile, by: Autho
 }
 
 /** Creates any missing files in `server/tls`, and returns the CAs that sign for nodes and users. */
-export async function ensurePki(context: StandInContext, nodeIp: string): Promise<ClusterPki> {
+export async function ensurePki(context: FakeK3sContext, nodeIp: string): Promise<ClusterPki> {
   const made = new Map<string, Authority>()
   for (const [file, name] of CA_FILES) made.set(file, await ensureAuthority(context, file, name))
   for (const leafFile of [...LEAVES, ...etcdLeaves([context.node, nodeIp])]) {
@@ -145,10 +151,10 @@ export async function ensurePki(context: StandInContext, nodeIp: string): Promis
  * Issues a certificate for a key in `server/tls` that all nodes share, as k3s does for agents that send no
  * CSR. Returns the certificate, CA and key as one PEM.
  */
-export async function signShared(
-  context: StandInContext,
+export async function issueCertForSharedKey(
+  context: FakeK3sContext,
   by: Authority,
-  want: { keyFile: string; leaf: Leaf },
+  want: { keyFile: string; leaf: LeafCertificateRequest },
 ): Promise<string> {
   const pem = readText(`${context.paths.tls}/${want.keyFile}`) ?? ''
   return (await signLeaf(by, want.leaf, await readKey(pem))) + pem

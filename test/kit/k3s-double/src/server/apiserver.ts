@@ -8,7 +8,7 @@ import {
   supervisorFailure,
   textReply,
 } from '../api/reply.ts'
-import { parseTarget, RESOURCES, type ApiTarget } from '../api/resources.ts'
+import { parseApiTarget, RESOURCES, type ApiTarget } from '../api/resources.ts'
 import { objectAt } from '../api/kube-object.ts'
 import { removeMember } from '../etcd/removal.ts'
 import { K3S_COMMIT } from '../context.ts'
@@ -129,7 +129,7 @@ export async function handleApiRequest(
     (await probe(state, call)) ??
     (call.path === '/version' ? jsonReply(200, versionDocument(state.context.version)) : discovery(call.path))
   if (open !== undefined) return open
-  const target = parseTarget(call.path)
+  const target = parseApiTarget(call.path)
   if (!isAuthorized(identity, target))
     return statusFailure(
       403,

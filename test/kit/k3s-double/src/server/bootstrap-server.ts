@@ -5,8 +5,8 @@ import { peerUrl } from '../../../etcd-model/member.ts'
 import { type ServerAccess, statusMessageOf, sendRequest } from '../agent/client.ts'
 import { fetchClusterCa } from '../agent/trust.ts'
 import type { K3sOptions } from '../config/options.ts'
-import { parseToken, tokenFrom } from '../config/token.ts'
-import { loadBootstrap, reconcileBootstrap, restoreToDisk } from '../datastore/bootstrap.ts'
+import { parseToken, readConfiguredToken } from '../config/token.ts'
+import { loadBootstrap, reconcileBootstrap, restoreBootstrapFiles } from '../datastore/bootstrap.ts'
 import type { Datastore } from '../datastore/datastore.ts'
 import { etcdStore } from '../datastore/etcd.ts'
 import {
@@ -14,7 +14,7 @@ import {
   isEtcdInitialized,
   ensureMemberName,
   type LocalMember,
-  resetFlag,
+  clusterResetFlagPath,
 } from '../etcd/config.ts'
 import { joinCluster } from '../etcd/join.ts'
 import { hasTombstone, backUpRemovedMemberData } from '../etcd/removal.ts'
@@ -22,7 +22,7 @@ import { type EtcdServer, etcdServer } from '../etcd/server.ts'
 import { readStoredBootstrap } from '../etcd/stored-bootstrap.ts'
 import { FatalError } from '../log.ts'
 import { ensurePki, type ClusterPki } from '../pki/cluster-pki.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 import { checkCriticalOptions } from './critical-options.ts'
 import { openSqliteStore } from './sqlite-store.ts'
 import type { ServerSecrets } from './tokens.ts'
@@ -37,7 +37,7 @@ export type BootstrapResult = {
 
 /** The inputs that are known before a server opens its datastore. */
 export type BootstrapInput = {
-  readonly context: StandInContext
+  readonly context: FakeK3sContext
   readonly options: K3sOptions
   readonly nodeIp: string
   readonly secrets: ServerSecrets
@@ -93,14 +93,14 @@ function startNewCluster(from: BootstrapInput): Promise<BootstrapResult> {
  *
  * @throws Error with the k3s message
  */
-async function fetchBootstrap(context: StandInContext, access: ServerAccess): Promise<void> {
+async function fetchBootstrap(context: FakeK3sContext, access: ServerAccess): Promise<void> {
   const answer = await sendRequest(access, { path: '/v1-k3s/server-bootstrap' })
   if (answer.status !== 200) throw new Error(statusMessageOf(answer))
-  restoreToDisk(context, answer.body)
+  restoreBootstrapFiles(context, answer.body)
 }
 
 async function accessOf({ context, options, secrets }: BootstrapInput, url: string): Promise<ServerAccess> {
-  const ca = await fetchClusterCa(url, parseToken(tokenFrom(options, '') ?? ''), context.log)
+  const ca = await fetchClusterCa(url, parseToken(readConfiguredToken(options, '') ?? ''), context.log)
   return { url, ca, basic: `server:${secrets.server}` }
 }
 
@@ -125,7 +125,7 @@ async function startJoining(from: BootstrapInput, url: string): Promise<Bootstra
   return startOnEtcd(from, (self) => etcdServer(self, () => joinCluster(self, access)), false)
 }
 
-function reconcileOwn(context: StandInContext, secrets: ServerSecrets): void {
+function reconcileOwn(context: FakeK3sContext, secrets: ServerSecrets): void {
   try {
     reconcileBootstrap(context, readStoredBootstrap(context), secrets.server)
   } catch (error) {
@@ -156,7 +156,7 @@ async function reconcileAny(from: BootstrapInput, url: string): Promise<void> {
 async function startExistingMember(from: BootstrapInput, url: string): Promise<BootstrapResult> {
   const { context } = from
   await reconcileAny(from, url)
-  rmSync(resetFlag(context), { force: true })
+  rmSync(clusterResetFlagPath(context), { force: true })
   const make = (self: LocalMember): EtcdServer =>
     etcdServer(
       self,
@@ -190,7 +190,7 @@ const START_BY_MODE: {
 /** Chooses the datastore as k3s does: first by what is on disk, then by the settings. */
 export async function bootstrapServer(from: BootstrapInput): Promise<BootstrapResult> {
   const { context, options } = from
-  const url = (tokenFrom(options, '') ?? '') === '' ? '' : (options.one('server') ?? '')
+  const url = (readConfiguredToken(options, '') ?? '') === '' ? '' : (options.one('server') ?? '')
   const mode = startModeOf({
     begun: isEtcdInitialized(context),
     tombstone: hasTombstone(context),
@@ -201,5 +201,5 @@ export async function bootstrapServer(from: BootstrapInput): Promise<BootstrapRe
 }
 
 /** True if an earlier start left a datastore. */
-export const hasDatastore = (context: StandInContext): boolean =>
+export const hasDatastore = (context: FakeK3sContext): boolean =>
   existsSync(`${context.paths.db}/state.db`) || existsSync(`${etcdFolder(context)}/member`)

@@ -1,9 +1,9 @@
 import { bootstrapFailedMessage } from '../../../etcd-model/k3s-log-messages.ts'
 import { type ServerAccess, sendRequest } from '../agent/client.ts'
-import { parseObjectText } from '../api/kube-object.ts'
+import { parseJsonObject } from '../api/kube-object.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { FatalError } from '../log.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /**
  * The options that must match on all servers, with their name in `/v1-k3s/config`, their flag and their
@@ -40,7 +40,7 @@ const flagOf = (name: string): string =>
  * @throws FatalError if an option differs
  */
 export async function checkCriticalOptions(
-  context: StandInContext,
+  context: FakeK3sContext,
   options: K3sOptions,
   access: ServerAccess,
 ): Promise<void> {
@@ -49,7 +49,7 @@ export async function checkCriticalOptions(
     context.log('warning', `Skipping cluster configuration validation: ${answer?.body ?? 'no answer'}`)
     return
   }
-  const theirs = parseObjectText(answer.body)
+  const theirs = parseJsonObject(answer.body)
   const differing = Object.entries(criticalOptions(options)).filter(([name, value]) => theirs[name] !== value)
   for (const [name] of differing) context.log('warning', `critical configuration mismatched: ${flagOf(name)}`)
   if (differing.length > 0)

@@ -3,7 +3,7 @@ import type { K3sOptions } from '../config/options.ts'
 import { readText, writeAtomically } from '../files.ts'
 import { withPort } from '../../../etcd-model/member.ts'
 import { loopbackOf } from '../kubelet/addresses.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 
@@ -31,7 +31,7 @@ users:
 }
 
 /** Writes `k3s.yaml` (0600, or `write-kubeconfig-mode`) or the file that `write-kubeconfig` names. */
-export function writeKubeconfig(context: StandInContext, options: K3sOptions, nodeIp: string): void {
+export function writeKubeconfig(context: FakeK3sContext, options: K3sOptions, nodeIp: string): void {
   const read = (name: string): string => readText(`${context.paths.tls}/${name}`) ?? ''
   const file = options.one('write-kubeconfig') ?? context.paths.kubeconfig
   const mode = Number.parseInt(options.one('write-kubeconfig-mode') ?? '600', 8)

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
-import { type KubeObject, parseObject, objectAt, stringOr } from '../api/kube-object.ts'
+import { type KubeObject, parseKubeObject, objectAt, stringOr } from '../api/kube-object.ts'
 import { RESOURCES, type ApiTarget } from '../api/resources.ts'
 import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
@@ -49,7 +49,7 @@ const podOf = (object: KubeObject): readonly KubeObject[] =>
 
 const objectsIn = (text: string): readonly KubeObject[] =>
   parseAllDocuments(text).flatMap((doc) => {
-    const object = parseObject(JSON.stringify(doc.toJS()))
+    const object = parseKubeObject(JSON.stringify(doc.toJS()))
     return object === undefined ? [] : [object, ...podOf(object)]
   })
 

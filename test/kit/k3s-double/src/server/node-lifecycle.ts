@@ -1,4 +1,4 @@
-import { isJson, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
+import { isJsonObject, type KubeObject, objectAt, objectListAt, stringOr } from '../api/kube-object.ts'
 import { isNodeReady, nodeNameOf } from '../kubelet/node-object.ts'
 import { pause } from '../context.ts'
 import { apiTarget, type ServerState } from './state.ts'
@@ -73,7 +73,7 @@ function markUnreachable(node: KubeObject): KubeObject {
 
 const readyKnown = (node: KubeObject): boolean =>
   objectListAt(node, 'status', 'conditions').some(
-    (one) => isJson(one) && one['type'] === 'Ready' && one['status'] !== 'Unknown',
+    (one) => isJsonObject(one) && one['type'] === 'Ready' && one['status'] !== 'Unknown',
   )
 
 /** Each Node's last observed lease renewal, and when this process saw it. */

@@ -10,7 +10,7 @@ import { peerUrl } from '../../../etcd-model/member.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { reconcileBootstrap } from '../datastore/bootstrap.ts'
 import { etcdStore } from '../datastore/etcd.ts'
-import { etcdFolder, ensureMemberName, type LocalMember, resetFlag } from '../etcd/config.ts'
+import { etcdFolder, ensureMemberName, type LocalMember, clusterResetFlagPath } from '../etcd/config.ts'
 import { etcdServer } from '../etcd/server.ts'
 import { readStoredBootstrap } from '../etcd/stored-bootstrap.ts'
 import { verifySnapshot, type StoredEntry, readStoredEntries } from '../etcd/stored-entries.ts'
@@ -82,8 +82,8 @@ export async function resetCluster(from: BootstrapInput): Promise<never> {
   const { context, options, nodeIp } = from
   const path = options.one('cluster-reset-restore-path') ?? ''
   context.log('info', `Starting k3s ${longVersion(context.version)}`)
-  if (path === '' && existsSync(resetFlag(context)))
-    throw new FatalError(resetFailedMessage(`${ALREADY_RESET_MESSAGE}${resetFlag(context)}`))
+  if (path === '' && existsSync(clusterResetFlagPath(context)))
+    throw new FatalError(resetFailedMessage(`${ALREADY_RESET_MESSAGE}${clusterResetFlagPath(context)}`))
   if (path === '' && !existsSync(`${etcdFolder(context)}/member`))
     throw new FatalError(bootstrapFailedMessage('etcd: no data to reset'))
   const entries = path === '' ? undefined : openSnapshot(from, path)
@@ -91,7 +91,7 @@ export async function resetCluster(from: BootstrapInput): Promise<never> {
   await ensurePki(context, nodeIp)
   rmSync(`${etcdFolder(context)}/name`, { force: true })
   const self: LocalMember = { context, options, name: ensureMemberName(context), ip: nodeIp }
-  writeAtomically(resetFlag(context), '')
+  writeAtomically(clusterResetFlagPath(context), '')
   context.log('info', K3S_ETCD_LOG.resets)
   const etcd = etcdServer(self, async () => ({
     cluster: [`${self.name}=${peerUrl(nodeIp)}`],

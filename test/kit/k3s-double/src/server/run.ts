@@ -13,7 +13,7 @@ import { openDummyPorts } from '../kubelet/ports.ts'
 import { unpackRelease } from '../kubelet/side-effects.ts'
 import { FatalError } from '../log.ts'
 import { waitForTokenFiles } from '../token-files.ts'
-import { longVersion, pause, type StandInContext } from '../context.ts'
+import { longVersion, pause, type FakeK3sContext } from '../context.ts'
 import { handleApiRequest } from './apiserver.ts'
 import { bootstrapServer, hasDatastore, type BootstrapInput } from './bootstrap-server.ts'
 import { identify } from './identity.ts'
@@ -30,7 +30,7 @@ import type { ServerState } from './state.ts'
 import { handleSupervisorRequest } from './supervisor.ts'
 import { readSecrets, type ServerSecrets, writePasswdFile, writeTokens } from './tokens.ts'
 
-function recordWipe(context: StandInContext): void {
+function recordWipe(context: FakeK3sContext): void {
   const last = readLedger(context.paths.ledger).findLast((line) =>
     ['initialised', 'member-added', 'wiped'].includes(line.event),
   )
@@ -38,7 +38,7 @@ function recordWipe(context: StandInContext): void {
     context.note({ event: 'wiped', role: 'server' })
 }
 
-function makeFolders(context: StandInContext, secrets: ServerSecrets): void {
+function makeFolders(context: FakeK3sContext, secrets: ServerSecrets): void {
   for (const folder of ['cred', 'etc', 'manifests', 'static/charts', 'tls/temporary-certs'])
     mkdirSync(`${context.paths.server}/${folder}`, { recursive: true, mode: 0o700 })
   writePasswdFile(context, secrets)
@@ -99,7 +99,7 @@ function writeCredentials(state: ServerState, secrets: ServerSecrets): void {
 }
 
 /** Starts the etcd member. A learner waits here until it is promoted. */
-async function runEtcd(context: StandInContext, etcd: EtcdServer): Promise<void> {
+async function runEtcd(context: FakeK3sContext, etcd: EtcdServer): Promise<void> {
   await etcd.up()
   const last = readLedger(context.paths.ledger).findLast(
     (line) => line.event === 'member-added' || line.event === 'promoted',
@@ -164,7 +164,7 @@ async function run(from: BootstrapInput, ready: () => void): Promise<void> {
  * afterwards.
  */
 export async function runServer(
-  context: StandInContext,
+  context: FakeK3sContext,
   options: K3sOptions,
   ready: () => void,
 ): Promise<void> {

@@ -2,7 +2,7 @@ import { signLeaf } from '../pki/certificates.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
 import { newKey } from '../pki/keys.ts'
 import { writeAtomically } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 const FIXED = [
   '10.43.0.1',
@@ -20,7 +20,7 @@ const FIXED = [
  * `tls-san`, and saves it in `dynamic-cert.json`.
  */
 export async function makeServingCertificate(
-  context: StandInContext,
+  context: FakeK3sContext,
   pki: ClusterPki,
   names: readonly string[],
 ): Promise<{ key: string; cert: string }> {

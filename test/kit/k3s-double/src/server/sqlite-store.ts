@@ -2,13 +2,13 @@ import { chmodSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import type { Datastore } from '../datastore/datastore.ts'
 import { openSqlite } from '../datastore/sqlite.ts'
-import { pause, type StandInContext } from '../context.ts'
+import { pause, type FakeK3sContext } from '../context.ts'
 
 /**
  * Opens `state.db` and the kine socket. If the file is corrupt, logs an error and retries every second until
  * the process stops.
  */
-export async function openSqliteStore(context: StandInContext): Promise<Datastore> {
+export async function openSqliteStore(context: FakeK3sContext): Promise<Datastore> {
   for (;;) {
     try {
       const store = await openSqlite(context.paths.db, context.log)

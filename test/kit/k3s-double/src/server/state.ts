@@ -4,11 +4,11 @@ import type { K3sOptions } from '../config/options.ts'
 import type { Datastore } from '../datastore/datastore.ts'
 import type { EtcdServer } from '../etcd/server.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /** The state of a running server, as route handlers use it. */
 export type ServerState = {
-  readonly context: StandInContext
+  readonly context: FakeK3sContext
   readonly options: K3sOptions
   readonly store: Datastore
   readonly objects: ObjectStore

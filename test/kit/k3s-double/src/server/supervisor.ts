@@ -9,11 +9,11 @@ import {
   textReply,
 } from '../api/reply.ts'
 import { ensureNodePassword } from '../agent/credentials.ts'
-import { replaceBootstrap, rotateSecret } from '../datastore/bootstrap.ts'
+import { replaceBootstrap, reencryptBootstrapData } from '../datastore/bootstrap.ts'
 import { readText } from '../files.ts'
-import { signShared } from '../pki/cluster-pki.ts'
+import { issueCertForSharedKey } from '../pki/cluster-pki.ts'
 import { criticalOptions } from './critical-options.ts'
-import { dbInfo, isFromLoopback, serverBootstrap } from './etcd-routes.ts'
+import { handleDbInfoRequest, isFromLoopback, handleBootstrapRequest } from './etcd-routes.ts'
 import { type Identity, inGroup } from './identity.ts'
 import { verifyOrStoreNodePassword } from './node-password.ts'
 import { apiTarget, type ServerState } from './state.ts'
@@ -91,7 +91,7 @@ const servingKubelet: Route = async (state, call, identity) => {
   ]
   return textReply(
     200,
-    await signShared(state.context, state.pki.server, {
+    await issueCertForSharedKey(state.context, state.pki.server, {
       keyFile: 'serving-kubelet.key',
       leaf: { commonName: node, use: 'server', names },
     }),
@@ -104,7 +104,7 @@ const clientKubelet: Route = async (state, call, identity) => {
   const leaf = { commonName: `system:node:${node}`, organization: 'system:nodes', use: 'client' } as const
   return textReply(
     200,
-    await signShared(state.context, state.pki.client, { keyFile: 'client-kubelet.key', leaf }),
+    await issueCertForSharedKey(state.context, state.pki.client, { keyFile: 'client-kubelet.key', leaf }),
   )
 }
 
@@ -113,7 +113,10 @@ const clientFor =
   async (state) =>
     textReply(
       200,
-      await signShared(state.context, state.pki.client, { keyFile, leaf: { commonName, use: 'client' } }),
+      await issueCertForSharedKey(state.context, state.pki.client, {
+        keyFile,
+        leaf: { commonName, use: 'client' },
+      }),
     )
 
 const file =
@@ -179,7 +182,7 @@ const rotateToken: Route = async (state, call) => {
   const { newToken }: { newToken?: unknown } = JSON.parse(call.body) as object
   if (typeof newToken !== 'string' || newToken === '') return supervisorFailure(400, 'no token')
   const { context, secrets } = state
-  await rotateSecret(state.store, secrets.server, newToken)
+  await reencryptBootstrapData(state.store, secrets.server, newToken)
   const ownAgent = secrets.agent !== secrets.server
   const next = { ...secrets, server: newToken, given: true, ownAgent }
   writePasswdFile(context, next)
@@ -206,7 +209,7 @@ const certificatesIn = (pem: string): readonly X509Certificate[] =>
   )
 
 const SERVER_ROUTES: Readonly<Record<string, Route>> = {
-  '/v1-k3s/server-bootstrap': serverBootstrap,
+  '/v1-k3s/server-bootstrap': handleBootstrapRequest,
   '/v1-k3s/token': rotateToken,
   '/v1-k3s/cert/cacerts': replaceAuthorities,
 }
@@ -219,10 +222,11 @@ async function handleEtcdRequest(
 ): Promise<RouteResponse> {
   const { etcd } = state
   if (etcd === undefined) return supervisorFailure(400, 'etcd datastore disabled')
-  if (call.path === '/db/info' && identity.is === 'nobody' && isFromLoopback(call)) return dbInfo(etcd)
+  if (call.path === '/db/info' && identity.is === 'nobody' && isFromLoopback(call))
+    return handleDbInfoRequest(etcd)
   const route: Route = () =>
     call.path === '/db/info'
-      ? dbInfo(etcd)
+      ? handleDbInfoRequest(etcd)
       : supervisorFailure(500, 'this stand-in takes no snapshots of etcd')
   return guarded(state, call, { identity, groups: ['k3s:server'], route })
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { lstatSync, rmSync } from 'node:fs'
-import { caHashOf, formatToken, parseToken, tokenFrom } from '../config/token.ts'
+import { caHashOf, formatToken, parseToken, readConfiguredToken } from '../config/token.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { replaceSymlink, readText, writeAtomically } from '../files.ts'
-import type { StandInContext } from '../context.ts'
+import type { FakeK3sContext } from '../context.ts'
 
 /**
  * A server's token secrets. `given` is true if the server token came from the configuration or an earlier
@@ -20,13 +20,13 @@ export type ServerSecrets = {
  * Reads the tokens from the configuration, then from `server/token`. Generates a server token if there is
  * none.
  */
-export function readSecrets(context: StandInContext, options: K3sOptions): ServerSecrets {
-  const configured = tokenFrom(options, '') ?? readText(context.paths.token)?.trim()
+export function readSecrets(context: FakeK3sContext, options: K3sOptions): ServerSecrets {
+  const configured = readConfiguredToken(options, '') ?? readText(context.paths.token)?.trim()
   const server =
     configured === undefined || configured === ''
       ? randomBytes(16).toString('hex')
       : parseToken(configured).secret
-  const agent = tokenFrom(options, 'agent-')
+  const agent = readConfiguredToken(options, 'agent-')
   const ownAgent = agent !== undefined && agent !== ''
   return {
     server,
@@ -37,7 +37,7 @@ export function readSecrets(context: StandInContext, options: K3sOptions): Serve
 }
 
 /** Writes `cred/passwd`, the k3s user list, if its tokens changed. */
-export function writePasswdFile(context: StandInContext, { agent, server }: ServerSecrets): void {
+export function writePasswdFile(context: FakeK3sContext, { agent, server }: ServerSecrets): void {
   const file = `${context.paths.server}/cred/passwd`
   const list = `${agent},node,node,k3s:agent\n${server},server,server,k3s:server\n`
   if (readText(file) !== list) writeAtomically(file, list)
@@ -51,7 +51,7 @@ const isLink = (file: string): boolean =>
  * separate token.
  */
 export function writeTokens(
-  context: StandInContext,
+  context: FakeK3sContext,
   secrets: ServerSecrets,
   from: { ca: string; ip: string },
 ): void {

@@ -28,6 +28,9 @@ it.each([
     'that would leave 1 of 2 voters running, and quorum needs 2',
   ],
   ['nobody', THREE, { id: '9', self: '1', only: 'any' }, null],
-] as const)("an etcd member's removal is allowed only if it is safe, or refused with the reason: %s", (...[, members, removal, message]) => {
-  expect(checkMemberRemoval(members, removal)).toBe(message)
-})
+] as const)(
+  "an etcd member's removal is allowed only if it is safe, or refused with the reason: %s",
+  (...[, members, removal, message]) => {
+    expect(checkMemberRemoval(members, removal)).toBe(message)
+  },
+)

@@ -2,10 +2,10 @@ import { parseAddress } from '@drover/protocol'
 import type { EtcdListMember } from '../../parse/etcd/members.ts'
 
 /** Identifies a server in the etcd member list by its Node name and node IP. */
-export type ServerIdentity = { readonly node: string; readonly ip: string }
+export type EtcdServerIdentity = { readonly node: string; readonly ip: string }
 
 /** The result of looking up a server's etcd member. It is `ambiguous` if more than one member matches. */
-export type MemberLookup =
+export type EtcdMemberLookup =
   | { readonly is: 'absent'; readonly said: string }
   | { readonly is: 'ambiguous'; readonly said: string }
   | { readonly is: 'learner'; readonly id: string; readonly peer: string }
@@ -29,8 +29,8 @@ const nameMatchesNode = ({ name }: EtcdListMember, node: string): boolean =>
  */
 export const findEtcdMember = (
   members: readonly EtcdListMember[],
-  { node, ip }: ServerIdentity,
-): MemberLookup => {
+  { node, ip }: EtcdServerIdentity,
+): EtcdMemberLookup => {
   const atAddress = members.filter((member) => hasPeerAddress(member, ip))
   const [found, another] = atAddress.filter((member) => nameMatchesNode(member, node))
   if (another !== undefined)

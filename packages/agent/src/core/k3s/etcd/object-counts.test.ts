@@ -18,7 +18,9 @@ describe('resourceOfKey', () => {
     ['/registry/k3s.cattle.io/addons', null],
     ['/bootstrap/0a1b2c', null],
     ['compact_rev_key', null],
-  ])('resourceOfKey returns the Kubernetes resource, if any, of the etcd key %s', (key, resource) => expect(resourceOfKey(key)).toBe(resource))
+  ])('resourceOfKey returns the Kubernetes resource, if any, of the etcd key %s', (key, resource) =>
+    expect(resourceOfKey(key)).toBe(resource),
+  )
 })
 
 it('counts objects by resource, excluding expiring ones', () => {

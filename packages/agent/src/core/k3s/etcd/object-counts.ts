@@ -1,8 +1,8 @@
 /** Kubernetes object counts, keyed by the resource's path under /registry, such as `configmaps`. */
-export type ObjectCounts = Readonly<Record<string, number>>
+export type KubernetesObjectCounts = Readonly<Record<string, number>>
 
 /** The datastore key prefix of all Kubernetes objects. */
-export const REGISTRY_PREFIX = '/registry/'
+export const KUBERNETES_KEY_PREFIX = '/registry/'
 
 /** Resources that the datastore deletes when their TTL expires. */
 const EXPIRING_RESOURCES: ReadonlySet<string> = new Set(['events', 'masterleases'])
@@ -24,8 +24,8 @@ const TRANSIENT_RESOURCES: ReadonlySet<string> = new Set([
  * Returns null if the key isn't an object.
  */
 export const resourceOfKey = (key: string): string | null => {
-  const [first = '', second, ...rest] = key.startsWith(REGISTRY_PREFIX)
-    ? key.slice(REGISTRY_PREFIX.length).split('/')
+  const [first = '', second, ...rest] = key.startsWith(KUBERNETES_KEY_PREFIX)
+    ? key.slice(KUBERNETES_KEY_PREFIX.length).split('/')
     : []
   if (second === undefined || first === '') return null
   if (!first.includes('.') && first !== 'services') return first
@@ -39,7 +39,7 @@ export const isPersistentKey = (key: string): boolean => {
 }
 
 /** Counts non-expiring objects by resource. */
-export const countObjects = (keys: readonly string[]): ObjectCounts => {
+export const countObjects = (keys: readonly string[]): KubernetesObjectCounts => {
   const counts = new Map<string, number>()
   for (const key of keys) {
     const resource = resourceOfKey(key)
@@ -49,11 +49,14 @@ export const countObjects = (keys: readonly string[]): ObjectCounts => {
 }
 
 /** Drops the counts of resources that running controllers may delete. */
-export const withoutTransientResources = (counts: ObjectCounts): ObjectCounts =>
+export const withoutTransientResources = (counts: KubernetesObjectCounts): KubernetesObjectCounts =>
   Object.fromEntries(Object.entries(counts).filter(([resource]) => !TRANSIENT_RESOURCES.has(resource)))
 
 /** Describes each resource whose object count decreased, with the counts before and after. */
-export const describeMissingObjects = (before: ObjectCounts, after: ObjectCounts): readonly string[] =>
+export const describeMissingObjects = (
+  before: KubernetesObjectCounts,
+  after: KubernetesObjectCounts,
+): readonly string[] =>
   Object.entries(before).flatMap(([resource, count]) =>
     (after[resource] ?? 0) < count
       ? [`${resource}: ${String(count)} before, ${String(after[resource] ?? 0)} now`]

@@ -1,5 +1,5 @@
 import {
-  type Claim,
+  type ClusterClaim,
   DROVER_LAYOUT,
   type CredentialGenerations,
   K3S_LAYOUT,
@@ -21,7 +21,7 @@ export type DesiredFile = { readonly path: string; readonly text: string; readon
 /** The input of the `k3s.config` step. */
 export type K3sConfigInput = {
   readonly role: Role
-  readonly claim: Claim
+  readonly claim: ClusterClaim
   readonly config: K3sConfig
   /**
    * The cluster's CA hash in k3s's format. While it is unknown, k3s sends its tokens without verifying the

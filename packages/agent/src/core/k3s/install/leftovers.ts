@@ -70,7 +70,7 @@ export const K3S_MARKER_FILES = [
 ] as const
 
 /** Folders that may hold the user's files. Uninstall removes them only if they are empty. */
-export const SHARED_FOLDERS = [
+export const FOLDERS_REMOVED_IF_EMPTY = [
   K3S_LAYOUT.dropIns,
   '/etc/rancher/k3s',
   '/etc/rancher',

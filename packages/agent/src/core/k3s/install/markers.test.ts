@@ -2,12 +2,12 @@ import { HostIdSchema, ClusterNameSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { desiredK3sFiles } from './config-files.ts'
 import {
-  isK3sStartCurrent,
+  isRunningK3sUpToDate,
   parseClaim,
-  parseInstalledMarker,
-  parseStartedMarker,
+  parseK3sInstallRecord,
+  parseK3sStartRecord,
   renderMarker,
-  type StartedMarker,
+  type K3sStartRecord,
 } from './markers.ts'
 
 const claim = {
@@ -15,7 +15,7 @@ const claim = {
   incarnation: 2,
   seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
 }
-const started: StartedMarker = {
+const started: K3sStartRecord = {
   binary: 'a'.repeat(64),
   settings: 'b'.repeat(64),
   before: 'i1',
@@ -34,17 +34,20 @@ describe('k3s marker files', () => {
       images: {},
     }
     expect(parseClaim(renderMarker(claim))).toEqual(claim)
-    expect(parseStartedMarker(renderMarker(started))).toEqual(started)
-    expect(parseInstalledMarker(renderMarker(installed))).toEqual(installed)
+    expect(parseK3sStartRecord(renderMarker(started))).toEqual(started)
+    expect(parseK3sInstallRecord(renderMarker(installed))).toEqual(installed)
   })
 
-  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('a host state file with the corrupt contents %j parses as null', (text) => {
-    expect([parseClaim(text), parseStartedMarker(text), parseInstalledMarker(text)]).toEqual([
-      null,
-      null,
-      null,
-    ])
-  })
+  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])(
+    'a host state file with the corrupt contents %j parses as null',
+    (text) => {
+      expect([parseClaim(text), parseK3sStartRecord(text), parseK3sInstallRecord(text)]).toEqual([
+        null,
+        null,
+        null,
+      ])
+    },
+  )
 })
 
 describe('isK3sStartCurrent', () => {
@@ -56,11 +59,11 @@ describe('isK3sStartCurrent', () => {
   }
 
   it('k3s is up to date once its unit has restarted with the binary and settings now on disk', () => {
-    expect(isK3sStartCurrent(started, now)).toBe(true)
+    expect(isRunningK3sUpToDate(started, now)).toBe(true)
   })
 
   it('k3s still counts as up to date if an older Drover agent computed its settings digest', () => {
-    for (const settings of now.earlier) expect(isK3sStartCurrent({ ...started, settings }, now)).toBe(true)
+    for (const settings of now.earlier) expect(isRunningK3sUpToDate({ ...started, settings }, now)).toBe(true)
   })
 
   it.each([
@@ -69,7 +72,7 @@ describe('isK3sStartCurrent', () => {
     ['other settings', started, { ...now, settings: 'd'.repeat(64) }],
     ['another binary', started, { ...now, binary: null }],
   ])("the running k3s doesn't count as up to date in this case: %s", (_name, mark, onDisk) => {
-    expect(isK3sStartCurrent(mark, onDisk)).toBe(false)
+    expect(isRunningK3sUpToDate(mark, onDisk)).toBe(false)
   })
 })
 

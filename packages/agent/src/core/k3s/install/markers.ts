@@ -1,6 +1,6 @@
 import {
-  type Claim,
-  ClaimSchema,
+  type ClusterClaim,
+  ClusterClaimSchema,
   type CredentialGenerations,
   CredentialGenerationsSchema,
   Sha256Schema,
@@ -20,7 +20,7 @@ const InstalledMarkerSchema = z.strictObject({
  * Records the k3s that Drover installed (/var/lib/drover/k3s-installed.json). The hash is valid while the
  * binary keeps this size and modification time (Unix ms). `links` lists the links that Drover created.
  */
-export type InstalledMarker = z.infer<typeof InstalledMarkerSchema>
+export type K3sInstallRecord = z.infer<typeof InstalledMarkerSchema>
 
 const StartedMarkerSchema = z.strictObject({
   binary: Sha256Schema,
@@ -44,7 +44,7 @@ const StartedMarkerSchema = z.strictObject({
  * - `certificates`: the number of certificate rotations. Omitted if none.
  * - `pods`: for an upgrade, the UIDs of the pods that were ready beforehand.
  */
-export type StartedMarker = z.infer<typeof StartedMarkerSchema>
+export type K3sStartRecord = z.infer<typeof StartedMarkerSchema>
 
 const CredentialsMarkerSchema = z.strictObject({
   held: CredentialGenerationsSchema,
@@ -72,18 +72,18 @@ export const renderCredentialsMarker = ({ held, earlier }: CredentialsMarker): s
   `${JSON.stringify({ held: sortByKind(held), earlier })}\n`
 
 /** Parses claim.json, the host's record of which cluster it belongs to. Returns null if it is invalid. */
-export const parseClaim = (text: string): Claim | null => parseJsonAs(ClaimSchema, text)
+export const parseClaim = (text: string): ClusterClaim | null => parseJsonAs(ClusterClaimSchema, text)
 /** Parses k3s-installed.json. Returns null if it is corrupt. */
-export const parseInstalledMarker = (text: string): InstalledMarker | null =>
+export const parseK3sInstallRecord = (text: string): K3sInstallRecord | null =>
   parseJsonAs(InstalledMarkerSchema, text)
 /** Parses k3s-started.json. Returns null if it is corrupt. */
-export const parseStartedMarker = (text: string): StartedMarker | null =>
+export const parseK3sStartRecord = (text: string): K3sStartRecord | null =>
   parseJsonAs(StartedMarkerSchema, text)
 /**
  * Serializes one of the host's state files (cluster membership, k3s install or k3s start) as one line of
  * JSON.
  */
-export const renderMarker = (marker: Claim | InstalledMarker | StartedMarker): string =>
+export const renderMarker = (marker: ClusterClaim | K3sInstallRecord | K3sStartRecord): string =>
   `${JSON.stringify(marker)}\n`
 
 /**
@@ -101,22 +101,24 @@ export type InstalledK3sState = {
  * The minimum revisions of server-provided settings and of certificates that k3s must run with. An omitted
  * value accepts any revision.
  */
-export type RequiredRevisions = {
+export type RequiredK3sRevisions = {
   readonly shared?: number | undefined
   readonly certificates?: number | undefined
 }
 
-const hasRevisions = (started: StartedMarker, { shared = 0, certificates = 0 }: RequiredRevisions): boolean =>
-  (started.shared ?? 0) >= shared && (started.certificates ?? 0) >= certificates
+const hasRevisions = (
+  started: K3sStartRecord,
+  { shared = 0, certificates = 0 }: RequiredK3sRevisions,
+): boolean => (started.shared ?? 0) >= shared && (started.certificates ?? 0) >= certificates
 
 /**
  * Returns true if k3s was last started with the binary and settings now on disk, and with the required
  * revisions.
  */
-export const isK3sStartCurrent = (
-  started: StartedMarker | null,
+export const isRunningK3sUpToDate = (
+  started: K3sStartRecord | null,
   now: InstalledK3sState,
-  wanted: RequiredRevisions = {},
+  wanted: RequiredK3sRevisions = {},
 ): boolean =>
   started !== null &&
   hasRevisions(started, wanted) &&

@@ -26,5 +26,7 @@ describe('isNoopNftTable', () => {
     ['closed chain', idle.replace('policy accept', 'policy drop')],
     ['set', idle.replace('table ip nat {', 'table ip nat {\n\tset mine {\n\t\ttype ipv4_addr\n\t}')],
     ['no listing', ''],
-  ])('isNoopNftTable returns false for an nftables table with: %s', (_name, listed) => expect(isNoopNftTable(listed)).toBe(false))
+  ])('isNoopNftTable returns false for an nftables table with: %s', (_name, listed) =>
+    expect(isNoopNftTable(listed)).toBe(false),
+  )
 })

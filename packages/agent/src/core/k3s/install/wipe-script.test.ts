@@ -84,14 +84,17 @@ describe('wipe', () => {
 })
 
 describe('refuse_misled', () => {
-  it.each(['/', '/home', '/etc'])('the uninstall script exits without changes when a k3s folder is a symlink to %s', (to) => {
-    link('k3s', to)
-    expect(run('refuse_misled; echo on')).toMatchObject({
-      status: 1,
-      stdout: '',
-      stderr: `${fixture.root}/k3s is a link to ${to}, which is not a folder of k3s alone: nothing was changed\n`,
-    })
-  })
+  it.each(['/', '/home', '/etc'])(
+    'the uninstall script exits without changes when a k3s folder is a symlink to %s',
+    (to) => {
+      link('k3s', to)
+      expect(run('refuse_misled; echo on')).toMatchObject({
+        status: 1,
+        stdout: '',
+        stderr: `${fixture.root}/k3s is a link to ${to}, which is not a folder of k3s alone: nothing was changed\n`,
+      })
+    },
+  )
 
   it('the uninstall script continues when the k3s data folder is a symlink to a non-system folder', () => {
     put('disk/x')

@@ -50,14 +50,17 @@ describe('pods that block a drain', () => {
     ['NotIn', ['db'], false],
     ['Exists', [], true],
     ['DoesNotExist', [], false],
-  ])('a PodDisruptionBudget selects pods correctly with the label selector operator %s', (operator, values, wanted) => {
-    const [budget] = parseExhaustedBudgets(
-      `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
-    )
-    const [, db] = pods
-    if (budget === undefined || db === undefined) throw new Error('not read')
-    expect(budgetSelectsPod(budget, db)).toBe(wanted)
-  })
+  ])(
+    'a PodDisruptionBudget selects pods correctly with the label selector operator %s',
+    (operator, values, wanted) => {
+      const [budget] = parseExhaustedBudgets(
+        `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
+      )
+      const [, db] = pods
+      if (budget === undefined || db === undefined) throw new Error('not read')
+      expect(budgetSelectsPod(budget, db)).toBe(wanted)
+    },
+  )
 })
 
 describe('describeForcedDrain', () => {

@@ -1,7 +1,7 @@
-import { FLAG_VARIABLES } from './flag-table.ts'
+import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
 
 const setsFlag = (line: string): boolean =>
-  FLAG_VARIABLES.has(/^\s*(?:export\s+)?(\w+)/.exec(line)?.[1] ?? '')
+  K3S_FLAG_BY_ENV_VAR.has(/^\s*(?:export\s+)?(\w+)/.exec(line)?.[1] ?? '')
 
 /**
  * Removes the variables that correspond to k3s flags from an adopted k3s's environment file, because adoption

@@ -76,10 +76,10 @@ export const parseK3sConfigFile = (text: string): readonly ConfigEntry[] => {
 }
 
 /** The flags set by config files, and the keys whose values couldn't be parsed. */
-export type FileFlags = { readonly flags: readonly K3sFlag[]; readonly unreadable: readonly string[] }
+export type ConfigFileFlags = { readonly flags: readonly K3sFlag[]; readonly unreadable: readonly string[] }
 
 /** Merges config files in the order in which k3s reads them: a later key replaces, and `key+` appends. */
-export const mergeK3sConfigFiles = (texts: readonly string[]): FileFlags => {
+export const mergeK3sConfigFiles = (texts: readonly string[]): ConfigFileFlags => {
   const merged = new Map<string, readonly string[] | null>()
   for (const { key, appends, values } of texts.flatMap((text) => parseK3sConfigFile(text))) {
     const before = appends ? merged.get(key) : undefined

@@ -49,7 +49,7 @@ export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
 ])
 
 /** List flags whose entries may hold several comma-separated values. */
-export const COMMA_LISTS: ReadonlySet<string> = new Set([
+export const COMMA_SEPARATED_FLAGS: ReadonlySet<string> = new Set([
   'cluster-cidr',
   'cluster-dns',
   'disable',
@@ -77,7 +77,7 @@ export const SECRET_FLAGS: ReadonlySet<string> = new Set([
  * Maps each K3S_ environment variable to the flag that it sets. The command line and config files take
  * precedence.
  */
-export const FLAG_VARIABLES: ReadonlyMap<string, string> = new Map(
+export const K3S_FLAG_BY_ENV_VAR: ReadonlyMap<string, string> = new Map(
   Object.entries({
     K3S_AGENT_TOKEN: 'agent-token',
     K3S_AGENT_TOKEN_FILE: 'agent-token-file',
@@ -113,7 +113,7 @@ export const FLAG_VARIABLES: ReadonlyMap<string, string> = new Map(
  * The flags that `k3s agent` accepts from environment variables. The other variables set server-only flags,
  * and a k3s agent exits if its config has those.
  */
-export const AGENT_VARIABLE_FLAGS: ReadonlySet<string> = new Set([
+export const K3S_AGENT_ENV_FLAGS: ReadonlySet<string> = new Set([
   'config',
   'data-dir',
   'debug',

@@ -1,10 +1,10 @@
 import type { Role } from '@drover/protocol'
 import {
-  AGENT_VARIABLE_FLAGS,
-  COMMA_LISTS,
+  K3S_AGENT_ENV_FLAGS,
+  COMMA_SEPARATED_FLAGS,
   FLAG_ALIASES,
   FLAG_KINDS,
-  FLAG_VARIABLES,
+  K3S_FLAG_BY_ENV_VAR,
   SECRET_FLAGS,
 } from './flag-table.ts'
 
@@ -76,11 +76,11 @@ const parseWith = (words: readonly string[], readValue: ValueReader): ParsedComm
 export const parseK3sCommand = (words: readonly string[]): ParsedCommand => parseWith(words, commandValue)
 
 /** Parses the annotation `k3s.io/node-args`: the flags from config files, then those of the command. */
-export const parseAnnotatedArgs = (words: readonly string[]): readonly K3sFlag[] =>
+export const parseNodeArgsAnnotation = (words: readonly string[]): readonly K3sFlag[] =>
   parseWith(words, annotatedValue).flags
 
 /** Splits arguments the way the `k3s.io/node-args` annotation does, without masking secrets. */
-export const toAnnotatedArgs = (words: readonly string[]): readonly string[] =>
+export const toNodeArgsAnnotation = (words: readonly string[]): readonly string[] =>
   words.flatMap((word) => /^(--[^=]*)=(.*)$/s.exec(word)?.slice(1) ?? [word])
 
 /** Adds the flags that are set only through environment variables. */
@@ -91,9 +91,9 @@ export const withEnvironmentFlags = (
 ): readonly K3sFlag[] => {
   const given = new Set(flags.map(([name]) => name))
   const more = Object.entries(env).flatMap(([variable, value]): readonly K3sFlag[] => {
-    const name = FLAG_VARIABLES.get(variable)
+    const name = K3S_FLAG_BY_ENV_VAR.get(variable)
     if (name === undefined || given.has(name)) return []
-    return role === 'server' || AGENT_VARIABLE_FLAGS.has(name) ? [[name, value]] : []
+    return role === 'server' || K3S_AGENT_ENV_FLAGS.has(name) ? [[name, value]] : []
   })
   return [...flags, ...more]
 }
@@ -103,7 +103,7 @@ const normalValues = ([name, value]: K3sFlag): readonly string[] => {
   if (SECRET_FLAGS.has(name)) return ['********']
   if (FLAG_KINDS.get(name) === 'switch') return [String(TRUE.test(value))]
   if (isComponentArg(name)) return [value.replace(/^--?/, '')]
-  return COMMA_LISTS.has(name) ? value.split(',').flatMap((part) => part.trim() || []) : [value]
+  return COMMA_SEPARATED_FLAGS.has(name) ? value.split(',').flatMap((part) => part.trim() || []) : [value]
 }
 
 /**

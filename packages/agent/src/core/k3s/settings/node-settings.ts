@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { parseJsonAs } from '../../parse/json.ts'
 import {
-  toAnnotatedArgs,
-  parseAnnotatedArgs,
+  toNodeArgsAnnotation,
+  parseNodeArgsAnnotation,
   type K3sSettings,
   normalizeK3sFlags,
   withEnvironmentFlags,
@@ -58,10 +58,11 @@ const addressesOf = ({
 
 /**
  * Strips the trailing arguments that k3s ignores, which the node-args annotation alone can't reveal. For
- * example, `--debug true --x` and `--debug=true --x` look the same there, but k3s ignores `--x` in the first.
+ * example, `--debug true --x` and `--debug=true --x` look the same there, but k3s ignores `--x` in the
+ * first.
  */
 const withoutIgnoredArgs = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
-  const tail = toAnnotatedArgs(ignored)
+  const tail = toNodeArgsAnnotation(ignored)
   const at = args.length - tail.length
   const isThere = tail.every((word, index) => [word, '********'].includes(args[at + index] ?? ''))
   return isThere ? args.slice(0, at) : args
@@ -79,7 +80,7 @@ export const parseNodeSettings = (text: string, ignored: readonly string[] = [])
   const args = parseJsonAs(z.array(z.string()), annotations['k3s.io/node-args'])
   if (args === null) return null
   const env = parseJsonAs(z.record(z.string(), z.string()), annotations['k3s.io/node-env']) ?? {}
-  const given = parseAnnotatedArgs(withoutIgnoredArgs(args, ignored))
+  const given = parseNodeArgsAnnotation(withoutIgnoredArgs(args, ignored))
   const role = args.find((word) => word === 'server' || word === 'agent') ?? 'server'
   return {
     node: name,

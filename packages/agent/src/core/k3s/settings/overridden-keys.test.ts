@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { overriddenKeys } from './overridden-keys.ts'
+import { overriddenConfigKeys } from './overridden-keys.ts'
 
 const ours = { name: '50-drover.yaml', text: 'node-ip: 10.0.0.1\ndisable:\n  - traefik\n' }
 
@@ -10,6 +10,6 @@ it("names the last drop-in that overrides each of Drover's config keys", () => {
     { name: '10-first.yaml', text: 'node-ip: 9.9.9.9\n' },
     { name: '50-drover.yaml', text: 'node-ip: 8.8.8.8\n' },
   ]
-  expect(overriddenKeys(ours, others)).toEqual({ 'node-ip': '60-mine.yaml', disable: '99-last.yaml' })
-  expect(overriddenKeys(ours, [])).toEqual({})
+  expect(overriddenConfigKeys(ours, others)).toEqual({ 'node-ip': '60-mine.yaml', disable: '99-last.yaml' })
+  expect(overriddenConfigKeys(ours, [])).toEqual({})
 })

@@ -1,4 +1,4 @@
-import type { FileFlags } from './config-file.ts'
+import type { ConfigFileFlags } from './config-file.ts'
 import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
 
 /**
@@ -7,7 +7,7 @@ import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
  */
 export const unappliedSettings = (
   running: K3sSettings,
-  { flags, unreadable }: FileFlags,
+  { flags, unreadable }: ConfigFileFlags,
   ignored: readonly string[],
 ): readonly string[] => {
   const edited = Object.entries(normalizeK3sFlags(flags))

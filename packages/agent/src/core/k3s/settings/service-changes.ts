@@ -1,7 +1,7 @@
 import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import { stripK3sFlagVariables } from './adopted-env.ts'
 import { renderK3sUnit } from '../install/unit.ts'
-import { FLAG_VARIABLES } from './flag-table.ts'
+import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
 import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
 
 /** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
@@ -48,7 +48,7 @@ const lostDirectives = (current: K3sService, next: K3sService): readonly string[
  */
 export const lostServiceSettings = (current: K3sService, next: K3sService): readonly string[] => {
   const variables = Object.entries(current.env)
-    .filter(([name, value]) => !FLAG_VARIABLES.has(name) && next.env[name] !== value)
+    .filter(([name, value]) => !K3S_FLAG_BY_ENV_VAR.has(name) && next.env[name] !== value)
     .map(([name]) => `$${name}`)
   const [program = K3S_LAYOUT.binary] = current.command.words
   const wrapper = program === next.command.words[0] ? [] : ['ExecStart']

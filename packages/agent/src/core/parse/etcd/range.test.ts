@@ -20,6 +20,7 @@ it.each<[string, string, ReturnType<typeof parseEtcdRange>]>([
     { count: 0, createRevision: null },
   ],
   ['no JSON', 'Not Found', null],
-])('parseEtcdRange returns the key count and create revision, or null if malformed: %s', (_what, text, range) =>
-  expect(parseEtcdRange(text)).toEqual(range),
+])(
+  'parseEtcdRange returns the key count and create revision, or null if malformed: %s',
+  (_what, text, range) => expect(parseEtcdRange(text)).toEqual(range),
 )

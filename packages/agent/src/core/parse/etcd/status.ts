@@ -7,7 +7,7 @@ import { parseJsonAs } from '../json.ts'
  * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. `full` is empty if etcd
  * also reports any other error.
  */
-export type EtcdSpace = {
+export type EtcdDatabaseSpace = {
   readonly used: number
   readonly disk: number
   readonly quota: number | null
@@ -24,7 +24,7 @@ export type EtcdStatus = {
   readonly leader: string | null
   readonly raftIndex: number
   readonly revision: number
-  readonly space: EtcdSpace
+  readonly space: EtcdDatabaseSpace
 }
 
 /**

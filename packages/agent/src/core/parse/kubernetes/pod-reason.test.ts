@@ -29,6 +29,7 @@ it.each([
   [pod({ reason: 'Evicted', message: 'the node was low on memory' }), 'Evicted: the node was low on memory'],
   [pod({}), null],
   ['ok', null],
-])("podNotReadyReason gives the reason that a pod isn't ready, or null if none shows, for %s", (text, reason) =>
-  expect(podNotReadyReason(text)).toBe(reason),
+])(
+  "podNotReadyReason gives the reason that a pod isn't ready, or null if none shows, for %s",
+  (text, reason) => expect(podNotReadyReason(text)).toBe(reason),
 )

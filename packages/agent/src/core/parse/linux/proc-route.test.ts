@@ -16,7 +16,8 @@ describe('parseProcRoute', () => {
     ])
   })
 
-  it.each(['', '\n', 'eth0 00000000', 'eth0\tx\t0\t0\t0\t0\t0\ty'])('parseProcRoute finds no routes in the empty or malformed text %j', (text) =>
-    expect(parseProcRoute(text)).toEqual([]),
+  it.each(['', '\n', 'eth0 00000000', 'eth0\tx\t0\t0\t0\t0\t0\ty'])(
+    'parseProcRoute finds no routes in the empty or malformed text %j',
+    (text) => expect(parseProcRoute(text)).toEqual([]),
   )
 })

@@ -1,5 +1,5 @@
 import {
-  canonicalMembers,
+  normalizeMemberAddresses,
   canonicalRuleset,
   DroverError,
   FIREWALL_LAYOUT,
@@ -18,13 +18,13 @@ import {
 } from '../../../core/firewall/commands.ts'
 import { generationIdOf } from '../../../core/firewall/generation.ts'
 import { type NftCommand, renderNftTransaction } from '../../../core/firewall/nft.ts'
-import { type FirewallState, NO_TABLE, firewallStateOf } from '../../../core/firewall/state.ts'
+import { type FirewallState, EMPTY_FIREWALL_STATE, firewallStateOf } from '../../../core/firewall/state.ts'
 import { parseNftTable } from '../../../core/firewall/table.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { absolutePath } from '../../path.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
 import { FIREWALL_PATHS } from '../paths.ts'
-import type { FirewallBackend, StageRequest } from '../backend.ts'
+import type { FirewallBackend, FirewallTrialRequest } from '../backend.ts'
 import { armRollbackTimer, disarmRollbackTimer } from '../rollback-timer.ts'
 
 const LIST = ['-j', 'list', 'table', ...FIREWALL_LAYOUT.table.split(' ')] as const
@@ -52,7 +52,7 @@ const parseCached = (host: BaseHostReader, from: keyof typeof PARSE_CACHE, text:
 const read = async (host: BaseHostReader): Promise<FirewallState> => {
   const ran = await host.tools.read('nft', LIST)
   if (ran.code === 0) return parseCached(host, 'kernel', ran.stdout.replaceAll(COUNTS, '"packets":0'))
-  if (/No such file or directory/.test(ran.stderr)) return NO_TABLE
+  if (/No such file or directory/.test(ran.stderr)) return EMPTY_FIREWALL_STATE
   throw new DroverError('step.tool', "nft can't list its table", { evidence: ran.stderr })
 }
 
@@ -80,7 +80,7 @@ const run = async (host: BaseHostWriter, commands: readonly NftCommand[]): Promi
   }
 }
 
-const stage = async (host: BaseHostWriter, { ruleset, windowMs }: StageRequest): Promise<void> => {
+const stage = async (host: BaseHostWriter, { ruleset, windowMs }: FirewallTrialRequest): Promise<void> => {
   const rules = rulesDigest(ruleset)
   const { active } = await read(host)
   const rollbackRules = active === null || active.ruleset === null ? null : active.digests.rules
@@ -150,14 +150,14 @@ const dropConnections = async (host: BaseHostWriter, removed: readonly string[])
 const MAX_ATTEMPTS = 3
 
 const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promise<void> => {
-  const wanted = canonicalMembers(members)
+  const wanted = normalizeMemberAddresses(members)
   for (let tries = 1; ; tries += 1) {
     const { active } = await read(host)
     if (active === null || active.ruleset === null)
       throw new DroverError('firewall.other-rules', 'no firewall rules from Drover are active')
     const ruleset = canonicalRuleset({ ...active.ruleset, ...wanted })
     await persist(host, ruleset)
-    const current = canonicalMembers(active.ruleset)
+    const current = normalizeMemberAddresses(active.ruleset)
     try {
       await run(host, updateMembersCommands(active.digests.rules, current, wanted))
       return await dropConnections(
@@ -172,7 +172,7 @@ const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promi
 
 const restore = async (host: BaseHostWriter): Promise<void> => {
   if (await host.files.has(FIREWALL_PATHS.active)) return load(host, FIREWALL_LAYOUT.active)
-  if ((await read(host)) !== NO_TABLE) await run(host, dropTableCommands)
+  if ((await read(host)) !== EMPTY_FIREWALL_STATE) await run(host, dropTableCommands)
 }
 
 const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
@@ -188,7 +188,7 @@ const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
   }
   await host.units.reload()
   await host.files.removeEmpty(FIREWALL_PATHS.folder)
-  if ((await read(host)) === NO_TABLE) return removed
+  if ((await read(host)) === EMPTY_FIREWALL_STATE) return removed
   await run(host, dropTableCommands)
   return [...removed, `table ${FIREWALL_LAYOUT.table}`]
 }

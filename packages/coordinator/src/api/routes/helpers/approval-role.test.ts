@@ -1,5 +1,5 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { runStateOf, tickSite } from '@drover/test/kit/coordinator/drive.ts'
+import { runStateOf, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 
@@ -8,7 +8,7 @@ const tokens = { operator: '' }
 beforeEach(async () => {
   await fixture.startRun()
   await fixture.until('done')
-  await tickSite(fixture.coordinator, fixture.site)
+  await advanceOneSecond(fixture.coordinator, fixture.site)
   tokens.operator = await fixture.coordinator.token('operator')
 })
 const post = (path: string, token: string, body?: object) =>

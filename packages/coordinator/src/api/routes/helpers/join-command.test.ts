@@ -47,6 +47,9 @@ it.each<[string, { readonly advertise: readonly string[]; readonly answers: stri
     'TOKEN --url https://a:8443 --url https://[fd00::1]:8443 --key KEY',
   ],
   ['several, of which none answers', { advertise: ['https://a:8443', 'https://b:8443'], answers: '' }, null],
-])('the join command installs from the first coordinator address that responds, or fails: %s', (_what, { advertise, answers }, wanted) => {
-  expect(runJoinCommand(advertise, answers)).toBe(wanted)
-})
+])(
+  'the join command installs from the first coordinator address that responds, or fails: %s',
+  (_what, { advertise, answers }, wanted) => {
+    expect(runJoinCommand(advertise, answers)).toBe(wanted)
+  },
+)

@@ -17,7 +17,7 @@ import { OPENAPI_TAGS } from './tags.ts'
 type Json = Readonly<Record<string, unknown>>
 
 /** An OpenAPI operation, as generated from the route's schemas. */
-export type Operation = {
+export type OpenApiOperation = {
   readonly parameters?: readonly Json[]
   readonly requestBody?: Json
   readonly responses: Readonly<Record<string, { readonly content?: Json }>>
@@ -56,7 +56,7 @@ const errorResponsesOf = (route: Route): Json =>
     ]),
   )
 
-const successResponseOf = (route: Route, responses: Operation['responses']): Json => {
+const successResponseOf = (route: Route, responses: OpenApiOperation['responses']): Json => {
   const { status = 200, returns, media } = route
   const body = media === undefined ? responses[String(status)]?.content : { [media]: MEDIA[media] ?? BINARY }
   return { [status]: { description: returns, ...(body === undefined ? {} : { content: body }) } }
@@ -123,7 +123,7 @@ const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | und
 const operationId = (name: RouteName): string =>
   name.replace(/\.(\w)/, (_, letter: string) => letter.toUpperCase())
 
-const describeRoute = (name: RouteName, operation: Operation): Json => {
+const describeRoute = (name: RouteName, operation: OpenApiOperation): Json => {
   const route: Route = ROUTES[name]
   const { description, security } = accessOf(route)
   const parameters = [...(operation.parameters ?? []).map(queryOf), ...headersOf(route)]
@@ -142,7 +142,7 @@ const describeRoute = (name: RouteName, operation: Operation): Json => {
 
 /** Adds the route table's information to the paths of an OpenAPI document, in table order. */
 export const describeRoutes = (
-  paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>,
+  paths: Readonly<Record<string, Readonly<Record<string, OpenApiOperation>>>>,
 ): Json => {
   const described: Record<string, Record<string, Json>> = {}
   for (const name of ROUTE_NAMES) {

@@ -2,7 +2,7 @@ import { API_LEVEL } from '@drover/protocol'
 import swagger, { type SwaggerTransform, type SwaggerTransformObject } from '@fastify/swagger'
 import { createJsonSchemaTransform, createJsonSchemaTransformObject } from 'fastify-type-provider-zod'
 import type { JSONSchema, $ZodType } from 'zod/v4/core'
-import { describeRoutes, type Operation } from './describe-routes.ts'
+import { describeRoutes, type OpenApiOperation } from './describe-routes.ts'
 import { withExtensibleResponses } from './extensible-responses.ts'
 import { OPENAPI_TAGS } from './tags.ts'
 import type { Api } from '../../types.ts'
@@ -63,7 +63,7 @@ const emit = createJsonSchemaTransformObject(config)
 
 type Doc = {
   readonly components: { readonly schemas: Record<string, unknown> }
-  readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
+  readonly paths: Readonly<Record<string, Readonly<Record<string, OpenApiOperation>>>>
 }
 
 const transformObject: SwaggerTransformObject = (document) => {

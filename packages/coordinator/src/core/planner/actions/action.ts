@@ -1,5 +1,5 @@
 import {
-  type ActionOf,
+  type ActionOfKind,
   canonicalJson,
   type HostId,
   type Json,
@@ -26,7 +26,7 @@ export const makeAction = <K extends StepKind>(
   step: readonly [kind: K, host: HostId],
   params: StepParams<K>,
   why: Message,
-): ActionOf<K> => {
+): ActionOfKind<K> => {
   const [kind, host] = step
   const stepClass = stepDefinitionOf(kind).class(params)
   return {

@@ -1,12 +1,12 @@
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { buildView } from '@drover/test/kit/builders/planner-input.ts'
+import { buildClusterView } from '@drover/test/kit/builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
-import { applyPatches, effectOf } from './apply-patch.ts'
+import { applyPatches, predictedEffectOf } from './apply-patch.ts'
 
 const ONE = hostIdOf('one')
-const view = deepFreeze(buildView('home', [buildHost({ name: 'one', online: false })]))
+const view = deepFreeze(buildClusterView('home', [buildHost({ name: 'one', online: false })]))
 
 describe('applyPatches', () => {
   it('replaces facts entirely, timestamps them and marks the host online', () => {
@@ -25,7 +25,7 @@ describe('applyPatches', () => {
   it('predicts no effect for an unknown step kind', () => {
     const why = { code: 'wait.node.ends', args: {} } as const
     expect(
-      effectOf(view, {
+      predictedEffectOf(view, {
         key: 'x@y#{}',
         kind: 'x' as never,
         host: ONE,

@@ -4,10 +4,10 @@ import {
   type HostId,
   type HostView,
   isStepKind,
-  splitFacts,
+  splitFactsBySource,
   type Time,
   type View,
-  type ViewPatch,
+  type ClusterViewPatch,
 } from '@drover/protocol'
 import { stepDefinitionOf } from '../step-of.ts'
 
@@ -18,7 +18,7 @@ type Hosts = Record<HostId, HostView>
  * a cloned machine; facts that other hosts report about it don't.
  */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
-  const { own, heard } = splitFacts(facts)
+  const { own, heard } = splitFactsBySource(facts)
   if (Object.keys(own).length === 0) return { ...host, heard: { ...host.heard, ...heard } }
   return {
     ...host,
@@ -33,7 +33,7 @@ const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostVi
 const patchInto = (
   view: View,
   hosts: Hosts,
-  step: { readonly patch: ViewPatch; readonly now: Time },
+  step: { readonly patch: ClusterViewPatch; readonly now: Time },
 ): View => {
   for (const [key, facts] of Object.entries(step.patch.hosts ?? {})) {
     const id = key as HostId
@@ -49,7 +49,7 @@ const patchInto = (
  * Applies fact updates to the cluster state in order. Each fact is replaced entirely and marked as seen at
  * `now`. Unknown hosts are ignored, and the host table is copied only once.
  */
-export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Time): View => {
+export const applyPatches = (view: View, patches: readonly ClusterViewPatch[], now: Time): View => {
   const hosts: Hosts = { ...view.hosts }
   let next: View = { ...view, hosts }
   for (const patch of patches) next = patchInto(next, hosts, { patch, now })
@@ -57,13 +57,13 @@ export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Tim
 }
 
 /** Returns the effect that a step's definition predicts for an action. */
-export const effectOf = (view: View, action: Action): ViewPatch =>
+export const predictedEffectOf = (view: View, action: Action): ClusterViewPatch =>
   isStepKind(action.kind) ? stepDefinitionOf(action.kind).effect(view, action.host, action.params) : {}
 
 /** Returns the predicted view after all the actions. Each effect sees the earlier ones. */
-export const applyEffects = (view: View, actions: readonly Action[], now: Time): View => {
+export const applyPredictedEffects = (view: View, actions: readonly Action[], now: Time): View => {
   const hosts: Hosts = { ...view.hosts }
   let next: View = { ...view, hosts }
-  for (const action of actions) next = patchInto(next, hosts, { patch: effectOf(next, action), now })
+  for (const action of actions) next = patchInto(next, hosts, { patch: predictedEffectOf(next, action), now })
   return next
 }

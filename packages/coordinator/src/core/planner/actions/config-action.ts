@@ -27,7 +27,7 @@ type ConfigActionOptions = {
  * Builds the action that writes a host's k3s config, tokens, systemd unit and cluster membership record
  * (claim).
  */
-export const configAction = (
+export const writeK3sConfigAction = (
   input: PlannerInput,
   { id, role }: Pick<Member, 'id' | 'role'>,
   { incarnation, seed, why, held = credentialGenerationsFor(input, role) }: ConfigActionOptions,

@@ -10,7 +10,7 @@ export type HostDecision = { readonly action: Action } | { readonly wait: Wait }
  * Collects the decisions of `decideHost` for all members. An unreachable host that needs something gets a
  * wait instead.
  */
-export const perMember = (
+export const decideForEachMember = (
   input: PlannerInput,
   members: readonly Member[],
   decideHost: (member: Member) => HostDecision,

@@ -45,7 +45,7 @@ const whyRestart = (input: PlannerInput, member: Member): WhyRestart | WhyRenew 
  * Builds the action that starts or restarts k3s on a host. The params are the same each time, so a retry is
  * the same action.
  */
-export const startAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
+export const startK3sAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
   const { incarnation, seed } = input.settled
   const initialises = member.role === 'server' && member.id === seed
   const restartReason = createMessage(whyRestart(input, member), { host: member.name })

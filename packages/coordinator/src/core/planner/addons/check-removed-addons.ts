@@ -1,5 +1,5 @@
 import { type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
-import { approvedManifest } from '../../spec/manifests/manifest-summary.ts'
+import { summarizeApprovedManifest } from '../../spec/manifests/manifest-summary.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
@@ -8,7 +8,7 @@ const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMa
   new Map(
     addons.flatMap(({ name, manifest }) => {
       if (name === 'longhorn') return [['its volumes', name] as const]
-      const objects = manifest === undefined ? [] : approvedManifest(manifest).dataObjects
+      const objects = manifest === undefined ? [] : summarizeApprovedManifest(manifest).dataObjects
       return objects.map((object) => [object, name] as const)
     }),
   )

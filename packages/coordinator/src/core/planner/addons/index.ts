@@ -5,7 +5,7 @@ import {
   textDigest,
   renderManifest,
 } from '@drover/protocol'
-import { approvedManifest } from '../../spec/manifests/manifest-summary.ts'
+import { summarizeApprovedManifest } from '../../spec/manifests/manifest-summary.ts'
 import { renderCertManager } from './cert-manager.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'
@@ -48,7 +48,7 @@ const manifestOf = (addon: string, { name, body, watch, isEarly, chart }: AddonF
 const renderAddon = (addon: AddonSpec, approved: ApprovedConfig): readonly AddonManifest[] =>
   addon.manifest === undefined
     ? (RENDERERS[addon.name]?.(addon, approved) ?? []).map((part) => manifestOf(addon.name, part))
-    : approvedManifest(addon.manifest).files.map(({ suffix, ...file }) => ({
+    : summarizeApprovedManifest(addon.manifest).files.map(({ suffix, ...file }) => ({
         ...file,
         addon: addon.name,
         name: `${addon.name}${suffix}`,

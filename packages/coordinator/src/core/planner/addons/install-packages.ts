@@ -4,7 +4,7 @@ import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 
 const missingPackageSets = (
   { spec: { addons = [] } }: PlannerInput,
@@ -42,5 +42,6 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  */
 export const installPackages: Rule = {
   independent: true,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

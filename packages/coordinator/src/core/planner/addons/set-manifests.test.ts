@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -23,7 +23,7 @@ const addons = ['a', 'b'].map((name) => ({
   manifest: `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} } }`,
 }))
 const spec = buildSpec({ datastore: 'etcd', servers: { names: [...NAMES], count: 3 }, addons })
-const input = convergedInput(buildPlannerInput({ hosts, spec }).input)
+const input = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
 const [A = '', B = ''] = desiredManifests(input).map(({ sha256 }) => sha256)
 const EMPTY = textDigest(EMPTY_MANIFEST)
 
@@ -101,7 +101,7 @@ it('no manifests are written while a server is starting, and an offline server i
     },
   })
   expect(stepsOf(starting).filter((line) => line.includes('[{'))).toEqual([])
-  const away = withOffline(having({}), hostIdOf('three'))
+  const away = withHostsOffline(having({}), hostIdOf('three'))
   expect(stepsOf(away).filter((line) => line.includes('[{'))).toEqual([
     sets('one', 'a', A),
     sets('two', 'a', A),

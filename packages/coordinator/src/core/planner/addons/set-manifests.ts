@@ -17,9 +17,9 @@ import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { waitManifest } from './wait-manifest.ts'
+import { waitForManifest } from './wait-manifest.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
 type File = StepParams<'manifests.set'>['files'][number]
@@ -108,7 +108,7 @@ const awaitFirst = (servers: readonly Member[], due: readonly DueFile[]): readon
   if (firstNotReady === undefined) return []
   const { file, status } = firstNotReady
   const isLeaving = file.sha256 === EMPTY_DIGEST
-  return [waitManifest(servers, { name: file.name, said: status?.said ?? null, isLeaving })]
+  return [waitForManifest(servers, { name: file.name, said: status?.said ?? null, isLeaving })]
 }
 
 const isUp = (server: Member): boolean => isRunningCurrentConfig(server) && server.own.k3s?.state === 'active'
@@ -122,7 +122,7 @@ const decide = (input: PlannerInput): RuleResult => {
   const leaving = { due: nextUnwanted(servers, wanted), why: whyLeaving }
   const installing = { due: nextWanted(servers, manifestsWithPackagesReady(input, wanted)), why: whyWanted }
   const results = [leaving, installing].map((of) =>
-    perMember(input, servers, (server) => setFiles(input, server, of)),
+    decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
   )
   const actions = results.flatMap((result) => (result.kind === 'act' ? result.actions : []))
   const waits = results.flatMap((result) => (result.kind === 'done' ? [] : result.waits))
@@ -148,7 +148,7 @@ export const setEarlyManifests: Rule = {
       early.length === 0
         ? []
         : remainingMembersOf(input, 'server').filter((server) => !isRunningCurrentConfig(server))
-    return perMember(input, waiting, (server) =>
+    return decideForEachMember(input, waiting, (server) =>
       hasDesiredConfig(input, server) ? setFiles(input, server, { due: early, why: whyWanted }) : null,
     )
   },

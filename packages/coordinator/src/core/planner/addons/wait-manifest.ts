@@ -1,4 +1,10 @@
-import { type HostFacts, type Message, createMessage, type ViewPatch, type Wait } from '@drover/protocol'
+import {
+  type HostFacts,
+  type Message,
+  createMessage,
+  type ClusterViewPatch,
+  type Wait,
+} from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 
 /** How long an add-on may take to become ready. Large images may have to be pulled over a slow link first. */
@@ -11,7 +17,7 @@ export type PendingManifest = {
   readonly isLeaving: boolean
 }
 
-const assumeReady = (servers: readonly Member[], name: string): ViewPatch => ({
+const assumeReady = (servers: readonly Member[], name: string): ClusterViewPatch => ({
   hosts: Object.fromEntries(
     servers.flatMap(({ id, own: { manifests } }): [string, Partial<HostFacts>][] => {
       const status = manifests[name]
@@ -37,7 +43,7 @@ const reasonOf = ({ name, said: message, isLeaving }: PendingManifest): Message 
  * Waits until k3s has applied a manifest and its pods are ready, or until a removed manifest's objects are
  * gone.
  */
-export const waitManifest = (servers: readonly Member[], pending: PendingManifest): Wait => {
+export const waitForManifest = (servers: readonly Member[], pending: PendingManifest): Wait => {
   const { name, isLeaving } = pending
   return {
     kind: 'manifest',

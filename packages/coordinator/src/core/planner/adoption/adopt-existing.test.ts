@@ -1,5 +1,5 @@
 import type { OpenOrder, PlannerInput } from '@drover/protocol'
-import { existingAgent, existingServer } from '@drover/test/kit/builders/existing-k3s.ts'
+import { unmanagedK3sAgent, unmanagedK3sServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
@@ -16,9 +16,9 @@ const input = (order: Partial<OpenOrder> | null): PlannerInput => {
     buildHost({
       name: 'one',
       facts: { claim: { cluster: spec.cluster, incarnation: 1, seed: ONE } },
-      measured: { existing: existingServer },
+      measured: { existing: unmanagedK3sServer },
     }),
-    buildHost({ name: 'two', ip: '10.0.0.12', measured: { existing: existingAgent } }),
+    buildHost({ name: 'two', ip: '10.0.0.12', measured: { existing: unmanagedK3sAgent } }),
   ]
   const built = buildPlannerInput({ hosts, spec }).input
   const open = {

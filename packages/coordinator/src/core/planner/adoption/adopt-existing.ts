@@ -1,21 +1,21 @@
 import { type Action, type ExistingK3s, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
-import { compareSettings, type SettingsDiff } from '../../adoption/running-settings.ts'
+import { compareK3sSettings, type SettingsDiff } from '../../adoption/running-settings.ts'
 import { makeAction } from '../actions/action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { apiUrl } from '../cluster-state/api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { waitAgreedCa } from '../waits/wait.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { waitForMatchingCa } from '../waits/wait.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
 /** Compares the k3s settings running on a host with those that the spec gives it. */
-export const settingsDiffOn = (
+export const diffK3sSettingsOnHost = (
   input: PlannerInput,
   { id, measured }: Member,
   existing: ExistingK3s,
 ): SettingsDiff =>
-  compareSettings({
+  compareK3sSettings({
     existing,
     wanted: hostConfig(input, id),
     defaultInterface: measured?.value.defaultInterface ?? null,
@@ -30,7 +30,7 @@ const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Acti
     role: member.role,
     claim: { cluster: input.spec.cluster, incarnation, seed },
     config: hostConfig(input, member.id),
-    kept: settingsDiffOn(input, member, existing).kept,
+    kept: diffK3sSettingsOnHost(input, member, existing).kept,
     running: existing.flags,
     version: existing.version,
     sha256: existing.sha256,
@@ -51,13 +51,13 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  * cluster's tokens, then all other hosts together. Other planner rules are suspended until every host is
  * adopted, except that snapshots start once all servers are adopted.
  */
-export const adoptExisting: Rule = {
+export const adoptExistingK3s: Rule = {
   independent: false,
   decide: (input) => {
     const all = membersToAdopt(input)
     const first = all.filter(({ id }) => id === input.settled.seed)
-    const caWait = first.length > 0 ? null : waitAgreedCa(input)
+    const caWait = first.length > 0 ? null : waitForMatchingCa(input)
     if (caWait !== null) return ruleResult([], [caWait])
-    return perMember(input, first.length > 0 ? first : all, (member) => decideHost(input, member))
+    return decideForEachMember(input, first.length > 0 ? first : all, (member) => decideHost(input, member))
   },
 }

@@ -1,5 +1,8 @@
 import { type ExistingK3s, remedyFor, type PlannerInput, formatMessage } from '@drover/protocol'
-import { existingAgent as agent, existingServer as server } from '@drover/test/kit/builders/existing-k3s.ts'
+import {
+  unmanagedK3sAgent as agent,
+  unmanagedK3sServer as server,
+} from '@drover/test/kit/builders/existing-k3s.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'

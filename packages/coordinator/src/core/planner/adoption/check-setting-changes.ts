@@ -7,11 +7,11 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import type { SettingChange } from '../../adoption/running-settings.ts'
-import { snapshotLosses } from '../../adoption/snapshot-settings.ts'
-import { settingsDiffOn } from './adopt-existing.ts'
+import { findLostSnapshotSettings } from '../../adoption/snapshot-settings.ts'
+import { diffK3sSettingsOnHost } from './adopt-existing.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { overrideMessages } from '../host-setup/check-host-settings.ts'
+import { serviceOverrideMessages } from '../host-setup/check-host-settings.ts'
 
 type Entry = readonly [level: Finding['level'], said: Message]
 
@@ -26,7 +26,7 @@ const snapshotEntries = (
   host: string,
   existing: ExistingK3s,
 ): readonly Entry[] => {
-  const losses = existing.datastore === 'etcd' ? snapshotLosses(existing.flags, snapshots) : null
+  const losses = existing.datastore === 'etcd' ? findLostSnapshotSettings(existing.flags, snapshots) : null
   if (losses === null) return []
   const ours =
     snapshots === false
@@ -45,7 +45,7 @@ const snapshotEntries = (
 const serviceEntries = (host: string, existing: ExistingK3s): readonly Entry[] => {
   const { serviceOverrides, serviceLosses = [], pending = [], role } = existing
   return [
-    ...overrideMessages(host, serviceOverrides).map((message) => ['fatal', message] as const),
+    ...serviceOverrideMessages(host, serviceOverrides).map((message) => ['fatal', message] as const),
     ...entryIfAny(serviceLosses, (settings) => [
       'asks',
       createMessage('finding.adopt.service-losses', { host, settings, unit: k3sUnitOf(role) }),
@@ -66,7 +66,11 @@ export const checkSettingChanges = (
   existing: ExistingK3s,
 ): readonly Finding[] => {
   const { id, name: host } = member
-  const { kept, listed, conflicts, unwritable, lacksSecondAddress } = settingsDiffOn(input, member, existing)
+  const { kept, listed, conflicts, unwritable, lacksSecondAddress } = diffK3sSettingsOnHost(
+    input,
+    member,
+    existing,
+  )
   const entries: readonly Entry[] = [
     ...entryIfAny(conflicts, (options) => [
       'fatal',

@@ -1,11 +1,17 @@
-import { Capability, ClaimSchema, type OwnFacts, type PlannerInput, formatMessage } from '@drover/protocol'
+import {
+  Capability,
+  ClusterClaimSchema,
+  type OwnFacts,
+  type PlannerInput,
+  formatMessage,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 
-const CLAIM = ClaimSchema.parse({ cluster: 'home', incarnation: 1, seed: hostIdOf('one') })
+const CLAIM = ClusterClaimSchema.parse({ cluster: 'home', incarnation: 1, seed: hostIdOf('one') })
 
 const inputOf = (faults: Partial<NonNullable<OwnFacts['config']>>): PlannerInput =>
   buildPlannerInput({

@@ -1,7 +1,7 @@
 import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 
 const decideHost = ({ spec: { cluster } }: PlannerInput, { id, name, role, own }: Member): HostDecision => {
   const keys = own.config?.repairable
@@ -11,7 +11,8 @@ const decideHost = ({ spec: { cluster } }: PlannerInput, { id, name, role, own }
 }
 
 /** Repairs the settings that an earlier version of Drover damaged when it adopted a host. */
-export const repairSettings: Rule = {
+export const repairAdoptedSettings: Rule = {
   independent: false,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

@@ -5,7 +5,10 @@ import type { ResolveInput } from '../resolve/resolve-input.ts'
  * True once any server of a previously approved plan may have written to its datastore. From then on, choices
  * that must be made before the first start can't change.
  */
-export const hasClusterRun = ({ view }: Pick<ResolveInput, 'view'>, { roles }: ResolvedConfig): boolean =>
+export const hasClusterEverStarted = (
+  { view }: Pick<ResolveInput, 'view'>,
+  { roles }: ResolvedConfig,
+): boolean =>
   (Object.keys(roles) as HostId[]).some((id) => {
     if (roles[id] !== 'server') return false
     const host = view.hosts[id]

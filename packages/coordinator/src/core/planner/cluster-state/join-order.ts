@@ -27,7 +27,7 @@ export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member
  * Picks the server that promotes or removes another's etcd member: the first server, or another remaining
  * voter. Its own etcd must be responding, because it makes the change.
  */
-export const promoterOf = (input: PlannerInput, joiner: HostId): Member | undefined => {
+export const serverToChangeEtcdMember = (input: PlannerInput, joiner: HostId): Member | undefined => {
   const candidates = startedServers(input).filter(
     ({ id, membership, own }) =>
       id !== joiner && !isLeaving(input, id) && membership === 'voter' && own.etcd === 'voter',

@@ -7,7 +7,12 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import {
+  convergedHostFacts,
+  convergedPlannerInput,
+  withFacts,
+  withHostsOffline,
+} from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
@@ -22,7 +27,7 @@ const hosts = [...SERVERS, 'four'].map((name, index) =>
 )
 const spec = buildSpec({ servers: { names: SERVERS }, agents: { names: ['four'] } })
 const bare = buildPlannerInput({ hosts, spec }).input
-const resolved = convergedInput(bare)
+const resolved = convergedPlannerInput(bare)
 const url = (last: number): string => `https://10.0.0.${String(last)}:6443`
 
 /** Builds the facts of a host on which k3s hasn't run yet, with a join URL in its config. */
@@ -31,7 +36,7 @@ const prepared = (id: HostId, server: string): Partial<HostFacts> => ({
   etcd: 'none',
   listed: 'none',
   config: { text: renderK3sConfig({ server }), overridden: {} },
-  claim: convergedFacts(resolved, id).claim,
+  claim: convergedHostFacts(resolved, id).claim,
 })
 const does = (input: PlannerInput): readonly string[] =>
   planRound(input).actions.map(({ kind, why }) => `${kind} ${formatMessage(why)}`)
@@ -44,7 +49,7 @@ describe('joinUrl', () => {
   it('gives the first server a join URL once another server votes, without a restart', () => {
     const alone = withFacts(resolved, { [ONE]: { config: { text: renderK3sConfig({}), overridden: {} } } })
     expect(joinUrl(alone, ONE)).toBe(url(12))
-    const text = convergedFacts(resolved, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
+    const text = convergedHostFacts(resolved, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
     const without = withFacts(resolved, { [ONE]: { config: { text, overridden: {} } } })
     expect(does(without)).toEqual([
       `k3s.config if one ever loses its data, it rejoins through ${url(12)} instead of starting a second cluster; nothing restarts`,
@@ -52,18 +57,18 @@ describe('joinUrl', () => {
   })
 
   it("keeps a joined host's URL even when that server is offline", () => {
-    const gone = withOffline(withOffline(resolved, ONE), TWO)
+    const gone = withHostsOffline(withHostsOffline(resolved, ONE), TWO)
     expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(gone, id))).toEqual([
       url(12),
       url(11),
       url(11),
       url(11),
     ])
-    expect(planRound(withOffline(resolved, ONE))).toEqual({ actions: [], waits: [], findings: [] })
+    expect(planRound(withHostsOffline(resolved, ONE))).toEqual({ actions: [], waits: [], findings: [] })
   })
 
   it("a host that hasn't joined yet joins through a voting server, even if its config names another", () => {
-    const late = withFacts(withOffline(resolved, ONE), {
+    const late = withFacts(withHostsOffline(resolved, ONE), {
       [THREE]: prepared(THREE, url(11)),
       [FOUR]: { ...prepared(FOUR, url(11)), k3s: null },
     })
@@ -83,7 +88,10 @@ describe('joinUrl', () => {
     const claimed = withFacts(
       fewer,
       Object.fromEntries(
-        [TWO, THREE, FOUR].map((id) => [id, { claim: { ...convergedFacts(resolved, id).claim, seed: TWO } }]),
+        [TWO, THREE, FOUR].map((id) => [
+          id,
+          { claim: { ...convergedHostFacts(resolved, id).claim, seed: TWO } },
+        ]),
       ) as Record<HostId, Partial<HostFacts>>,
     )
     expect(does(claimed)).toContain(
@@ -92,7 +100,7 @@ describe('joinUrl', () => {
   })
 
   it('on SQLite, agents join through the only server, which has no join URL itself', () => {
-    const sqlite = convergedInput(
+    const sqlite = convergedPlannerInput(
       buildPlannerInput({
         hosts: hosts.slice(0, 2),
         spec: buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } }),
@@ -103,7 +111,7 @@ describe('joinUrl', () => {
 })
 
 describe('with the first server offline', () => {
-  const gone = withOffline(resolved, ONE)
+  const gone = withHostsOffline(resolved, ONE)
   const ask = (input: PlannerInput, server?: HostId): PlannerInput => ({
     ...input,
     requests: [buildRequest('kubeconfig', server === undefined ? {} : { server })],

@@ -12,7 +12,9 @@ describe('formatVolumes', () => {
     [{ count: 5, names: ['a', 'b', 'c', 'd', 'e'] }, 'a, b, c, d, e'],
     [{ count: 40, names: ['a', 'b', 'c', 'd', 'e', 'f'] }, 'a, b, c, d, e and 35 more'],
     [undefined, "it hasn't said which it has"],
-  ])('the volumes %j are formatted as a short list for a message', (volumes, text) => expect(formatVolumes(volumes)).toBe(text))
+  ])('the volumes %j are formatted as a short list for a message', (volumes, text) =>
+    expect(formatVolumes(volumes)).toBe(text),
+  )
 })
 
 describe('isSparedForVolumes', () => {

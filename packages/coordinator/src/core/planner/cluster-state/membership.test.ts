@@ -1,7 +1,7 @@
 import type { HostFacts, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ import { serverBeingChanged } from './server-being-changed.ts'
 const NOW = 1_000_000
 const NAMES = ['one', 'two', 'three']
 const TWO = hostIdOf('two')
-const converged = convergedInput(
+const converged = convergedPlannerInput(
   buildPlannerInput({
     now: NOW,
     hosts: NAMES.map((name, index) => buildHost({ name, now: NOW, ip: `10.0.0.${String(11 + index)}` })),
@@ -19,7 +19,7 @@ const converged = convergedInput(
   }).input,
 )
 
-const up = convergedFacts(converged, TWO).k3s
+const up = convergedHostFacts(converged, TWO).k3s
 if (up === null) throw new Error('two has no k3s')
 const first = { ...up, wasActive: false }
 const starting = { ...first, state: 'starting' } as const

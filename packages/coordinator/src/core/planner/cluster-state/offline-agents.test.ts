@@ -1,7 +1,7 @@
 import type { HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -11,11 +11,11 @@ import { membersOf } from './members.ts'
 const [ONE, W1, W2] = [hostIdOf('one'), hostIdOf('w1'), hostIdOf('w2')]
 const hosts = ['one', 'w1', 'w2'].map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const spec = buildSpec({ agents: { names: ['w1', 'w2'] } })
-const converged = convergedInput(buildPlannerInput({ hosts, spec }).input)
+const converged = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
 
 /** Builds the input `seconds` after the given hosts went offline. */
 const after = (seconds: number, ...offline: readonly HostId[]): PlannerInput =>
-  withOffline(
+  withHostsOffline(
     { ...withFacts({ ...converged, now: seconds * 1000 }, { [ONE]: {}, [W1]: {}, [W2]: {} }) },
     ...offline,
   )
@@ -35,7 +35,7 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
   const late = after(60, W1, W2)
   const { k3s } = late.view.hosts[W1]?.own ?? {}
   const fresh = withFacts(late, k3s ? { [W1]: { k3s: { ...k3s, wasActive: false } } } : {})
-  expect(skippable(withOffline(fresh, W1, W2))).toEqual(['w2'])
+  expect(skippable(withHostsOffline(fresh, W1, W2))).toEqual(['w2'])
   expect(skippable({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
   const order: OpenOrder = {
     key: `k3s.start@${W1}#{}`,

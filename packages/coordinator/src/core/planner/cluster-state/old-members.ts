@@ -1,4 +1,4 @@
-import { type HostId, type PlannerInput, quorumOf, type RequestOf } from '@drover/protocol'
+import { type HostId, type PlannerInput, quorumOf, type RequestOfKind } from '@drover/protocol'
 import { isOnEtcd } from './datastore.ts'
 import { type Member, membersOf, firstServerOf } from './members.ts'
 import { isReachable } from './freshness.ts'
@@ -7,7 +7,7 @@ import { isReachable } from './freshness.ts'
  * True for a server, other than the first, whose cluster membership record and any etcd data date from before
  * the latest restore.
  */
-export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
+export const isPreRestoreMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
   isOnEtcd(input) &&
   role === 'server' &&
   id !== input.settled.seed &&
@@ -16,8 +16,8 @@ export const isOldMember = (input: PlannerInput, { id, role, own: { claim } }: M
   claim.incarnation < input.settled.incarnation
 
 /** Returns the servers whose state still dates from before the latest restore. */
-export const oldMembersOf = (input: PlannerInput): readonly Member[] =>
-  membersOf(input, 'server').filter((server) => isOldMember(input, server))
+export const preRestoreMembersOf = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').filter((server) => isPreRestoreMember(input, server))
 
 /**
  * True once the first server has started with the restored data. Servers that return after that join it one
@@ -31,7 +31,7 @@ export const hasRestoredClusterStarted = (input: PlannerInput): boolean => {
 }
 
 /** Returns the servers that the operator declared permanently offline in a restore request. */
-export const hostsSkippedByRestore = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
+export const hostsSkippedByRestore = (request: RequestOfKind<'restore'> | undefined): ReadonlySet<HostId> =>
   new Set(request?.params.without)
 
 /**
@@ -51,10 +51,12 @@ export type UnreachableOldMembers = {
  */
 export const unreachableOldMembersOf = (
   input: PlannerInput,
-  request: RequestOf<'restore'> | undefined,
+  request: RequestOfKind<'restore'> | undefined,
 ): UnreachableOldMembers => {
   const skipped = hostsSkippedByRestore(request)
-  const away = oldMembersOf(input).filter((server) => !skipped.has(server.id) && !isReachable(input, server))
+  const away = preRestoreMembersOf(input).filter(
+    (server) => !skipped.has(server.id) && !isReachable(input, server),
+  )
   const members = membersOf(input, 'server').filter(
     ({ own: { claim } }) => claim?.cluster === input.spec.cluster,
   ).length

@@ -11,8 +11,6 @@ export const drainOrderOf = ({ open, view }: PlannerInput, id: HostId): OpenOrde
       kind === 'node.drain' && change === id && endedAt === null && view.hosts[host]?.online.value === true,
   )
 
-/**
- * True from when a k3s.config step is sent to an online host until the host's first report after that step.
- */
+/** True from when a k3s.config step is sent to an online host until the host's first report after that step. */
 export const isBeingConfigured = ({ open, view }: PlannerInput, id: HostId): boolean =>
   view.hosts[id]?.online.value === true && open.some(({ host, kind }) => host === id && kind === 'k3s.config')

@@ -16,7 +16,7 @@ export type RoleCandidate = { readonly id: HostId; readonly host: HostView }
 const byName = (a: RoleCandidate, b: RoleCandidate): number => (a.host.name < b.host.name ? -1 : 1)
 
 /** Returns all hosts in the view sorted by name, so that the choice is deterministic. */
-export const candidatesOf = (view: View): readonly RoleCandidate[] =>
+export const roleCandidatesOf = (view: View): readonly RoleCandidate[] =>
   Object.entries(view.hosts)
     .map(([id, host]) => ({ id: id as HostId, host }))
     .toSorted(byName)
@@ -68,7 +68,7 @@ const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
  * nor a cluster membership record. Even then, the first server is kept once k3s has run on another host,
  * because only it may initialize the cluster.
  */
-export const keepsAssignment = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
+export const keepsRoleAndAddress = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
   const host = view.hosts[id]
   if (host === undefined || !isBare(host)) return true
   return (

@@ -2,7 +2,7 @@ import type { Action, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 import { isOfflinePastGrace, membershipOf } from './membership.ts'
 
 /** Returns the server that an action or order changes, or null if it changes none. */
-export const changedServer = (
+export const serverChangedBy = (
   { settled: resolved }: Pick<PlannerInput, 'settled'>,
   { change }: Pick<Action, 'change'>,
 ): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
@@ -30,7 +30,7 @@ export type ServerChangeInFlight = { readonly server: HostId; readonly isJoining
 /** Returns the server that is being changed now, or null. No other server may change until it is done. */
 export const serverBeingChanged = (input: PlannerInput): ServerChangeInFlight | null => {
   for (const order of input.open) {
-    const server = changedServer(input, order)
+    const server = serverChangedBy(input, order)
     if (server !== null && !isJoinOver(input, order, server))
       return { server, isJoining: order.class === 'membership' }
   }

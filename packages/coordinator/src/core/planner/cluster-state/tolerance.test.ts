@@ -1,5 +1,5 @@
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 import { nonVotersOf } from './tolerance.ts'
 
 const NAMES = ['one', 'two', 'three']
-const converged = convergedInput(
+const converged = convergedPlannerInput(
   buildPlannerInput({
     hosts: NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names: NAMES } }),

@@ -1,5 +1,5 @@
 import {
-  type Artifacts,
+  type K3sArtifactHashes,
   KUBELET_SYSCTLS,
   parseCidr,
   type PlannerInput,
@@ -13,7 +13,7 @@ import { hostConfig, joinUrl } from './host-config.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
-export const artifactsOf = (input: PlannerInput, member: Member): Artifacts | undefined =>
+export const artifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
   input.settled.artifacts[member.arch]
 
 /** True if the host has the binary and images of the resolved config. */

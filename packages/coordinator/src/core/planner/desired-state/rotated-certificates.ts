@@ -1,5 +1,5 @@
 import type { PlannerInput } from '@drover/protocol'
-import { currentGenerationOf } from './rotated-credentials.ts'
+import { currentCredentialGeneration } from './rotated-credentials.ts'
 import type { RotationKind } from '../rotation/rotation-kind.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { RotationKind } from '../rotation/rotation-kind.ts'
  */
 export const desiredCertificateGeneration = (input: PlannerInput): number =>
   (input.settled.rotated?.certificates ?? 0) +
-  (input.settled.rotated?.ca === undefined ? 0 : currentGenerationOf(input, 'ca'))
+  (input.settled.rotated?.ca === undefined ? 0 : currentCredentialGeneration(input, 'ca'))
 
 /** Rotation of each host's k3s certificates and their keys. A host gets new ones by restarting k3s. */
 export const certificateRotation: RotationKind = {

@@ -48,7 +48,7 @@ export const DATASTORE_CREDENTIAL_KINDS = Object.keys(
 const isInDatastore = (kind: CredentialKind): kind is DatastoreCredentialKind => kind in DATASTORE_CREDENTIALS
 
 /** Returns the generation (a rotation counter, starting at 0) that a credential should be at. */
-export const desiredGenerationOf = (
+export const desiredCredentialGeneration = (
   { settled: resolved }: Pick<PlannerInput, 'settled'>,
   kind: CredentialKind,
 ): number => (resolved.rotated?.[kind] ?? 0) * (isInDatastore(kind) ? DATASTORE_CREDENTIALS[kind].stages : 1)
@@ -58,8 +58,8 @@ export const desiredGenerationOf = (
  * this becomes the desired generation once any server has it, because the first server to get it also updates
  * the datastore.
  */
-export const currentGenerationOf = (input: PlannerInput, kind: CredentialKind): number => {
-  const wanted = desiredGenerationOf(input, kind)
+export const currentCredentialGeneration = (input: PlannerInput, kind: CredentialKind): number => {
+  const wanted = desiredCredentialGeneration(input, kind)
   if (!isInDatastore(kind)) return wanted
   const reported = remainingMembersOf(input, 'server').flatMap(({ own: { k3s, config } }) =>
     k3s?.wasActive === true && k3s.incarnation === input.settled.incarnation && config?.held !== undefined
@@ -73,10 +73,10 @@ export const currentGenerationOf = (input: PlannerInput, kind: CredentialKind): 
  * Returns the next generation to rotate a credential to in the datastore. Encryption keys advance one stage
  * at a time; other credentials go straight to the desired generation.
  */
-export const nextGenerationOf = (input: PlannerInput, kind: DatastoreCredentialKind): number =>
+export const nextCredentialGeneration = (input: PlannerInput, kind: DatastoreCredentialKind): number =>
   DATASTORE_CREDENTIALS[kind].stages === 1
-    ? desiredGenerationOf(input, kind)
-    : currentGenerationOf(input, kind) + 1
+    ? desiredCredentialGeneration(input, kind)
+    : currentCredentialGeneration(input, kind) + 1
 
 /**
  * Returns the credential generations for a role. Undefined until something has been rotated, which is what
@@ -85,7 +85,7 @@ export const nextGenerationOf = (input: PlannerInput, kind: DatastoreCredentialK
 export const credentialGenerationsFor = (
   input: PlannerInput,
   role: Role,
-  generationOf: typeof currentGenerationOf = currentGenerationOf,
+  generationOf: typeof currentCredentialGeneration = currentCredentialGeneration,
 ): CredentialGenerations | undefined => {
   const kinds = CREDENTIAL_KINDS.filter(
     (kind) => input.settled.rotated?.[kind] !== undefined && CREDENTIALS[kind].roles.includes(role),
@@ -105,6 +105,6 @@ export const credentialRotation = (kind: CredentialKind): RotationKind => ({
   isBehind: (input, { role, own: { config } }) =>
     config?.held !== undefined &&
     CREDENTIALS[kind].roles.includes(role) &&
-    (config.held[kind] ?? 0) !== desiredGenerationOf(input, kind),
+    (config.held[kind] ?? 0) !== desiredCredentialGeneration(input, kind),
   roles: CREDENTIALS[kind].roles,
 })

@@ -1,7 +1,7 @@
 import { type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { TEST_ARTIFACTS, buildView } from '@drover/test/kit/builders/planner-input.ts'
+import { TEST_ARTIFACTS, buildClusterView } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { resolveConfig } from '../resolve/resolve-config.ts'
@@ -28,7 +28,7 @@ const caller = (name: string, ip: string, online = true): HostConnection => ({
 const found = (callers: readonly HostConnection[], firewall = {}, at = '10.0.0.11'): readonly string[] =>
   resolveConfig({
     now: 0,
-    view: buildView('home', hosts),
+    view: buildClusterView('home', hosts),
     requests: [],
     open: [],
     waiting: {},

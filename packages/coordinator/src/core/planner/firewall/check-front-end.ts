@@ -6,7 +6,7 @@ import { finding } from '../finding.ts'
 const MERGE_WARNINGS = { ufw: 'finding.front-end.ufw', firewalld: 'finding.front-end.firewalld' } as const
 
 /** Reports what happens to a host's ufw or firewalld when Drover's firewall is added or removed. */
-export const checkFirewallFrontEnd = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
+export const checkUfwOrFirewalld = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name: host, own } = member
   const { frontEnd, replaced } = own.firewall
   const left = frontEnd ?? replaced

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isFirewallOnTrial, desiredFirewallOf } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { waitFailedProbe, waitFirewallProbe } from './wait-probe.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
@@ -22,5 +22,5 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 /** Makes a host's new firewall rules permanent once another machine has connected through them. */
 export const commitFirewall: Rule = {
   independent: true,
-  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { evaluateTrial, type TrialProbeResult } from './evaluate-trial.ts'
+import { evaluateFirewallTrial, type TrialProbeResult } from './evaluate-trial.ts'
 
 const probeResult = (
   witness: string,
@@ -9,20 +9,25 @@ const probeResult = (
 
 describe('evaluateTrial', () => {
   it('a firewall trial passes once every required port was reached by some probe', () => {
-    expect(evaluateTrial([22, 6443], [probeResult('two', [6443])])).toEqual({ kind: 'open' })
-    expect(evaluateTrial([22, 6443], [probeResult('two', [6443]), probeResult('desk', [22])])).toEqual({
+    expect(evaluateFirewallTrial([22, 6443], [probeResult('two', [6443])])).toEqual({ kind: 'open' })
+    expect(
+      evaluateFirewallTrial([22, 6443], [probeResult('two', [6443]), probeResult('desk', [22])]),
+    ).toEqual({
       kind: 'witnessed',
     })
   })
 
   it('a firewall trial stays undecided when no port was probed', () => {
-    expect(evaluateTrial([], [probeResult('two', [])])).toEqual({ kind: 'open' })
-    expect(evaluateTrial([22], [])).toEqual({ kind: 'open' })
+    expect(evaluateFirewallTrial([], [probeResult('two', [])])).toEqual({ kind: 'open' })
+    expect(evaluateFirewallTrial([22], [])).toEqual({ kind: 'open' })
   })
 
   it('a firewall trial fails as soon as one probe is blocked, whatever the others report', () => {
     expect(
-      evaluateTrial([22, 6443], [probeResult('two', [22, 6443]), probeResult('three', [22, 6443], [22])]),
+      evaluateFirewallTrial(
+        [22, 6443],
+        [probeResult('two', [22, 6443]), probeResult('three', [22, 6443], [22])],
+      ),
     ).toEqual({
       kind: 'doubted',
       witness: 'three',

@@ -12,7 +12,7 @@ export type TrialProbeResult<W> = {
  * The outcome of testing new firewall rules from other machines. `witnessed`: every port was reached and no
  * machine was blocked. `doubted`: one was blocked. `open`: results are still missing.
  */
-export type TrialVerdict<W> =
+export type FirewallTrialVerdict<W> =
   | { readonly kind: 'witnessed' | 'open' }
   | { readonly kind: 'doubted'; readonly witness: W; readonly missed: readonly number[] }
 
@@ -20,10 +20,10 @@ export type TrialVerdict<W> =
  * Decides from the probe results whether new firewall rules passed their test. Every required port must be
  * reached, and a single blocked probe fails the test even if others got through.
  */
-export const evaluateTrial = <W>(
+export const evaluateFirewallTrial = <W>(
   required: readonly number[],
   results: readonly TrialProbeResult<W>[],
-): TrialVerdict<W> => {
+): FirewallTrialVerdict<W> => {
   for (const { witness, asked, reached } of results) {
     const missed = asked.filter((port) => !reached.includes(port))
     if (missed.length > 0) return { kind: 'doubted', witness, missed }

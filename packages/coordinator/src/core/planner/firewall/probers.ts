@@ -1,4 +1,4 @@
-import type { HostId, PlannerInput, Prober } from '@drover/protocol'
+import type { HostId, PlannerInput, FirewallProber } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 
 /**
@@ -33,7 +33,7 @@ export const hasProber = ({ settled: resolved, view }: PlannerInput, { id }: Mem
  * Returns the machines that could test a host's firewall, best first: those allowed to reach its SSH port,
  * members at other sites, then the rest. They may be offline.
  */
-export const probersFor = (input: PlannerInput, { id }: Member): readonly Prober[] => {
+export const probersFor = (input: PlannerInput, { id }: Member): readonly FirewallProber[] => {
   const others = othersFrom(input, id)
   const site = siteOf(input, id)
   const otherSites = others.filter((other) => siteOf(input, other) !== site)
@@ -41,7 +41,7 @@ export const probersFor = (input: PlannerInput, { id }: Member): readonly Prober
   return [...(input.settled.firewall?.witnesses ?? []), ...otherSites, ...sameSite]
 }
 
-const nameOf = ({ settled: resolved, view }: PlannerInput, prober: Prober): string => {
+const nameOf = ({ settled: resolved, view }: PlannerInput, prober: FirewallProber): string => {
   if (prober === 'coordinator') return 'the coordinator'
   return prober === 'operator'
     ? `the drover command at ${resolved.firewall?.operator ?? ''}`

@@ -1,7 +1,7 @@
 import { type Action, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { isFirewallUnreadable } from './firewall-state.ts'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import { waitFirewallReadable } from './wait-firewall-readable.ts'
@@ -20,7 +20,7 @@ export const removeFirewall: Rule = {
   independent: true,
   decide: (input) =>
     input.spec.firewall === undefined
-      ? perMember(input, membersOf(input).filter(hasDroverFirewall), (member) =>
+      ? decideForEachMember(input, membersOf(input).filter(hasDroverFirewall), (member) =>
           decideFirewallRemoval(member, 'why.firewall.remove'),
         )
       : { kind: 'done' },

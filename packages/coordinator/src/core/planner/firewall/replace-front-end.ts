@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isFirewallConfirmed } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const { id, name: host, own } = member
@@ -24,5 +24,5 @@ export const replaceFirewallFrontEnd: Rule = {
   decide: (input) =>
     input.spec.firewall === undefined
       ? { kind: 'done' }
-      : perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+      : decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

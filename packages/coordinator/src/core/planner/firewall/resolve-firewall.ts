@@ -7,7 +7,7 @@ import {
   createMessage,
   type ResolvedConfig,
   type ResolvedFirewall,
-  type Prober,
+  type FirewallProber,
 } from '@drover/protocol'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
@@ -37,7 +37,7 @@ type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
  * Returns the machines outside the cluster that are in an admin network, and so can test SSH access through a
  * firewall: the coordinator first, then other hosts.
  */
-const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly Prober[] => {
+const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly FirewallProber[] => {
   const others = Object.entries(input.view.hosts).filter(
     ([id, host]) =>
       !Object.hasOwn(roles, id) &&
@@ -63,7 +63,8 @@ const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly
 
 /**
  * Chooses the non-member machines that test new firewall rules. If nothing else can, the CLI does, provided
- * it runs in an admin network and not on one of the hosts. It must then keep running while the plan executes.
+ * it runs in an admin network and not on one of the hosts. It must then keep running while the plan
+ * executes.
  */
 const resolveProbers = (
   input: ResolveInput,

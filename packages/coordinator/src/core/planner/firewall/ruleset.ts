@@ -1,12 +1,12 @@
 import {
-  canonicalMembers,
+  normalizeMemberAddresses,
   canonicalRuleset,
   type ClusterSpec,
   type HostId,
   type FirewallMembers,
-  type MembersRef,
+  type MemberListDigest,
   type PlannerInput,
-  toMembersRef,
+  toMemberListDigest,
   type Role,
   rulesDigest,
   type Ruleset,
@@ -21,12 +21,12 @@ export type DesiredFirewall = {
   readonly rules: string
   readonly members: string
   /** The digest and size of the member address list. Actions carry this instead of the list itself. */
-  readonly ref: MembersRef
+  readonly ref: MemberListDigest
   /** The TCP ports that must stay reachable. They are tested from outside before new rules are kept. */
   readonly keep: readonly number[]
 }
 
-type MemberAddresses = { readonly list: FirewallMembers; readonly ref: MembersRef }
+type MemberAddresses = { readonly list: FirewallMembers; readonly ref: MemberListDigest }
 type CachedFirewalls = {
   readonly spec: ClusterSpec
   readonly sources: MemberAddresses
@@ -50,8 +50,11 @@ const MEMBERS_CACHE = new WeakMap<ResolvedConfig, MemberAddresses>()
 export const firewallMembersOf = (resolved: ResolvedConfig): MemberAddresses => {
   const cached = MEMBERS_CACHE.get(resolved)
   if (cached !== undefined) return cached
-  const list = canonicalMembers({ nodes: addressesOf(resolved), servers: addressesOf(resolved, 'server') })
-  const made = { list, ref: toMembersRef(list) }
+  const list = normalizeMemberAddresses({
+    nodes: addressesOf(resolved),
+    servers: addressesOf(resolved, 'server'),
+  })
+  const made = { list, ref: toMemberListDigest(list) }
   MEMBERS_CACHE.set(resolved, made)
   return made
 }

@@ -2,7 +2,7 @@ import {
   AGENT_CAPABILITY,
   type RulesetDigests,
   verifiedMemberList,
-  type MemberParams,
+  type FirewallMemberParams,
   NO_FIREWALL,
   type PlannerInput,
 } from '@drover/protocol'
@@ -97,7 +97,7 @@ describe('the firewall.stage action', () => {
       settled: input.settled,
       ca: null,
       capability: AGENT_CAPABILITY,
-    }) as MemberParams
+    }) as FirewallMemberParams
     expect(verifiedMemberList(params).nodes).toHaveLength(6)
     const { [hostIdOf('zen')]: _left, ...node } = input.settled.node
     expect(() =>

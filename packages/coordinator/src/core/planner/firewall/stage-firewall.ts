@@ -8,7 +8,7 @@ import {
   desiredFirewallOf,
 } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import { waitFirewallReadable } from './wait-firewall-readable.ts'
 import { waitFailedProbe } from './wait-probe.ts'
@@ -66,9 +66,7 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   )
   return {
     isProved: members.some((member) => isFirewallConfirmed(input, member)),
-    /**
-     * A host that has Drover's rules but can't read them now counts as trying new rules, because it might be.
-     */
+    /** A host that has Drover's rules but can't read them now counts as trying new rules, because it might be. */
     isTrying: members.some(
       (member) =>
         (isFirewallUnreadable(member) && hasDroverFirewall(member)) ||
@@ -109,5 +107,5 @@ export const stageFirewall: Rule = {
   decide: (input) =>
     input.spec.firewall === undefined
       ? { kind: 'done' }
-      : perMember(input, nextHosts(input), (member) => decideHost(input, member)),
+      : decideForEachMember(input, nextHosts(input), (member) => decideHost(input, member)),
 }

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isFirewallConfirmed, hasCurrentFirewallMembers, desiredFirewallOf } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
@@ -20,5 +20,5 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 /** Updates the member addresses in firewalls whose rules are already current. */
 export const updateFirewallMembers: Rule = {
   independent: true,
-  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
 }

@@ -1,4 +1,4 @@
-import { createMessage, UNKNOWN_DIGESTS, type Wait } from '@drover/protocol'
+import { createMessage, UNREADABLE_RULESET_DIGESTS, type Wait } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
@@ -14,6 +14,8 @@ export const waitFirewallReadable = ({ id, name, own: { firewall } }: Member): W
   endsWhen: createMessage('wait.unread.ends'),
   limit: WAIT_LIMITS_MS.stale,
   assume: {
-    hosts: { [id]: { firewall: { ...firewall, active: UNKNOWN_DIGESTS, staged: null, unread: null } } },
+    hosts: {
+      [id]: { firewall: { ...firewall, active: UNREADABLE_RULESET_DIGESTS, staged: null, unread: null } },
+    },
   },
 })

@@ -4,7 +4,7 @@ import type { Member } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 
 /** Returns one message for each setting of the k3s service that overrides Drover's config file. */
-export const overrideMessages = (
+export const serviceOverrideMessages = (
   host: string,
   overrides: Readonly<Record<string, string>> = {},
 ): readonly Message[] =>
@@ -24,7 +24,7 @@ export const checkHostSettings = (input: PlannerInput, member: Member): readonly
   const isUnchecked = isAdopted(input, id) && member.capability < Capability.exactAdoption
   return [
     ...(isUnchecked ? [createMessage('finding.settings-unchecked', { host })] : []),
-    ...overrideMessages(host, serviceOverrides),
+    ...serviceOverrideMessages(host, serviceOverrides),
     ...(repairable === undefined
       ? []
       : [createMessage('finding.settings-repairable', { host, cluster, options: repairable.join(', ') })]),

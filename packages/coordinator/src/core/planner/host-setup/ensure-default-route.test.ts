@@ -1,11 +1,11 @@
 import { type HostFacts, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { chooseAddress } from '../resolve/network/choose-address.ts'
+import { chooseNodeAddress } from '../resolve/network/choose-address.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
 
@@ -20,7 +20,7 @@ const { input } = buildPlannerInput({
   spec,
 })
 const stopped: Partial<HostFacts> = {
-  ...convergedFacts(input, ONE),
+  ...convergedHostFacts(input, ONE),
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   node: 'absent',
 }
@@ -67,6 +67,6 @@ describe('ensureDefaultRoute', () => {
       measured: { defaultInterface: 'drover-route', addresses: [dummyAddress] },
     })
     for (const network of [undefined, 'drover-route', '203.0.113.0/24'])
-      expect(chooseAddress(host, { network, family: 4 })).toBeNull()
+      expect(chooseNodeAddress(host, { network, family: 4 })).toBeNull()
   })
 })

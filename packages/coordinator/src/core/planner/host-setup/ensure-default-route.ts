@@ -1,7 +1,7 @@
 import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { hasDesiredBinary, hasDefaultRoute } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
@@ -19,5 +19,6 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  */
 export const ensureDefaultRoute: Rule = {
   independent: true,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

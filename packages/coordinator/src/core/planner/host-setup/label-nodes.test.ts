@@ -1,7 +1,7 @@
 import type { HostFacts, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withCapability, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withAgentCapability, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -12,7 +12,7 @@ const names = ['one', 'w1', 'w2']
 const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const labelled = (labels?: Record<string, string>): PlannerInput['spec'] =>
   buildSpec({ servers: { names: ['one'] }, agents: { names: ['w1', 'w2'], ...(labels ? { labels } : {}) } })
-const converged = convergedInput(buildPlannerInput({ hosts, spec: labelled({ tier: 'web' }) }).input)
+const converged = convergedPlannerInput(buildPlannerInput({ hosts, spec: labelled({ tier: 'web' }) }).input)
 const [ONE, W1] = [hostIdOf('one'), hostIdOf('w1')]
 
 const having = (id: typeof W1, facts: Partial<HostFacts>, input = converged): PlannerInput =>
@@ -59,7 +59,7 @@ describe('labelNodes', () => {
   })
 
   it("no labels are changed if no server's Drover agent supports it, or a Node needs over 64", () => {
-    expect(labels(withCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
+    expect(labels(withAgentCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...converged, spec: labelled(many) })).toEqual([])
   })

@@ -13,7 +13,7 @@ import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
 import { isLeaving, type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { waitApi, waitNodeRegistered } from '../waits/wait.ts'
+import { waitForApi, waitNodeRegistered } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
 type LabelsAndTaints = readonly string[]
@@ -102,7 +102,7 @@ export const labelNodes: Rule = {
     if (by === undefined || firstServer === undefined) return { kind: 'done' }
     const actions = remainingMembersOf(input).flatMap((member) => labelAction(input, by, member) ?? [])
     if (actions.length > 0 && !isApiUp(input))
-      return ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+      return ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
     const registering = remainingMembersOf(input).filter((member) => isRegistering(input, member))
     return ruleResult(actions, isApiUp(input) ? registering.map(waitNodeRegistered) : [])
   },

@@ -1,7 +1,7 @@
 import type { ClusterSpec, HostFacts, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -28,7 +28,7 @@ const clusterOf = ({ upgrade, now = SATURDAY, servers = SERVERS }: Patch): Plann
   const hosts = [...servers, ...AGENTS].map((name, at) =>
     buildHost({ name, now, ip: `10.0.0.${String(11 + at)}` }),
   )
-  return convergedInput(buildPlannerInput({ hosts, spec, now }).input)
+  return convergedPlannerInput(buildPlannerInput({ hosts, spec, now }).input)
 }
 
 const k3sOf = (input: PlannerInput, name: string, patch: object): Partial<HostFacts> => {

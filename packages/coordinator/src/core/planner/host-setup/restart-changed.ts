@@ -5,22 +5,22 @@ import { otherNonVoters } from '../cluster-state/join-order.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { nextRestarts, serverToRestartFirst } from './restart-order.ts'
-import { startAction } from '../actions/start-action.ts'
-import { waitApi, waitAgreedCa, waitServerFirst } from '../waits/wait.ts'
-import { waitQuorum } from '../waits/wait-quorum.ts'
+import { startK3sAction } from '../actions/start-action.ts'
+import { waitForApi, waitForMatchingCa, waitForServerRestart } from '../waits/wait.ts'
+import { waitForOtherVoters } from '../waits/wait-quorum.ts'
 
 const restart = (input: PlannerInput, member: Member): HostDecision => {
   const server = member.role === 'agent' ? serverToRestartFirst(input, member) : undefined
-  if (server !== undefined) return { wait: waitServerFirst(member, server) }
-  const caWait = member.role === 'agent' ? waitAgreedCa(input) : null
+  if (server !== undefined) return { wait: waitForServerRestart(member, server) }
+  const caWait = member.role === 'agent' ? waitForMatchingCa(input) : null
   if (caWait !== null) return { wait: caWait }
   const nonVoters = isOnEtcd(input) && member.membership === 'voter' ? otherNonVoters(input, member.id) : []
   return nonVoters.length > 0
-    ? { wait: waitQuorum(input, member, { nonVoters, code: 'wait.quorum' }) }
-    : { action: drainBeforeUpgradeAction(input, member) ?? startAction(input, member, true) }
+    ? { wait: waitForOtherVoters(input, member, { nonVoters, code: 'wait.quorum' }) }
+    : { action: drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true) }
 }
 
 /** Hosts are drained one at a time, because each takes on the pods of the previous one. */
@@ -35,8 +35,8 @@ const decide = (input: PlannerInput): RuleResult => {
   const { due, waits } = nextRestarts(input)
   const firstServer = firstServerOf(input)
   if (due.some(({ role }) => role === 'agent') && firstServer !== undefined && !isApiUp(input))
-    return ruleResult([], [...waits, waitApi(preferredServerOf(input, firstServer))])
-  const next = perMember(input, due, (member) => restart(input, member))
+    return ruleResult([], [...waits, waitForApi(preferredServerOf(input, firstServer))])
+  const next = decideForEachMember(input, due, (member) => restart(input, member))
   return next.kind === 'done'
     ? ruleResult([], waits)
     : ruleResult(next.kind === 'act' ? limitToOneDrain(input, next.actions) : [], [...waits, ...next.waits])
@@ -46,4 +46,4 @@ const decide = (input: PlannerInput): RuleResult => {
  * Restarts k3s where it runs with outdated settings: servers one by one (on etcd, only while all others
  * vote), then agents in batches.
  */
-export const restartChanged: Rule = { independent: false, decide }
+export const restartOutdatedK3s: Rule = { independent: false, decide }

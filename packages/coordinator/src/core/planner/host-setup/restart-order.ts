@@ -9,12 +9,12 @@ import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
 import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
-import { agentBatchOf } from '../upgrade/batch.ts'
+import { agentRestartBatchOf } from '../upgrade/batch.ts'
 import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
-import { membersWaitingForWindow, waitWindow } from '../upgrade/maintenance-window.ts'
+import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
 import { canDowngradeInPlace } from '../upgrade/rollback.ts'
 import { waitSkippedAgent } from '../waits/wait-skipped-agent.ts'
-import { waitAgreedCa } from '../waits/wait.ts'
+import { waitForMatchingCa } from '../waits/wait.ts'
 import { missingPrerequisites } from './start-prerequisites.ts'
 
 /** True if the agent is about to run a newer k3s version than the server. */
@@ -68,7 +68,7 @@ const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
   (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
   !hasPendingVersionChange(agent) &&
   !isSkippableOfflineAgent(input, agent) &&
-  waitAgreedCa(input) === null &&
+  waitForMatchingCa(input) === null &&
   remainingMembersOf(input, 'server').every(
     (server) => hasDesiredConfig(input, server) && !needsRestart(input, server),
   )
@@ -90,7 +90,7 @@ const precedesJoins = (input: PlannerInput, server: Member): boolean =>
  * `immediate`: a stopped agent, started outside the batches. `before-joins`: no server joins until this one
  * has restarted. `rolling`: after the joins, in the order of {@link nextRestarts}.
  */
-export const restartTurnOf = (
+export const restartPhaseOf = (
   input: PlannerInput,
   member: Member,
 ): 'immediate' | 'before-joins' | 'rolling' | null => {
@@ -120,7 +120,7 @@ const nextAgents = (input: PlannerInput, due: readonly Member[]): readonly Membe
   const agents = due.filter(({ role }) => role === 'agent')
   const free = agents.filter((agent) => serverToRestartFirst(input, agent) === undefined)
   const waiting = agents.find((agent) => serverToRestartFirst(input, agent) !== undefined)
-  return [...agentBatchOf(input, free), ...(waiting === undefined ? [] : [waiting])]
+  return [...agentRestartBatchOf(input, free), ...(waiting === undefined ? [] : [waiting])]
 }
 
 /** The members that may restart now, and the waits of the others. */
@@ -144,7 +144,7 @@ const dueRestarts = (input: PlannerInput): DueRestarts => {
         !waitingForWindow.includes(member) && (upgradeWaits.length === 0 || !hasPendingVersionChange(member)),
     ),
     waits: [
-      ...(waitingForWindow.length === 0 ? [] : [waitWindow(input, waitingForWindow)]),
+      ...(waitingForWindow.length === 0 ? [] : [waitForMaintenanceWindow(input, waitingForWindow)]),
       ...upgradeWaits,
       ...offline.map(waitSkippedAgent),
     ],

@@ -1,13 +1,13 @@
 import {
   type HostFacts,
   KUBELET_SYSCTLS,
-  NO_SYSCTLS,
+  EMPTY_SYSCTL_STATE,
   type PlannerInput,
   formatMessage,
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
@@ -22,15 +22,15 @@ const hosts = [
 ]
 const flag = { 'protect-kernel-defaults': true }
 const bare = buildPlannerInput({ hosts, spec: buildSpec({ options: flag }) }).input
-const ready = convergedInput(bare)
-const kept = { ...NO_SYSCTLS, now: KUBELET_SYSCTLS, kept: KUBELET_SYSCTLS }
+const ready = convergedPlannerInput(bare)
+const kept = { ...EMPTY_SYSCTL_STATE, now: KUBELET_SYSCTLS, kept: KUBELET_SYSCTLS }
 
 const actionsOf = (input: PlannerInput): readonly string[] =>
   planRound(input).actions.map(({ kind, host }) => `${kind} ${input.view.hosts[host]?.name ?? host}`)
 const whyOf = (input: PlannerInput): readonly string[] =>
   planRound(input).actions.flatMap(({ kind, why }) => (kind === 'sysctl.set' ? [formatMessage(why)] : []))
 const withBinary = (facts: Partial<HostFacts>): Partial<HostFacts> => ({
-  binary: convergedFacts(bare, ONE).binary ?? null,
+  binary: convergedHostFacts(bare, ONE).binary ?? null,
   ...facts,
 })
 
@@ -42,7 +42,7 @@ describe('setSysctls', () => {
     expect(planRound(input).actions.find(({ kind }) => kind === 'sysctl.set')?.params).toEqual({
       values: KUBELET_SYSCTLS,
     })
-    const stopped = { ...convergedFacts(bare, ONE), k3s: null, sysctls: NO_SYSCTLS }
+    const stopped = { ...convergedHostFacts(bare, ONE), k3s: null, sysctls: EMPTY_SYSCTL_STATE }
     const waiting = planRound(withFacts(bare, { [ONE]: stopped }))
     expect(waiting.actions.map(({ kind }) => kind)).not.toContain('k3s.start')
     expect(waiting.waits.map(({ reason }) => formatMessage(reason))).toContain('still missing: kernel values')
@@ -57,7 +57,7 @@ describe('setSysctls', () => {
     expect(whyOf(withFacts(ready, { [ONE]: { sysctls: { ...kept, kept: {} } } }))).toEqual([
       'protect-kernel-defaults needs these values; one has them now, but would lose them at the next reboot',
     ])
-    expect(whyOf(withFacts(ready, { [TWO]: { sysctls: NO_SYSCTLS } }))[0]).toContain(
+    expect(whyOf(withFacts(ready, { [TWO]: { sysctls: EMPTY_SYSCTL_STATE } }))[0]).toContain(
       'two has vm.overcommit_memory = unknown',
     )
   })
@@ -65,9 +65,9 @@ describe('setSysctls', () => {
   it('sets sysctls only for roles with protect-kernel-defaults', () => {
     const of = (spec: PlannerInput['spec']): readonly string[] =>
       actionsOf(
-        withFacts(convergedInput({ ...bare, spec }), {
-          [ONE]: { sysctls: NO_SYSCTLS },
-          [TWO]: { sysctls: NO_SYSCTLS },
+        withFacts(convergedPlannerInput({ ...bare, spec }), {
+          [ONE]: { sysctls: EMPTY_SYSCTL_STATE },
+          [TWO]: { sysctls: EMPTY_SYSCTL_STATE },
         }),
       )
     expect(of(buildSpec())).toEqual([])

@@ -1,7 +1,7 @@
 import { type PlannerInput, type Rule, createMessage, differingSysctls } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { hasDesiredBinary, hasSysctls, desiredSysctls } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
@@ -23,5 +23,6 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  */
 export const setSysctls: Rule = {
   independent: true,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

@@ -2,7 +2,7 @@ import type { HostId, PlannerInput } from '@drover/protocol'
 import { formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { preparedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -15,7 +15,7 @@ const [ONE, TWO, THREE, FOUR] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('thr
 const hosts = [...SERVERS, 'four'].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )
-const resolved = convergedInput(
+const resolved = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: SERVERS }, agents: { names: ['four'] } }) })
     .input,
 )
@@ -46,21 +46,23 @@ describe("a cluster whose tokens aren't pinned to its CA", () => {
   })
 
   it("a lone server's token isn't pinned to the CA, because it joins no other server", () => {
-    const alone = convergedInput(
+    const alone = convergedPlannerInput(
       buildPlannerInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }).input,
     )
     expect(plannedActions(withFacts(alone, { [ONE]: { pinned: false } }))).toEqual([])
   })
 
   it("the token of a host that hasn't joined isn't rewritten, because joining pins it to the CA", () => {
-    const joins = withFacts(resolved, { [THREE]: { ...preparedFacts(resolved, THREE), pinned: false } })
+    const joins = withFacts(resolved, {
+      [THREE]: { ...unstartedServerFacts(resolved, THREE), pinned: false },
+    })
     expect(plannedActions(joins)).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
 })
 
 describe('when two servers report different CAs', () => {
   it('no server or agent joins while two servers report different CAs', () => {
-    const server = withFacts(resolved, { [THREE]: preparedFacts(resolved, THREE) })
+    const server = withFacts(resolved, { [THREE]: unstartedServerFacts(resolved, THREE) })
     expect([plannedActions(disputed(server)), plannedWaits(disputed(server))]).toEqual([[], ['ca two']])
     const k3s = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
     const agent = withFacts(resolved, { [FOUR]: { k3s, node: 'absent' } })
@@ -69,7 +71,7 @@ describe('when two servers report different CAs', () => {
   })
 
   it('joins no host before the first server has reported its CA', () => {
-    const server = withFacts(resolved, { [THREE]: preparedFacts(resolved, THREE) })
+    const server = withFacts(resolved, { [THREE]: unstartedServerFacts(resolved, THREE) })
     const facts = { ...server.view.facts, awaitedCa: { value: ONE, seenAt: server.now } }
     const awaited = { ...server, view: { ...server.view, facts } }
     expect([plannedActions(awaited), plannedWaits(awaited)]).toEqual([[], ['ca one']])

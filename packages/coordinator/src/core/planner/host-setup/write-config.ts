@@ -11,11 +11,11 @@ import {
   serverUrlFromConfig,
   withoutJoinSettings,
 } from '@drover/protocol'
-import { configAction } from '../actions/config-action.ts'
+import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
-import { isOldMember, oldMembersOf } from '../cluster-state/old-members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { isPreRestoreMember, preRestoreMembersOf } from '../cluster-state/old-members.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import {
   hasDesiredBinary,
   hasCurrentClaim,
@@ -31,11 +31,11 @@ import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
  * abandoned before that, the first server records it last, because its record marks the restore as done.
  */
 const isTooEarly = (input: PlannerInput, member: Member): boolean => {
-  if (isSnapshotRestored(input)) return isOldMember(input, member)
+  if (isSnapshotRestored(input)) return isPreRestoreMember(input, member)
   return (
     member.id === input.settled.seed &&
     (member.own.claim?.incarnation ?? input.settled.incarnation) < input.settled.incarnation &&
-    oldMembersOf(input).length > 0
+    preRestoreMembersOf(input).length > 0
   )
 }
 
@@ -44,7 +44,7 @@ const isTooEarly = (input: PlannerInput, member: Member): boolean => {
  * CA. The plan can't list that step, because the new CA hash in the tokens isn't known in advance. The
  * rewrite restarts nothing.
  */
-export const AFTER_CA_CHANGE: NonNullable<Action['authority']> = {
+export const CA_CHANGE_AUTHORIZATION: NonNullable<Action['authority']> = {
   kind: 'follow-up',
   after: [{ kind: 'k3s.restore' }, { kind: 'k3s.rotate', params: { what: 'ca' } }],
 }
@@ -60,8 +60,8 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (isCurrent && isTokenPinnedToCa(input, member)) return null
   const { incarnation, seed } = input.settled
   const why = (config: K3sConfig): Message => whyConfig(input, member, config)
-  const action = configAction(input, member, { incarnation, seed, why })
-  return { action: isCurrent ? { ...action, authority: AFTER_CA_CHANGE } : action }
+  const action = writeK3sConfigAction(input, member, { incarnation, seed, why })
+  return { action: isCurrent ? { ...action, authority: CA_CHANGE_AUTHORIZATION } : action }
 }
 
 const whyLabels = ({ name: host, capability }: Member): Message =>
@@ -93,5 +93,6 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
  */
 export const writeConfig: Rule = {
   independent: true,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

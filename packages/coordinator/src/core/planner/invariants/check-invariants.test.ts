@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
@@ -22,7 +22,7 @@ const hosts = [
   buildHost({ name: 'six', ip: '10.0.0.16' }),
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
-const input = convergedInput(
+const input = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: ['one', 'six'] } }) }).input,
 )
 const why = { code: 'wait.node.ends', args: {} } as const

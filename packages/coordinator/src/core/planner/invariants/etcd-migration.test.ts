@@ -1,7 +1,7 @@
 import { type Action, type HostFacts, type HostId, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 const hosts = ['one', 'two', 'three'].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )
-const resolved = convergedInput(
+const resolved = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: ['one', 'two', 'three'] } }) }).input,
 )
 const k3s = {
@@ -29,7 +29,7 @@ const snapshots = { 'before-etcd-1': { cluster: 'home', incarnation: 1 } } as co
 const requested = withFacts(
   resolved,
   {
-    [ONE]: { ...convergedFacts(resolved, ONE), k3s, etcd: 'none', snapshots },
+    [ONE]: { ...convergedHostFacts(resolved, ONE), k3s, etcd: 'none', snapshots },
     [TWO]: fresh,
     [hostIdOf('three')]: fresh,
   },
@@ -65,7 +65,7 @@ describe('invariants of the migration to etcd', () => {
     [
       'of an earlier life',
       withFacts(requested, {
-        [ONE]: { claim: { ...convergedFacts(requested, ONE).claim, incarnation: 2 } as never },
+        [ONE]: { claim: { ...convergedHostFacts(requested, ONE).claim, incarnation: 2 } as never },
       }),
       ONE,
       [WRONG('one')],

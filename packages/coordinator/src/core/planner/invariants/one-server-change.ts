@@ -27,9 +27,7 @@ const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: Ope
 const takesVoteAway = (kind: OpenOrder['kind'], hasRun: boolean): boolean =>
   kind === 'etcd.remove' || kind === 'node.delete' || (kind === 'k3s.start' && hasRun)
 
-/**
- * Checks that at most one server changes at a time, counting steps in flight. A cluster deletion is exempt.
- */
+/** Checks that at most one server changes at a time, counting steps in flight. A cluster deletion is exempt. */
 export const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const serversOf = (steps: readonly Pick<Action, 'change'>[]): readonly HostId[] =>
     steps.flatMap(({ change }) =>

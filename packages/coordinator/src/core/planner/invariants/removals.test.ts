@@ -1,7 +1,7 @@
 import { type Action, type HostId, NameSchema, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -10,7 +10,7 @@ import { checkInvariants } from './check-invariants.ts'
 
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
-const converged = convergedInput(
+const converged = convergedPlannerInput(
   buildPlannerInput({
     hosts: NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names: NAMES } }),

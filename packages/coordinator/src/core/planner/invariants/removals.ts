@@ -28,9 +28,7 @@ const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind,
   params.ip !== resolved.node[params.member]?.ip &&
   view.hosts[params.member]?.own.k3s?.wasActive === false
 
-/**
- * True if the action deletes, during a restore, a Node that belongs to none of the cluster's current hosts.
- */
+/** True if the action deletes, during a restore, a Node that belongs to none of the cluster's current hosts. */
 const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
   restoreRequestOf(input) !== undefined &&

@@ -1,7 +1,7 @@
 import { type Finding, type HostId, quorumOf, createMessage, type ResolvedConfig } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
-import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
+import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
@@ -12,7 +12,7 @@ import { hostNameOf } from '../cluster-state/name-of.ts'
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { previous, spec } = input
   const servers = (resolved.leaving ?? []).filter((id) => resolved.roles[id] === 'server')
-  if (previous === null || servers.length === 0 || !hasClusterRun(input, previous)) return []
+  if (previous === null || servers.length === 0 || !hasClusterEverStarted(input, previous)) return []
   const { stay, voting } = remainingServersOf(input, resolved)
   const cannot = (code: 'finding.last-server' | 'finding.last-data'): Finding =>
     finding(
@@ -60,7 +60,7 @@ const checkFirstServerChange = (
   { seed, apiEndpoint }: ResolvedConfig,
 ): readonly Finding[] => {
   const { previous } = input
-  if (previous === null || previous.seed === seed || !hasClusterRun(input, previous)) return []
+  if (previous === null || previous.seed === seed || !hasClusterEverStarted(input, previous)) return []
   const moved =
     previous.apiEndpoint === apiEndpoint
       ? []

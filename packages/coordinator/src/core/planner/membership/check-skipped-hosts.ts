@@ -1,7 +1,7 @@
 import {
   type Finding,
   type PlannerInput,
-  type RequestOf,
+  type RequestOfKind,
   createMessage,
   uninstallScriptOf,
 } from '@drover/protocol'
@@ -12,7 +12,7 @@ import { hostsSkippedByDeletion } from '../requests.ts'
 /** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
 export const checkSkippedHosts = (
   input: PlannerInput,
-  deletion: RequestOf<'delete-cluster'>,
+  deletion: RequestOfKind<'delete-cluster'>,
 ): readonly Finding[] => {
   const skipped = hostsSkippedByDeletion(deletion)
   return membersOf(input)

@@ -3,7 +3,7 @@ import { deleteNodeAction, type MemberRemoval, removeEtcdMemberAction } from './
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { waitApi, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitReachable } from '../waits/wait.ts'
 import type { HostDecision } from '../actions/per-member.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
 
@@ -14,7 +14,7 @@ export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean 
 export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
   const reachWait = waitReachable(input, by)
   if (reachWait !== null) return { wait: reachWait }
-  return isApiUp(input) ? decision : { wait: waitApi(by) }
+  return isApiUp(input) ? decision : { wait: waitForApi(by) }
 }
 
 /**
@@ -22,7 +22,7 @@ export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: Host
  * Ready if the host's k3s is running.
  */
 export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wait => {
-  const wait = waitApi(by)
+  const wait = waitForApi(by)
   const { state } = leavingMember.own.k3s ?? {}
   const node = state === 'active' || state === 'starting' ? ('ready' as const) : ('notReady' as const)
   const hosts = {

@@ -2,18 +2,22 @@ import {
   type Action,
   type PlannerInput,
   RequestIdSchema,
-  type RequestOf,
+  type RequestOfKind,
   type Rule,
   createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { perMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
 import { deletionRequestOf, membersWithLeftoverFirewall, membersToUninstall } from '../requests.ts'
-import { asDeletionWait } from '../waits/wait.ts'
+import { asClusterDeletionWait } from '../waits/wait.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
 
-const removalAction = (input: PlannerInput, member: Member, request: RequestOf<'delete-cluster'>): Action => {
+const removalAction = (
+  input: PlannerInput,
+  member: Member,
+  request: RequestOfKind<'delete-cluster'>,
+): Action => {
   const params = {
     role: member.role,
     cluster: input.spec.cluster,
@@ -37,7 +41,7 @@ export const deleteClusterRule: Rule = {
     const installed = membersToUninstall(input, request)
     const agents = installed.filter((member) => member.role === 'agent')
     const firewallOnly = membersWithLeftoverFirewall(input, request)
-    const result = perMember(
+    const result = decideForEachMember(
       input,
       [...(agents.length > 0 ? agents : installed), ...firewallOnly],
       (member) =>
@@ -45,6 +49,6 @@ export const deleteClusterRule: Rule = {
           ? decideFirewallRemoval(member, isReleased ? 'why.firewall.released' : 'why.firewall.gone')
           : { action: removalAction(input, member, request) },
     )
-    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asDeletionWait) }
+    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asClusterDeletionWait) }
   },
 }

@@ -8,11 +8,11 @@ import {
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import {
-  preparedFacts,
-  convergedFacts,
-  convergedInput,
+  unstartedServerFacts,
+  convergedHostFacts,
+  convergedPlannerInput,
   withFacts,
-  withOffline,
+  withHostsOffline,
 } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, fatalFindings, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
@@ -25,7 +25,7 @@ import { faultToleranceOf } from '../cluster-state/tolerance.ts'
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
-const resolved = convergedInput(
+const resolved = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input,
 )
 
@@ -37,7 +37,7 @@ const stopped = {
   incarnation: 1,
 } as const
 const CHANGED = { ...stopped, state: 'active', wasActive: true } as const
-const prepared = (id: HostId): HostFacts => preparedFacts(resolved, id)
+const prepared = (id: HostId): HostFacts => unstartedServerFacts(resolved, id)
 const starting = (id: HostId): Partial<HostFacts> => ({
   ...prepared(id),
   k3s: { ...stopped, state: 'starting', current: true },
@@ -60,9 +60,9 @@ describe('joining servers', () => {
   })
 
   it('delays a join while another server is offline, even one with a pending config change', () => {
-    const away = withOffline(
+    const away = withHostsOffline(
       withFacts(first, {
-        [TWO]: { ...convergedFacts(resolved, TWO), config: null, k3s: CHANGED, etcd: 'none' },
+        [TWO]: { ...convergedHostFacts(resolved, TWO), config: null, k3s: CHANGED, etcd: 'none' },
       }),
       TWO,
     )
@@ -177,7 +177,7 @@ describe('joining servers', () => {
 describe('restarts on etcd', () => {
   const older = (id: HostId): Partial<HostFacts> => ({
     k3s: { ...stopped, state: 'active', wasActive: true },
-    etcd: convergedFacts(resolved, id).etcd,
+    etcd: convergedHostFacts(resolved, id).etcd,
   })
 
   it('restarts servers one at a time, only while all others vote', () => {
@@ -203,7 +203,7 @@ describe('restarts on etcd', () => {
 })
 
 describe('the firewall of servers on etcd', () => {
-  const withFirewall = convergedInput(
+  const withFirewall = convergedPlannerInput(
     buildPlannerInput({
       hosts,
       spec: buildSpec({ servers: { names: NAMES }, firewall: { admins: ['198.51.100.0/24'] } }),
@@ -212,12 +212,12 @@ describe('the firewall of servers on etcd', () => {
   const active = (id: HostId, members?: string): HostFacts['firewall'] => {
     const wanted = desiredFirewall(withFirewall, id)
     return {
-      ...convergedFacts(withFirewall, id).firewall,
+      ...convergedHostFacts(withFirewall, id).firewall,
       active: { rules: wanted?.rules ?? '', members: members ?? wanted?.members ?? '' },
     }
   }
   const facts = (id: HostId): Partial<HostFacts> => ({
-    ...convergedFacts(withFirewall, id),
+    ...convergedHostFacts(withFirewall, id),
     firewall: active(id),
   })
 
@@ -254,7 +254,7 @@ describe('fault tolerance', () => {
   it('fault tolerance is the number of voters beyond quorum, with stopped members counted in quorum', () => {
     expect(lost(resolved)).toEqual([3, 3, 1])
     expect(lost(first)).toEqual([1, 1, 0])
-    expect(lost(withFacts(first, { [TWO]: { ...convergedFacts(resolved, TWO) } }))).toEqual([2, 2, 0])
+    expect(lost(withFacts(first, { [TWO]: { ...convergedHostFacts(resolved, TWO) } }))).toEqual([2, 2, 0])
     expect(
       lost(withFacts(resolved, { [TWO]: { etcd: 'none', k3s: { ...stopped, wasActive: true } } })),
     ).toEqual([2, 2, 0])

@@ -9,13 +9,13 @@ import {
   isK3sRunning,
 } from '@drover/protocol'
 import { removeEtcdMemberAction } from './removal-actions.ts'
-import { promoteAction } from './promote-action.ts'
-import { needsRestart, startAction } from '../actions/start-action.ts'
+import { promoteEtcdLearnerAction } from './promote-action.ts'
+import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import {
-  promoterOf,
+  serverToChangeEtcdMember,
   serversInJoinOrder,
   startedServers,
   otherNonVoters,
@@ -23,18 +23,24 @@ import {
 import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { waitApi, waitAgreedCa, waitEtcdVote, waitNodeReady, waitPrepared } from '../waits/wait.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import {
+  waitForApi,
+  waitForMatchingCa,
+  waitEtcdVote,
+  waitNodeReady,
+  waitForPrerequisites,
+} from '../waits/wait.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { restartTurnOf } from '../host-setup/restart-order.ts'
+import { restartPhaseOf } from '../host-setup/restart-order.ts'
 
 const remainingServers = (input: PlannerInput): readonly Member[] =>
   serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
 
 /** Has a voting server remove a stuck etcd learner that will never be promoted. */
 const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {
-  const by = promoterOf(input, learner.id)
+  const by = serverToChangeEtcdMember(input, learner.id)
   if (by === undefined || !isReachable(input, by)) return []
   const why = createMessage('why.etcd.remove.learner', { host: learner.name })
   const removal = removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)
@@ -44,23 +50,23 @@ const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Acti
 const start = (input: PlannerInput, server: Member): HostDecision => {
   const missing = missingPrerequisites(input, server)
   return missing === null
-    ? { action: startAction(input, server, false) }
-    : { wait: waitPrepared(input, server, missing) }
+    ? { action: startK3sAction(input, server, false) }
+    : { wait: waitForPrerequisites(input, server, missing) }
 }
 
 /** Promotes a learner once all other members vote. */
 const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
-  const by = promoterOf(input, learner.id)
+  const by = serverToChangeEtcdMember(input, learner.id)
   return by === undefined || !isApiUp(input) || otherNonVoters(input, learner.id).length > 0
     ? []
-    : [promoteAction(input, by, learner)]
+    : [promoteEtcdLearnerAction(input, by, learner)]
 }
 
 /** Starts k3s on a joining server and promotes its etcd learner, as a single server change. */
 const join = (input: PlannerInput, joiner: Member): RuleResult => {
-  const caWait = waitAgreedCa(input)
+  const caWait = waitForMatchingCa(input)
   if (caWait !== null) return ruleResult([], [caWait])
-  const started = perMember(input, [joiner], () => start(input, joiner))
+  const started = decideForEachMember(input, [joiner], () => start(input, joiner))
   return started.kind === 'act'
     ? { ...started, actions: [...started.actions, ...promote(input, joiner)] }
     : started
@@ -101,7 +107,7 @@ const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): r
   })
 
 const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult => {
-  const result = perMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
+  const result = decideForEachMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
   const learners = servers.filter(
     ({ membership, own, heard }) =>
       membership === 'joining' && (own.etcd === 'learner' || heard.listed === 'learner'),
@@ -120,14 +126,14 @@ const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
   const stopped = remainingServers(input).find(
     (server) => server.membership === 'stopped' && !needsRestart(input, server),
   )
-  if (stopped !== undefined) return perMember(input, [stopped], () => start(input, stopped))
+  if (stopped !== undefined) return decideForEachMember(input, [stopped], () => start(input, stopped))
   const joiner = nextJoiner(input)
   const nonVoters = serversAwaitingVote(input, joiner)
   if (nonVoters.length > 0) return awaitVotes(input, nonVoters)
   if (joiner === undefined) return { kind: 'done' }
   return isApiUp(input)
     ? join(input, joiner)
-    : ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+    : ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
 }
 
 /** Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while. */
@@ -139,17 +145,17 @@ const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
  * server's Node is NotReady anyway.
  */
 const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
-  if (!isApiUp(input)) return [waitApi(preferredServerOf(input, firstServer))]
+  if (!isApiUp(input)) return [waitForApi(preferredServerOf(input, firstServer))]
   const late = remainingServers(input).filter(
     (server) =>
       server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
   )
-  const result = perMember(input, late, (server) => ({ wait: waitNodeReady(server) }))
+  const result = decideForEachMember(input, late, (server) => ({ wait: waitNodeReady(server) }))
   return result.kind === 'done' ? [] : result.waits
 }
 
 const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
-  if (remainingServers(input).some((server) => restartTurnOf(input, server) === 'before-joins'))
+  if (remainingServers(input).some((server) => restartPhaseOf(input, server) === 'before-joins'))
     return { kind: 'done' }
   const result = nextStep(input, firstServer)
   const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, firstServer)]

@@ -1,7 +1,7 @@
 import { type HostFacts, type OpenOrder, type PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { fatalFindings, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -15,11 +15,11 @@ const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 const one = buildHost({ name: 'one' })
 const others = ['two', 'three'].map((name, index) => buildHost({ name, ip: `10.0.0.${String(12 + index)}` }))
 /** The first server running on SQLite, before the spec added servers. */
-const alone = convergedInput(
+const alone = convergedPlannerInput(
   buildPlannerInput({ hosts: [one], spec: buildSpec({ servers: { names: ['one'] } }) }).input,
 )
 const onSqlite = (change: Partial<HostFacts> = {}): Partial<HostFacts> => ({
-  ...convergedFacts(alone, ONE),
+  ...convergedHostFacts(alone, ONE),
   ...change,
 })
 const k3s = {
@@ -120,7 +120,7 @@ describe('migration from SQLite to etcd', () => {
       [ONE]: {
         k3s: { ...k3s, datastore: 'etcd' },
         etcd: 'voter',
-        config: convergedFacts(
+        config: convergedHostFacts(
           withFacts(withSnapshot, { [ONE]: { k3s: { ...k3s, datastore: 'etcd' } } }),
           ONE,
         ).config,

@@ -4,20 +4,20 @@ import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, hasSnapshot } from '../requests.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
-import { waitApi, waitPrepared } from '../waits/wait.ts'
+import { waitForApi, waitForPrerequisites } from '../waits/wait.ts'
 
 /** The name of the snapshot taken before the migration to etcd. */
 export const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-${String(incarnation)}`
 
 const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
   const missing = missingPrerequisites(input, firstServer)
-  if (missing !== null) return { wait: waitPrepared(input, firstServer, missing) }
-  if (!isApiUp(input)) return { wait: waitApi(firstServer) }
+  if (missing !== null) return { wait: waitForPrerequisites(input, firstServer, missing) }
+  if (!isApiUp(input)) return { wait: waitForApi(firstServer) }
   const { incarnation } = input.settled
   const name = unusedSnapshotName(input, preMigrationSnapshotName(incarnation))
   if (!hasSnapshot(input, firstServer, name))
@@ -35,7 +35,7 @@ const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
 }
 
 const decide = (input: PlannerInput, firstServer: Member): RuleResult =>
-  perMember(input, [firstServer], () => decideHost(input, firstServer))
+  decideForEachMember(input, [firstServer], () => decideHost(input, firstServer))
 
 /**
  * Migrates the first server from SQLite to etcd when the spec asks for it, after taking a snapshot. Any

@@ -6,7 +6,7 @@ import type { Member } from '../cluster-state/members.ts'
  * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
  * change as the joiner's start.
  */
-export const promoteAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
+export const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
   const { spec, settled: resolved } = input
   const params = {
     cluster: spec.cluster,

@@ -3,19 +3,19 @@ import { makeAction } from '../actions/action.ts'
 import { removeEtcdMemberAction } from './removal-actions.ts'
 import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
-import { promoterOf, otherNonVoters } from '../cluster-state/join-order.ts'
+import { serverToChangeEtcdMember, otherNonVoters } from '../cluster-state/join-order.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import { perMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
 
 const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResult => {
-  const by = promoterOf(input, movedServer.id)
+  const by = serverToChangeEtcdMember(input, movedServer.id)
   const [nonVoter] = otherNonVoters(input, movedServer.id).filter(
     (server) => previousEtcdAddressOf(input, server) === null,
   )
   if (by === undefined || nonVoter !== undefined)
-    return perMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
+    return decideForEachMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
   const { spec, settled: resolved } = input
   const why = createMessage('why.moved', {
     host: movedServer.name,
@@ -27,13 +27,13 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
     `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`,
   )
   if (!anyServerHasSnapshot(input, name))
-    return perMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
+    return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
   if (movedServer.own.k3s?.datastore !== 'etcd')
-    return perMember(input, [by], () => ({
+    return decideForEachMember(input, [by], () => ({
       action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
     }))
   const params = { cluster: spec.cluster, incarnation: resolved.incarnation, ip: had }
-  return perMember(input, [movedServer], () => ({
+  return decideForEachMember(input, [movedServer], () => ({
     action: makeAction(['etcd.leave', movedServer.id], params, why),
   }))
 }

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, fatalFindings } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -32,7 +32,7 @@ const [ONE, TWO, THREE, FOUR, W1, W2] = [...SERVERS, ...AGENTS].map(hostIdOf) as
 const hosts = [...SERVERS, ...AGENTS].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )
-const converged = convergedInput(
+const converged = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: SERVERS }, agents: { names: AGENTS } }) })
     .input,
 )
@@ -98,7 +98,7 @@ describe('removing a server', () => {
   })
 
   it('removing an offline server waits for it, and tells the operator what to do', () => {
-    const input = withOffline(leaving(THREE), THREE)
+    const input = withHostsOffline(leaving(THREE), THREE)
     expect([removalSteps(input), waits(input)]).toEqual([
       [],
       [
@@ -110,7 +110,7 @@ describe('removing a server', () => {
   it("with five servers, a leaving server's k3s is uninstalled before its etcd member is removed", () => {
     const five = ['one', 'two', 'three', 'four', 'five']
     const many = five.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
-    const all = convergedInput(
+    const all = convergedPlannerInput(
       buildPlannerInput({ hosts: many, spec: buildSpec({ servers: { names: five } }) }).input,
     )
     const input = withFacts(all, { [THREE]: { node: 'cordoned' } })
@@ -183,7 +183,7 @@ describe('removing agents', () => {
   })
 
   it("an offline agent doesn't delay the removal of other agents", () =>
-    expect(removalSteps(withOffline(leaving(W1, W2), W1))).toEqual(['node.drain one for w2']))
+    expect(removalSteps(withHostsOffline(leaving(W1, W2), W1))).toEqual(['node.drain one for w2']))
 })
 
 describe('a removed host', () => {

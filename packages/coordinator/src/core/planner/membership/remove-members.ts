@@ -1,6 +1,6 @@
 import { type PlannerInput, quorumOf, type Rule, createMessage } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { promoterOf, otherNonVoters } from '../cluster-state/join-order.ts'
+import { serverToChangeEtcdMember, otherNonVoters } from '../cluster-state/join-order.ts'
 import {
   drainAction,
   type MemberRemoval,
@@ -17,8 +17,8 @@ import {
 import type { HostDecision } from '../actions/per-member.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { asRemovalWait, waitEtcdVote, waitReachable } from '../waits/wait.ts'
-import { waitQuorum } from '../waits/wait-quorum.ts'
+import { asHostRemovalWait, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+import { waitForOtherVoters } from '../waits/wait-quorum.ts'
 import {
   whenServerAvailable,
   isListedInEtcd,
@@ -62,10 +62,10 @@ const missingVotes = (input: PlannerInput, { id, role, heard }: Member): readonl
 const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
   const { input, leaver: leavingMember } = removal
   const reachWait = waitReachable(input, leavingMember)
-  if (reachWait !== null) return { wait: asRemovalWait(reachWait) }
+  if (reachWait !== null) return { wait: asHostRemovalWait(reachWait) }
   const nonVoters = missingVotes(input, leavingMember)
   if (nonVoters.length > 0)
-    return { wait: waitQuorum(input, leavingMember, { nonVoters, code: 'wait.quorum.leave' }) }
+    return { wait: waitForOtherVoters(input, leavingMember, { nonVoters, code: 'wait.quorum.leave' }) }
   if (leavingMember.heard.node === undefined && leavingMember.own.k3s?.wasActive === true)
     return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
   if (needsDrain(input, leavingMember)) return whenServerAvailable(removal, { action: drainAction(removal) })
@@ -117,7 +117,7 @@ export const removeMembers: Rule = {
     const firstServer = firstServerOf(input)
     if (leaving.length === 0 || firstServer === undefined) return { kind: 'done' }
     const decisions = leaving.map((leavingMember) => {
-      const by = isOnEtcd(input) ? promoterOf(input, leavingMember.id) : firstServer
+      const by = isOnEtcd(input) ? serverToChangeEtcdMember(input, leavingMember.id) : firstServer
       return by === undefined
         ? { wait: waitEtcdVote(firstServer) }
         : decideHost({ input, leaver: leavingMember, by })

@@ -1,7 +1,7 @@
 import type { HostId, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -9,7 +9,7 @@ import { removeUnstartedHosts } from './remove-unstarted-hosts.ts'
 
 const names = ['one', 'two', 'three']
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')] as [HostId, HostId]
-const ran = convergedInput(
+const ran = convergedPlannerInput(
   buildPlannerInput({
     hosts: names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
     spec: buildSpec({ servers: { names } }),

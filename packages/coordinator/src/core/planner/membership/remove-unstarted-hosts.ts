@@ -1,9 +1,9 @@
 import type { Rule } from '@drover/protocol'
 import { uninstallAction } from './removal-actions.ts'
 import { isLeaving, membersOf, firstServerOf } from '../cluster-state/members.ts'
-import { perMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
-import { asRemovalWait } from '../waits/wait.ts'
+import { asHostRemovalWait } from '../waits/wait.ts'
 
 /**
  * Uninstalls hosts that left the spec before k3s ever ran on them. This also deletes their record of which
@@ -20,9 +20,9 @@ export const removeUnstartedHosts: Rule = {
         member.own.k3s?.wasActive !== true &&
         hasClusterFiles(member, input.spec.cluster),
     )
-    const result = perMember(input, leaving, (leavingMember) => ({
+    const result = decideForEachMember(input, leaving, (leavingMember) => ({
       action: uninstallAction({ input, leaver: leavingMember }),
     }))
-    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asRemovalWait) }
+    return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asHostRemovalWait) }
   },
 }

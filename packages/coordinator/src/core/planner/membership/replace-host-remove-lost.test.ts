@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { TEST_ARTIFACTS, buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -30,7 +30,7 @@ const AT = Date.parse('2026-12-20T03:00:00Z')
 const host = (name: string, index: number) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })
 const hosts = [...SERVERS, 'worker'].map(host)
 const spec = buildSpec({ servers: { count: 3, select: {} }, agents: { names: ['worker'] } })
-const converged = convergedInput(
+const converged = convergedPlannerInput(
   buildPlannerInput({
     hosts,
     spec: buildSpec({ servers: { names: SERVERS }, agents: { names: ['worker'] } }),
@@ -45,7 +45,7 @@ const resolveWithLost = (
   lost: readonly HostId[],
   change: { readonly spec?: typeof spec; readonly spare?: boolean } = {},
 ) => {
-  const away = withOffline(converged, ...lost)
+  const away = withHostsOffline(converged, ...lost)
   const { spare = true, spec: wanted = spec } = change
   const view = spare ? { ...away.view, hosts: { ...away.view.hosts, [SPARE]: host('spare', 9) } } : away.view
   const gone = Object.fromEntries(
@@ -136,7 +136,8 @@ describe('a lost host that comes back after it was removed', () => {
   const sent = (at: PlannerInput): readonly string[] =>
     decideRound(at, null, null).send.map(({ kind, host: id }) => `${kind} ${hostNameOf(at, id)}`)
 
-  it('no step is sent for a removed lost host while it stays offline', () => expect(sent(isOnline(false))).toEqual([]))
+  it('no step is sent for a removed lost host while it stays offline', () =>
+    expect(sent(isOnline(false))).toEqual([]))
 
   it('a lost host that comes back is left untouched if it now belongs to another cluster', () => {
     const back = isOnline(true)

@@ -1,7 +1,7 @@
 import {
   type Action,
   type PlannerInput,
-  type RequestOf,
+  type RequestOfKind,
   type Rule,
   type RuleResult,
   createMessage,
@@ -12,9 +12,9 @@ import { apiUrl } from '../cluster-state/api-url.ts'
 import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
 import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { waitApi, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitReachable } from '../waits/wait.ts'
 
-type KubeconfigRequest = RequestOf<'kubeconfig'>
+type KubeconfigRequest = RequestOfKind<'kubeconfig'>
 
 const read = (input: PlannerInput, server: Member, request: KubeconfigRequest): Action => {
   const { apiEndpoint, node } = input.settled
@@ -44,7 +44,9 @@ const serve = (input: PlannerInput, firstServer: Member, request: KubeconfigRequ
   if (server === undefined) return { kind: 'done' }
   const reachWait = waitReachable(input, server)
   if (reachWait !== null) return ruleResult([], [reachWait])
-  return isApiUp(input) ? ruleResult([read(input, server, request)], []) : ruleResult([], [waitApi(server)])
+  return isApiUp(input)
+    ? ruleResult([read(input, server, request)], [])
+    : ruleResult([], [waitForApi(server)])
 }
 
 /** Reads the kubeconfig for each open request, once the API answers. */

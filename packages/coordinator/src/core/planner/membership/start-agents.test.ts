@@ -1,7 +1,7 @@
 import type { HostFacts, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -19,7 +19,7 @@ const starts = (input: PlannerInput): readonly string[] =>
 const names = ['one', 'w1', 'w2']
 const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['w1', 'w2'] } })
-const converged = convergedInput(buildPlannerInput({ hosts, spec }).input)
+const converged = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
 
 /** Builds a cluster in mid-upgrade: the new binary is installed, but existing hosts still run the old version. */
 const upgrading = (): PlannerInput => {

@@ -2,20 +2,20 @@ import type { PlannerInput, Rule } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf, firstServerOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
-import { restartTurnOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
-import { startAction } from '../actions/start-action.ts'
+import { restartPhaseOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
+import { startK3sAction } from '../actions/start-action.ts'
 import {
-  waitApi,
-  waitAgreedCa,
+  waitForApi,
+  waitForMatchingCa,
   waitNodeReady,
-  waitServerFirst,
-  waitPrepared,
-  waitVip,
+  waitForServerRestart,
+  waitForPrerequisites,
+  waitForVip,
 } from '../waits/wait.ts'
 
 const isUp = (member: Member): boolean =>
@@ -28,17 +28,17 @@ const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
   (agent.heard.node ?? 'absent') !== 'absent' && isSkippableOfflineAgent(input, agent)
 
 const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
-  if (isUp(agent) || restartTurnOf(input, agent) === 'rolling') return null
+  if (isUp(agent) || restartPhaseOf(input, agent) === 'rolling') return null
   if (isRunningCurrentConfig(agent))
     return isOnlyOffline(input, agent) ? null : { wait: waitNodeReady(agent) }
-  const caWait = agent.own.k3s?.wasActive === true ? null : waitAgreedCa(input)
+  const caWait = agent.own.k3s?.wasActive === true ? null : waitForMatchingCa(input)
   if (caWait !== null) return { wait: caWait }
   const server = serverToRestartFirst(input, agent)
-  if (server !== undefined) return { wait: waitServerFirst(agent, server) }
+  if (server !== undefined) return { wait: waitForServerRestart(agent, server) }
   const missing = missingPrerequisites(input, agent)
   return missing === null
-    ? { action: startAction(input, agent, false) }
-    : { wait: waitPrepared(input, agent, missing) }
+    ? { action: startK3sAction(input, agent, false) }
+    : { wait: waitForPrerequisites(input, agent, missing) }
 }
 
 /**
@@ -51,15 +51,15 @@ export const startAgents: Rule = {
     const agents = remainingMembersOf(input, 'agent').filter((agent) => !isUp(agent))
     const firstServer = firstServerOf(input)
     if (agents.length === 0 || firstServer === undefined) return { kind: 'done' }
-    if (!isApiUp(input)) return ruleResult([], [waitApi(preferredServerOf(input, firstServer))])
+    if (!isApiUp(input)) return ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
     const waitingForVip = isVipHeld(input) ? [] : agents.filter(({ own }) => own.k3s?.wasActive !== true)
-    const now = perMember(
+    const now = decideForEachMember(
       input,
       agents.filter((agent) => !waitingForVip.includes(agent)),
       (agent) => decideHost(input, agent),
     )
     if (waitingForVip.length === 0) return now
     const waits = now.kind === 'done' ? [] : now.waits
-    return ruleResult(now.kind === 'act' ? now.actions : [], [...waits, waitVip(input, firstServer)])
+    return ruleResult(now.kind === 'act' ? now.actions : [], [...waits, waitForVip(input, firstServer)])
   },
 }

@@ -6,13 +6,13 @@ import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state
 import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { needsRestart, startAction } from '../actions/start-action.ts'
+import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import {
-  waitApi,
-  waitClaim,
+  waitForApi,
+  waitForMembershipRecord,
   waitEtcdVote,
   waitNodeReady,
-  waitPrepared,
+  waitForPrerequisites,
   waitReachable,
 } from '../waits/wait.ts'
 
@@ -25,12 +25,12 @@ const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =
     (server) => {
       const reachWait = waitReachable(input, server)
       if (reachWait !== null) return [reachWait]
-      return hasCurrentClaim(input, server) ? [] : [waitClaim(input, server)]
+      return hasCurrentClaim(input, server) ? [] : [waitForMembershipRecord(input, server)]
     },
   )
 
 const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
-  if (!isApiUp(input)) return [waitApi(firstServer)]
+  if (!isApiUp(input)) return [waitForApi(firstServer)]
   if (isOnEtcd(input)) return firstServer.membership === 'voter' ? [] : [waitEtcdVote(firstServer)]
   return firstServer.heard.node === 'ready' || firstServer.heard.node === 'cordoned'
     ? []
@@ -45,13 +45,13 @@ const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
   if (isOneOfMany(input, firstServer)) return { kind: 'done' }
   const claims = waitClaims(input, firstServer)
   if (claims.length > 0) return ruleResult([], claims)
-  if (firstServer.own.k3s?.state === 'starting') return ruleResult([], [waitApi(firstServer)])
+  if (firstServer.own.k3s?.state === 'starting') return ruleResult([], [waitForApi(firstServer)])
   if (isRunningCurrentConfig(firstServer)) return ruleResult([], waitUp(input, firstServer))
   const missing = missingPrerequisites(input, firstServer)
-  if (missing !== null) return ruleResult([], [waitPrepared(input, firstServer, missing)])
+  if (missing !== null) return ruleResult([], [waitForPrerequisites(input, firstServer, missing)])
   return needsRestart(input, firstServer)
     ? { kind: 'done' }
-    : ruleResult([startAction(input, firstServer, false)], [])
+    : ruleResult([startK3sAction(input, firstServer, false)], [])
 }
 
 /**

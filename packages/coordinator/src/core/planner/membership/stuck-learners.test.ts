@@ -1,7 +1,7 @@
 import { type Action, type HostFacts, type HostId, type OpenOrder, type PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { preparedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, fatalFindings } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -17,7 +17,7 @@ const built = buildPlannerInput({
   hosts: NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),
   spec: buildSpec({ servers: { names: NAMES } }),
 })
-const converged = convergedInput(built.input)
+const converged = convergedPlannerInput(built.input)
 const stopped = {
   role: 'server',
   state: 'stopped',
@@ -25,7 +25,7 @@ const stopped = {
   current: false,
   incarnation: 1,
 } as const
-const prepared = (id: HostId): HostFacts => preparedFacts(converged, id)
+const prepared = (id: HostId): HostFacts => unstartedServerFacts(converged, id)
 const learner: Partial<HostFacts> = {
   ...prepared(TWO),
   k3s: { ...stopped, state: 'starting', current: true },

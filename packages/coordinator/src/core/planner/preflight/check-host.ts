@@ -1,7 +1,7 @@
 import {
   HOST_CHECKS,
-  type CheckCode,
-  type CheckText,
+  type HostCheckCode,
+  type HostCheckText,
   type Finding,
   type HostView,
   type PlannerInput,
@@ -15,13 +15,13 @@ import { finding } from '../finding.ts'
 
 /** The result of one host check. `faults` is null if the host hasn't reported the data. */
 export type HostCheckResult = {
-  readonly code: CheckCode
+  readonly code: HostCheckCode
   readonly faults: readonly Pick<Finding, 'level' | 'said'>[] | null
 }
 
 /** Runs all checks on a host, in the order they are listed. */
 export const runHostChecks = (target: HostCheckInput): readonly HostCheckResult[] =>
-  (Object.keys(HOST_CHECKS) as CheckCode[]).map((code) => ({
+  (Object.keys(HOST_CHECKS) as HostCheckCode[]).map((code) => ({
     code,
     faults:
       HOST_CHECK_EVALUATORS[code](target)?.map(([level, args]) => ({
@@ -40,8 +40,8 @@ export const hasK3sStarted = ({ own: { k3s }, measured }: HostView): boolean =>
   (measured?.value.foreignK3s ?? []).length === 0
 
 /** Conditions that are true on most hosts aren't shown in a plan. */
-const isShownInPlan = (code: CheckCode): boolean => {
-  const text: CheckText = HOST_CHECKS[code]
+const isShownInPlan = (code: HostCheckCode): boolean => {
+  const text: HostCheckText = HOST_CHECKS[code]
   return text.isCommon !== true
 }
 

@@ -21,8 +21,13 @@ it.each([
   [['10.43.0.10'], ['options.cluster-dns can\'t be changed on an existing cluster; it is "10.43.0.10"']],
   [[], ["options.cluster-dns can't be changed on an existing cluster; it is not set"]],
   [['10.43.0.53'], []],
-])("cluster-dns 10.43.0.53 is refused unless it equals the running cluster's value (%j)", (running, messages) => {
-  expect(
-    checkImmutableSettings(inputOf(running, '10.43.0.53')).map(({ said: message }) => formatMessage(message)),
-  ).toEqual(messages)
-})
+])(
+  "cluster-dns 10.43.0.53 is refused unless it equals the running cluster's value (%j)",
+  (running, messages) => {
+    expect(
+      checkImmutableSettings(inputOf(running, '10.43.0.53')).map(({ said: message }) =>
+        formatMessage(message),
+      ),
+    ).toEqual(messages)
+  },
+)

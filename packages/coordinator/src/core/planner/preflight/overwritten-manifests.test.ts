@@ -1,14 +1,14 @@
 import { type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 
 const ONE = hostIdOf('one')
 const traits = { editedManifests: ['coredns.yaml', 'traefik.yaml'] }
-const cluster = convergedInput(
+const cluster = convergedPlannerInput(
   buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { traits } })] }).input,
 )
 

@@ -1,7 +1,13 @@
-import { type HostFacts, type HostView, NO_SYSCTLS, type PlannerInput, formatMessage } from '@drover/protocol'
-import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
+import {
+  type HostFacts,
+  type HostView,
+  EMPTY_SYSCTL_STATE,
+  type PlannerInput,
+  formatMessage,
+} from '@drover/protocol'
+import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
@@ -13,13 +19,13 @@ const worker = { role: 'worker' }
 const findingsOf = (input: PlannerInput): readonly string[] =>
   runPreflight(input).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 const server = (
-  patch: Partial<HostPatch>,
+  patch: Partial<BuildHostOptions>,
   options: Readonly<Record<string, boolean | string | string[]>> = {},
 ): readonly string[] =>
   findingsOf(
     buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input,
   )
-const agent = (patch: Partial<HostPatch>): readonly string[] =>
+const agent = (patch: Partial<BuildHostOptions>): readonly string[] =>
   findingsOf(
     buildPlannerInput({
       hosts: [
@@ -32,7 +38,7 @@ const agent = (patch: Partial<HostPatch>): readonly string[] =>
 describe('host requirements', () => {
   it('reports nothing for a host that meets the requirements', () => expect(server({})).toEqual([]))
 
-  it.each<[string, HostPatch['measured'], readonly string[]]>([
+  it.each<[string, BuildHostOptions['measured'], readonly string[]]>([
     [
       'a used port',
       { usedPorts: ['tcp/6443 (nginx)'] },
@@ -112,7 +118,9 @@ describe('host requirements', () => {
 
   it('skips the checks once k3s has started, because k3s itself uses the ports and disk', () => {
     const used = { measured: { usedPorts: ['tcp/6443 (k3s)'], diskFreeMb: 100 } }
-    const input = convergedInput(buildPlannerInput({ hosts: [buildHost({ name: 'one', ...used })] }).input)
+    const input = convergedPlannerInput(
+      buildPlannerInput({ hosts: [buildHost({ name: 'one', ...used })] }).input,
+    )
     expect(findingsOf(input)).toEqual([])
     expect(
       findingsOf(
@@ -142,9 +150,10 @@ describe('protect-kernel-defaults', () => {
     'kernel.panic': { file: '/etc/sysctl.d/99-mine.conf', value: '60' },
     'vm.panic_on_oom': { file: '/etc/sysctl.conf', value: '0' },
   }
-  const sysctls = { ...NO_SYSCTLS, later }
+  const sysctls = { ...EMPTY_SYSCTL_STATE, later }
 
-  it("preflight doesn't report the kubelet sysctls that Drover will set itself", () => expect(server({}, option)).toEqual([]))
+  it("preflight doesn't report the kubelet sysctls that Drover will set itself", () =>
+    expect(server({}, option)).toEqual([]))
 
   it("with protect-kernel-defaults, preflight rejects a wrong sysctl that Drover doesn't manage", () => {
     expect(server({ measured: { kernel } }, option)).toEqual([
@@ -163,7 +172,7 @@ describe('protect-kernel-defaults', () => {
   it('on a running cluster, a sysctl that is overridden at boot is only a note, not fatal', () => {
     const spec = buildSpec({ options: option })
     const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
-    const resolved = convergedInput(input)
+    const resolved = convergedPlannerInput(input)
     expect(findingsOf(resolved)).toEqual([])
     expect(findingsOf(withFacts(resolved, { [ONE]: { sysctls } }))).toEqual([
       expect.stringMatching(/^note on one, .*99-mine.conf sets kernel.panic = 60/),
@@ -173,7 +182,7 @@ describe('protect-kernel-defaults', () => {
 
 describe('host ownership', () => {
   const claim = { cluster: 'shop', incarnation: 1, seed: ONE } as unknown as HostFacts['claim']
-  it.each<[string, Partial<HostPatch>, readonly string[]]>([
+  it.each<[string, Partial<BuildHostOptions>, readonly string[]]>([
     ['given to another cluster', { cluster: 'shop' }, ['fatal one belongs to cluster shop']],
     ['claimed by another cluster', { facts: { claim } }, ['fatal one belongs to cluster shop']],
     [
@@ -184,25 +193,27 @@ describe('host ownership', () => {
     ['ours', { cluster: 'home' }, []],
     ['pending', { state: 'pending' }, ['fatal one is pending']],
     ['revoked', { state: 'revoked' }, ['fatal one is revoked']],
-  ])('preflight accepts only active hosts that no other cluster owns: host is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
+  ])('preflight accepts only active hosts that no other cluster owns: host is %s', (_what, patch, findings) =>
+    expect(server(patch)).toEqual(findings),
+  )
 
   it('lists the config keys that a later drop-in overrides', () => {
     const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
-    const config = convergedFacts(input, ONE).config
+    const config = convergedHostFacts(input, ONE).config
     const facts = {
       config:
         config === null
           ? null
           : { ...config, overridden: { disable: '/etc/rancher/k3s/config.yaml.d/90-mine.yaml' } },
     }
-    expect(findingsOf(withFacts(convergedInput(input), { [ONE]: facts }))).toEqual([
+    expect(findingsOf(withFacts(convergedPlannerInput(input), { [ONE]: facts }))).toEqual([
       'note on one, /etc/rancher/k3s/config.yaml.d/90-mine.yaml overrides disable',
     ])
   })
 })
 
 describe('networks', () => {
-  const with2 = (patch: Partial<HostPatch>, network: object = {}): readonly string[] => {
+  const with2 = (patch: Partial<BuildHostOptions>, network: object = {}): readonly string[] => {
     const hosts: readonly HostView[] = [
       buildHost({ name: 'one' }),
       buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),
@@ -233,7 +244,7 @@ const noWayBack = (to: string): string =>
 
 describe('changes to an existing cluster', () => {
   const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
-  const running = convergedInput(input)
+  const running = convergedPlannerInput(input)
   const changed = (patch: Parameters<typeof buildSpec>[0]): readonly string[] =>
     findingsOf({ ...running, spec: buildSpec(patch) })
 
@@ -278,7 +289,10 @@ describe('changes to an existing cluster', () => {
         'fatal going from k3s v1.36.2+k3s1 to v1.38.0+k3s1 skips a minor version: upgrade to v1.37 first',
       ],
     ],
-  ])("preflight accepts, warns about or rejects a running cluster's spec change: %s", (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
+  ])(
+    "preflight accepts, warns about or rejects a running cluster's spec change: %s",
+    (_what, patch, findings) => expect(changed(patch)).toEqual(findings),
+  )
 
   it('preflight allows changing the pod CIDR and downgrading if k3s has never run', () => {
     const fresh = withFacts(running, { [ONE]: { k3s: null } })

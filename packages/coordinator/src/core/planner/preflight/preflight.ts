@@ -4,7 +4,7 @@ import { checkAdoption } from '../adoption/check-adoption.ts'
 import { checkClonedHost } from './cloned-host.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
 import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
-import { checkFirewallFrontEnd } from '../firewall/check-front-end.ts'
+import { checkUfwOrFirewalld } from '../firewall/check-front-end.ts'
 import { checkSkippedHosts } from '../membership/check-skipped-hosts.ts'
 import { checkHostRequirements } from './check-host.ts'
 import { checkKernelDefaults } from '../host-setup/check-sysctls.ts'
@@ -32,7 +32,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkOwnership(input, member),
     ...checkClonedHost(member),
     ...checkHostRequirements(input, member),
-    ...checkFirewallFrontEnd(input, member),
+    ...checkUfwOrFirewalld(input, member),
     ...checkKernelDefaults(input, member),
     ...checkVersionChange(input, member),
     ...checkImageArchives(input, member),

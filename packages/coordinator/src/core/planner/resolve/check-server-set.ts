@@ -10,8 +10,8 @@ import {
 } from '@drover/protocol'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
-import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
-import { keepsAssignment } from '../cluster-state/role-candidate.ts'
+import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
+import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { type ServerPair, serverPairsOf, rttUsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'
 import type { ResolveInput } from './resolve-input.ts'
@@ -39,7 +39,7 @@ const checkLatency = (input: ResolveInput, pair: ServerPair): readonly Finding[]
   if (us === null || level === null) return []
   const areExisting =
     previous !== null &&
-    pair.every((id) => previous.roles[id] === 'server' && keepsAssignment(view, previous, id))
+    pair.every((id) => previous.roles[id] === 'server' && keepsRoleAndAddress(view, previous, id))
   const [a, b] = pair.map((id) => view.hosts[id]?.name ?? id)
   const args = { a: a ?? '', b: b ?? '', rtt: (us / 1000).toFixed(1), most: SERVER_RTT_LIMITS_MS.fatal }
   const why = input.spec.servers.accept?.distance
@@ -66,7 +66,7 @@ const checkEvenCount = (input: ResolveInput, servers: number): readonly Finding[
 /** A cluster can migrate from SQLite to etcd, but never back. */
 const checkDatastoreChange = (input: ResolveInput): readonly Finding[] => {
   const { previous, spec } = input
-  if (previous === null || !hasClusterRun(input, previous)) return []
+  if (previous === null || !hasClusterEverStarted(input, previous)) return []
   const data = reportedDatastoreOf(input.view, previous.seed)
   const [was, wanted] = [data ?? (previous.etcd === undefined ? 'sqlite' : 'etcd'), datastoreOf(spec)]
   if (was === wanted) return []

@@ -1,7 +1,7 @@
 import { type HostView, type HostMeasurements, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -40,8 +40,9 @@ describe('resolveEtcdTiming', () => {
     ['a link slower than the quickest heartbeat', [100.1, 1_200], [110, 1_100]],
     ['a slow disk: fifty writes', [0.4, 60_000], [100, 3_000]],
     ['beyond what k3s itself takes', [0.4, 120_000], [500, 5_000]],
-  ])("etcd's heartbeat and election timeout follow the measured latencies: %s", (_what, [ms, fsyncP99Us], timing) =>
-    expect(timingOf(three({ ...rtt(ms), fsyncP99Us }))).toEqual(timing),
+  ])(
+    "etcd's heartbeat and election timeout follow the measured latencies: %s",
+    (_what, [ms, fsyncP99Us], timing) => expect(timingOf(three({ ...rtt(ms), fsyncP99Us }))).toEqual(timing),
   )
 
   it("etcd timing falls back to k3s's default when a latency is unmeasured, and says which", () => {
@@ -70,7 +71,7 @@ describe('a cluster that has run', () => {
   const before = three(rtt(0.4), ['one'])
   const ran = withFacts(
     before.input,
-    { [hostIdOf('one')]: convergedFacts(before.input, hostIdOf('one')) },
+    { [hostIdOf('one')]: convergedHostFacts(before.input, hostIdOf('one')) },
     'up',
   )
   const slow = { ...rtt(0.4), fsyncP99Us: 70_000 }

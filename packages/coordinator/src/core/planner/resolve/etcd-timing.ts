@@ -11,7 +11,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { adoptedEtcdTimingOf } from '../adoption/resolve-adoption.ts'
-import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
+import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { serverPairsOf, slowestFsyncUs, slowestRttUs } from './server-latency.ts'
 import type { ResolveInput } from './resolve-input.ts'
 
@@ -101,7 +101,7 @@ export const resolveEtcdTiming = (
   const { spec, previous } = input
   if (datastoreOf(spec) !== 'etcd') return null
   if (existing !== undefined) return adoptedTiming(existing)
-  if (previous?.etcd !== undefined && hasClusterRun(input, previous))
+  if (previous?.etcd !== undefined && hasClusterEverStarted(input, previous))
     return keptTiming(previous.etcd, previous)
   return measuredEtcdTiming(
     input,

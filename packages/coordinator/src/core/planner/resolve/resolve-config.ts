@@ -8,9 +8,9 @@ import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { checkRemovedAddons } from '../addons/check-removed-addons.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
-import { hasClusterRun } from '../cluster-state/has-cluster-run.ts'
+import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { type RoleAssignment, assignRoles } from './roles/assign.ts'
-import { keepsAssignment } from '../cluster-state/role-candidate.ts'
+import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { haveSameInheritedOptions } from '../../spec/options/inherited-options.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
@@ -65,7 +65,7 @@ const chooseFirstServer = (
   if (previous === null) return { seed: first, incarnation }
   const isMember = roles.get(previous.seed) === 'server'
   if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
-  if (isMember && hasClusterRun(input, previous))
+  if (isMember && hasClusterEverStarted(input, previous))
     return { seed: successorOf(input, assigned, leaving) ?? previous.seed, incarnation }
   return { seed: first, incarnation: incarnation + 1 }
 }
@@ -92,7 +92,7 @@ const previousReasons = (
   if (previous === null) return []
   const ids = Object.keys(previous.roles) as HostId[]
   const stays = new Set(
-    ids.filter((id) => keepsAssignment(view, previous, id)).map((id) => view.hosts[id]?.name),
+    ids.filter((id) => keepsRoleAndAddress(view, previous, id)).map((id) => view.hosts[id]?.name),
   )
   const addresses = new Set(Object.values(node).map(({ ip, iface }) => `${ip} ${iface}`))
   return previous.why.filter(

@@ -1,4 +1,4 @@
-import { type Finding, type PlannerInput, type RequestOf, createMessage } from '@drover/protocol'
+import { type Finding, type PlannerInput, type RequestOfKind, createMessage } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { type UnreachableOldMembers, unreachableOldMembersOf } from '../cluster-state/old-members.ts'
@@ -25,7 +25,7 @@ const argsOf = ({
  * Reports the unreachable servers in an etcd restore: whether they could keep the old cluster running, and
  * what will happen to them.
  */
-export const checkRestore = (input: PlannerInput, request: RequestOf<'restore'>): readonly Finding[] => {
+export const checkRestore = (input: PlannerInput, request: RequestOfKind<'restore'>): readonly Finding[] => {
   const waited = unreachableOldMembersOf(input, request)
   const all = unreachableOldMembersOf(input, undefined)
   const on = all.away.map(({ id }) => id)

@@ -3,7 +3,7 @@ import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
-import { waitApi } from '../waits/wait.ts'
+import { waitForApi } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
 /**
@@ -16,7 +16,7 @@ export const deleteStaleNodes: Rule = {
     const { staleNodes = [], spec, settled: resolved } = input
     const seed = firstServerOf(input)
     if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
-    if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitApi(seed)])
+    if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitForApi(seed)])
     const actions = staleNodes.map(({ host, node, role }): Action => {
       const params = {
         cluster: spec.cluster,

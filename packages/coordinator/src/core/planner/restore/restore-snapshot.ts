@@ -2,22 +2,25 @@ import {
   type Action,
   hasCredentialGenerations,
   type PlannerInput,
-  type RequestOf,
+  type RequestOfKind,
   type Rule,
   type Message,
   createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { configAction } from '../actions/config-action.ts'
+import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
-import { perMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import { credentialGenerationsFor, desiredGenerationOf } from '../desired-state/rotated-credentials.ts'
+import {
+  credentialGenerationsFor,
+  desiredCredentialGeneration,
+} from '../desired-state/rotated-credentials.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { waitOldMembers } from './wait-old-members.ts'
+import { waitForPreRestoreMembers } from './wait-old-members.ts'
 
 /**
  * Returns the action that gives the first server the right k3s binary or config for the snapshot, or null if
@@ -27,7 +30,7 @@ import { waitOldMembers } from './wait-old-members.ts'
  */
 const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
   const isMember = firstServer.own.claim?.cluster === input.spec.cluster
-  const held = credentialGenerationsFor(input, 'server', desiredGenerationOf)
+  const held = credentialGenerationsFor(input, 'server', desiredCredentialGeneration)
   if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
     return installBinaryAction(input, firstServer)
   const incarnation = input.settled.incarnation - 1
@@ -37,11 +40,11 @@ const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
       : createMessage('why.config', { host: firstServer.name })
   const asServer = { ...firstServer, role: 'server' as const }
   const options = { incarnation, seed: firstServer.id, why, held }
-  return installBinaryAction(input, firstServer) ?? configAction(input, asServer, options)
+  return installBinaryAction(input, firstServer) ?? writeK3sConfigAction(input, asServer, options)
 }
 
 /** If the host no longer has the snapshot, it is fetched from the backup first. */
-const restore = (input: PlannerInput, firstServer: Member, request: RequestOf<'restore'>): Action => {
+const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKind<'restore'>): Action => {
   const { cluster } = input.spec
   const { incarnation } = input.settled
   const { fetch, snapshot, sha256 } = request.params
@@ -81,9 +84,9 @@ export const restoreSnapshotRule: Rule = {
     const firstServer = firstServerOf(input)
     if (request === undefined || firstServer === undefined || isSnapshotRestored(input))
       return { kind: 'done' }
-    const absent = waitOldMembers(unreachableOldMembersOf(input, request))
+    const absent = waitForPreRestoreMembers(unreachableOldMembersOf(input, request))
     if (absent.length > 0) return ruleResult([], absent)
-    return perMember(input, [firstServer], () => ({
+    return decideForEachMember(input, [firstServer], () => ({
       action: prepare(input, firstServer) ?? restore(input, firstServer, request),
     }))
   },

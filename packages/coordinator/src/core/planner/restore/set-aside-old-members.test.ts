@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -21,7 +21,7 @@ import { planRound } from '../plan-round.ts'
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
-const before = convergedInput(
+const before = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input,
 )
 const request = (without: readonly HostId[] = []): Request =>
@@ -85,18 +85,21 @@ describe('a restore on etcd', () => {
   })
 
   it("a restore doesn't wait for one offline server, which can't form a quorum alone", () => {
-    const gone = withOffline(requested, TWO)
+    const gone = withHostsOffline(requested, TWO)
     expect([plannedActions(gone), planRound(gone).findings.map(({ said: message }) => message.code)]).toEqual(
       [['k3s.restore one'], ['finding.restore-late']],
     )
     expect(
       plannedActions(
-        withOffline(withFacts(requested, { [ONE]: restored, [THREE]: alreadySetAside }, 'down'), TWO),
+        withHostsOffline(withFacts(requested, { [ONE]: restored, [THREE]: alreadySetAside }, 'down'), TWO),
       ),
     ).toEqual(['k3s.start one'])
     expect(
       plannedActions(
-        withOffline(withFacts(requested, { [ONE]: restoredAndRunning, [THREE]: alreadySetAside }, 'up'), TWO),
+        withHostsOffline(
+          withFacts(requested, { [ONE]: restoredAndRunning, [THREE]: alreadySetAside }, 'up'),
+          TWO,
+        ),
       ).slice(0, 2),
     ).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
@@ -114,7 +117,7 @@ describe('a restore on etcd', () => {
   })
 
   it('a restore waits if the offline servers could form a quorum of the old cluster', () => {
-    const gone = withOffline(requested, TWO, THREE)
+    const gone = withHostsOffline(requested, TWO, THREE)
     expect([plannedActions(gone), plannedWaits(gone), findings(gone)]).toEqual([
       [],
       ['absent two', 'absent three'],
@@ -123,7 +126,7 @@ describe('a restore on etcd', () => {
     expect(planRound(gone).waits.map(({ reason }) => formatMessage(reason))[0]).toBe(
       "2 of the 3 old etcd members can't be reached, and a quorum of 2 could keep the old cluster running: two has to be stopped first",
     )
-    const half = withOffline(withFacts(requested, { [ONE]: restored }, 'down'), TWO, THREE)
+    const half = withHostsOffline(withFacts(requested, { [ONE]: restored }, 'down'), TWO, THREE)
     expect([
       plannedActions(half).filter((line) => line.startsWith('k3s')),
       plannedWaits(half).slice(0, 2),
@@ -132,7 +135,7 @@ describe('a restore on etcd', () => {
 
   it('a restore proceeds without the servers that the operator declared permanently lost', () => {
     const lost = (input: PlannerInput): PlannerInput =>
-      withOffline({ ...input, requests: [request([TWO, THREE])] }, TWO, THREE)
+      withHostsOffline({ ...input, requests: [request([TWO, THREE])] }, TWO, THREE)
     expect([plannedActions(lost(requested)), findings(lost(requested))]).toEqual([
       ['k3s.restore one'],
       ['asks finding.restore-without'],

@@ -4,11 +4,11 @@ import type { Member } from '../cluster-state/members.ts'
 import {
   unreachableOldMembersOf,
   hasRestoredClusterStarted,
-  oldMembersOf,
+  preRestoreMembersOf,
 } from '../cluster-state/old-members.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { waitOldMembers } from './wait-old-members.ts'
+import { waitForPreRestoreMembers } from './wait-old-members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {
@@ -27,7 +27,7 @@ const setAside = (input: PlannerInput, { id, name }: Member): Action => {
 }
 
 const decide = (input: PlannerInput): RuleResult => {
-  const reachable = oldMembersOf(input).filter((server) => isReachable(input, server))
+  const reachable = preRestoreMembersOf(input).filter((server) => isReachable(input, server))
   if (hasRestoredClusterStarted(input))
     return ruleResult(
       reachable.slice(0, 1).map((server) => setAside(input, server)),
@@ -36,7 +36,7 @@ const decide = (input: PlannerInput): RuleResult => {
   const request = restoreRequestOf(input)
   return ruleResult(
     reachable.map((server) => setAside(input, server)),
-    request === undefined ? [] : waitOldMembers(unreachableOldMembersOf(input, request)),
+    request === undefined ? [] : waitForPreRestoreMembers(unreachableOldMembersOf(input, request)),
   )
 }
 
@@ -45,7 +45,7 @@ const decide = (input: PlannerInput): RuleResult => {
  * starts, so that two clusters never run at once. A server that returns later is treated the same way and
  * then joins.
  */
-export const setAsideOldMembers: Rule = {
+export const stopPreRestoreMembers: Rule = {
   independent: false,
   decide: (input) => (isSnapshotRestored(input) ? decide(input) : { kind: 'done' }),
 }

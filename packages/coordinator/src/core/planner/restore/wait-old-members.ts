@@ -6,7 +6,7 @@ import { WAIT_LIMITS_MS } from '../waits/wait.ts'
  * Waits for unreachable etcd members from before the restore, if there are enough of them to keep the old
  * cluster running with a quorum.
  */
-export const waitOldMembers = ({
+export const waitForPreRestoreMembers = ({
   away,
   members,
   quorum,

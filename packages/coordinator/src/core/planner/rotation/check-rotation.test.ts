@@ -2,11 +2,11 @@ import type { HostFacts, HostId, PlannerInput, Rotation } from '@drover/protocol
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import {
-  convergedFacts,
-  convergedInput,
-  withCapability,
+  convergedHostFacts,
+  convergedPlannerInput,
+  withAgentCapability,
   withFacts,
-  withOffline,
+  withHostsOffline,
 } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -19,11 +19,11 @@ const hosts = [
   buildHost({ name: 'four', ip: '10.0.0.14', labels: { role: 'worker' } }),
 ]
 const { input } = buildPlannerInput({ hosts, spec: buildSpec({ datastore: 'etcd', servers: { names } }) })
-const converged = convergedInput(input)
+const converged = convergedPlannerInput(input)
 const [TWO, FOUR] = [hostIdOf('two'), hostIdOf('four')]
 
 const k3sWith = (id: HostId, more: object): Partial<HostFacts> => {
-  const { k3s } = convergedFacts(converged, id)
+  const { k3s } = convergedHostFacts(converged, id)
   return k3s === null ? {} : { k3s: { ...k3s, ...more } }
 }
 const withK3s = (id: HostId, more: object): PlannerInput => withFacts(converged, { [id]: k3sWith(id, more) })
@@ -33,11 +33,11 @@ const findingsOf = (now: PlannerInput): unknown[] =>
 describe('checkRotation', () => {
   it('allows a rotation on a healthy cluster, even with an agent offline', () => {
     expect(findingsOf(converged)).toEqual([])
-    expect(findingsOf(withOffline(converged, FOUR))).toEqual([])
+    expect(findingsOf(withHostsOffline(converged, FOUR))).toEqual([])
   })
 
   it.each<readonly [why: string, now: PlannerInput, found: readonly [code: string, hosts: string]]>([
-    ['a server is offline', withOffline(converged, TWO), ['finding.rotate-away', 'two']],
+    ['a server is offline', withHostsOffline(converged, TWO), ['finding.rotate-away', 'two']],
     ['k3s is down on a server', withK3s(TWO, { state: 'failed' }), ['finding.rotate-away', 'two']],
     ['a restart is due', withK3s(FOUR, { current: false }), ['finding.rotate-changing', 'four']],
     [
@@ -46,12 +46,12 @@ describe('checkRotation', () => {
       // The leaving server is also the first server's join target, so that server's config changes too.
       ['finding.rotate-changing', 'one, two'],
     ],
-    ['a Drover agent is too old', withCapability(converged, FOUR, 1), ['finding.agent-too-old', 'four']],
+    ['a Drover agent is too old', withAgentCapability(converged, FOUR, 1), ['finding.agent-too-old', 'four']],
   ])('rejects a rotation while %s', (_why, now, wanted) => expect(findingsOf(now)).toEqual([wanted]))
 
   it('rejects an encryption key rotation while a server Node matches no Drover host', () => {
     const spec = { ...converged.spec, serverOptions: { 'secrets-encryption': true } }
-    const encrypted = convergedInput({ ...converged, spec })
+    const encrypted = convergedPlannerInput({ ...converged, spec })
     const refused = (what: Rotation): unknown =>
       checkRotation(encrypted, what, ['old-1', 'old-2']).map(({ said: { code, args } }) => [
         code,

@@ -1,10 +1,10 @@
-import { type PlannerInput, type RequestOf, type Rule, createMessage } from '@drover/protocol'
+import { type PlannerInput, type RequestOfKind, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { hasSnapshot, isRequestOfKind } from '../requests.ts'
 
-type Deletion = RequestOf<'delete-snapshot'>
+type Deletion = RequestOfKind<'delete-snapshot'>
 
 /**
  * True if the deletion applies to this host: either the request names it, whether or not it reports the
@@ -37,5 +37,5 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 /** Serves user requests to delete snapshots. */
 export const deleteSnapshots: Rule = {
   independent: true,
-  decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),
+  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
 }

@@ -14,7 +14,7 @@ const offsetS = (isHourly: boolean, serverIndex: number): number =>
  * Returns the snapshot schedules for the server with this zero-based index. Empty if the spec disables
  * snapshots.
  */
-export const desiredSchedules = (
+export const desiredSnapshotSchedules = (
   spec: Pick<ClusterSpec, 'snapshots' | 'datastore' | 'servers'>,
   serverIndex: number,
 ): Schedule[] => {

@@ -1,13 +1,13 @@
 import { type HostFacts, type HostId, type PlannerInput, serializeSchedules } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
-import { desiredSchedules } from './desired-schedules.ts'
+import { desiredSnapshotSchedules } from './desired-schedules.ts'
 import { takeSnapshots } from './take-snapshots.ts'
 
 const IDS = { one: hostIdOf('one'), two: hostIdOf('two'), three: hostIdOf('three') } as const
@@ -15,7 +15,7 @@ type Name = keyof typeof IDS
 const names = Object.keys(IDS) as Name[]
 const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at + 1)}` }))
 const spec = buildSpec({ servers: { names }, snapshots: { schedule: '0 2 * * *', timeZone: 'UTC', keep: 3 } })
-const resolved = convergedInput(buildPlannerInput({ hosts, spec }).input)
+const resolved = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
 
 /** Builds a healthy etcd cluster with a leader, plus the given overrides. */
 const inputOf = (
@@ -149,20 +149,26 @@ describe('snapshot schedules of etcd servers', () => {
     const offsets = (schedule: string): unknown[] =>
       [0, 1, 2, 5, 6].map(
         (serverIndex) =>
-          desiredSchedules({ ...spec, snapshots: { schedule, timeZone: 'UTC', keep: 3 } }, serverIndex)[0]
-            ?.offsetS,
+          desiredSnapshotSchedules(
+            { ...spec, snapshots: { schedule, timeZone: 'UTC', keep: 3 } },
+            serverIndex,
+          )[0]?.offsetS,
       )
     expect(offsets('0 2 * * *')).toEqual([undefined, 600, 1200, 3000, undefined])
     expect(offsets('*/5 * * * *')).toEqual([undefined, 20, 40, 40, undefined])
-    expect(desiredSchedules(spec, 1)).toMatchObject([{ params: { datastore: 'etcd' }, jitterS: 300 }])
+    expect(desiredSnapshotSchedules(spec, 1)).toMatchObject([{ params: { datastore: 'etcd' }, jitterS: 300 }])
   })
 
   it("resets the schedule of a server that has another server's offset", () => {
     expect(
-      actionsOf(inputOf({ facts: { three: { schedule: serializeSchedules(desiredSchedules(spec, 1)) } } })),
+      actionsOf(
+        inputOf({ facts: { three: { schedule: serializeSchedules(desiredSnapshotSchedules(spec, 1)) } } }),
+      ),
     ).toEqual(['schedule.set three'])
     expect(
-      actionsOf(inputOf({ facts: { three: { schedule: serializeSchedules(desiredSchedules(spec, 2)) } } })),
+      actionsOf(
+        inputOf({ facts: { three: { schedule: serializeSchedules(desiredSnapshotSchedules(spec, 2)) } } }),
+      ),
     ).toEqual([])
   })
 })

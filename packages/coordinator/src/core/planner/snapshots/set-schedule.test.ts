@@ -1,13 +1,13 @@
 import { type HostFacts, type PlannerInput, formatMessage, serializeSchedules } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 import { setSnapshotSchedule } from './set-schedule.ts'
-import { desiredSchedules } from './desired-schedules.ts'
+import { desiredSnapshotSchedules } from './desired-schedules.ts'
 
 const ONE = hostIdOf('one')
 const hosts = [
@@ -15,7 +15,7 @@ const hosts = [
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
 const inputOf = (snapshots: Parameters<typeof buildSpec>[0] = {}): PlannerInput =>
-  convergedInput(buildPlannerInput({ hosts, spec: buildSpec(snapshots) }).input)
+  convergedPlannerInput(buildPlannerInput({ hosts, spec: buildSpec(snapshots) }).input)
 const without = (input: PlannerInput, facts: Partial<HostFacts> = { schedule: null }): PlannerInput =>
   withFacts(input, { [ONE]: facts })
 const actionsOf = (input: PlannerInput): readonly string[] =>
@@ -31,19 +31,21 @@ describe('setSnapshotSchedule', () => {
     expect(planRound(without(input)).actions[0]).toMatchObject({
       class: 'prepare',
       change: null,
-      params: { cluster: 'home', schedules: desiredSchedules(input.spec, 0) },
+      params: { cluster: 'home', schedules: desiredSnapshotSchedules(input.spec, 0) },
     })
   })
 
   it('changes or removes the schedule when the spec does', () => {
     const input = inputOf({ snapshots: { schedule: '30 2 * * *', timeZone: 'Europe/Berlin', keep: 3 } })
     expect(
-      actionsOf(without(input, { schedule: serializeSchedules(desiredSchedules(inputOf().spec, 0)) })),
+      actionsOf(
+        without(input, { schedule: serializeSchedules(desiredSnapshotSchedules(inputOf().spec, 0)) }),
+      ),
     ).toHaveLength(1)
     const none = inputOf({ snapshots: false })
     expect(actionsOf(none)).toEqual([])
     expect(
-      actionsOf(without(none, { schedule: serializeSchedules(desiredSchedules(inputOf().spec, 0)) })),
+      actionsOf(without(none, { schedule: serializeSchedules(desiredSnapshotSchedules(inputOf().spec, 0)) })),
     ).toEqual(['schedule.set one: one has a schedule that is no longer in the spec'])
   })
 
@@ -84,9 +86,9 @@ describe('setSnapshotSchedule', () => {
   })
 
   it("adds jitter to hourly or rarer schedules, so that clusters don't all write at once", () => {
-    expect(desiredSchedules(inputOf().spec, 0)).toMatchObject([{ name: 'snapshot', jitterS: 300 }])
-    expect(desiredSchedules(inputOf({ snapshots: { schedule: '*/5 * * * *' } }).spec, 0)).toMatchObject([
-      { jitterS: 0 },
-    ])
+    expect(desiredSnapshotSchedules(inputOf().spec, 0)).toMatchObject([{ name: 'snapshot', jitterS: 300 }])
+    expect(
+      desiredSnapshotSchedules(inputOf({ snapshots: { schedule: '*/5 * * * *' } }).spec, 0),
+    ).toMatchObject([{ jitterS: 0 }])
   })
 })

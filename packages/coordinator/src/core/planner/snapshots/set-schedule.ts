@@ -3,10 +3,10 @@ import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { perMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { serverIndexOf } from './snapshot-servers.ts'
-import { desiredSchedules } from './desired-schedules.ts'
+import { desiredSnapshotSchedules } from './desired-schedules.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**
@@ -19,7 +19,7 @@ const isReadyForSchedule = (input: PlannerInput, server: Member): boolean =>
   (server.own.k3s?.state === 'active' || !isReachable(input, server))
 
 const decideHost = (input: PlannerInput, server: Member): HostDecision => {
-  const schedules = desiredSchedules(input.spec, serverIndexOf(input, server.id))
+  const schedules = desiredSnapshotSchedules(input.spec, serverIndexOf(input, server.id))
   if (!isReadyForSchedule(input, server) || server.own.schedule === serializeSchedules(schedules)) return null
   const { name } = server
   const why =
@@ -37,6 +37,6 @@ export const setSnapshotSchedule: Rule = {
   independent: true,
   decide: (input) =>
     isApiUp(input) && !needsEtcdMigration(input)
-      ? perMember(input, remainingMembersOf(input, 'server'), (server) => decideHost(input, server))
+      ? decideForEachMember(input, remainingMembersOf(input, 'server'), (server) => decideHost(input, server))
       : { kind: 'done' },
 }

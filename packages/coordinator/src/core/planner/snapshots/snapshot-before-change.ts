@@ -2,14 +2,14 @@ import {
   type PlannerInput,
   formatMessage,
   type Rotation,
-  ROTATIONS,
+  ROTATABLE_CREDENTIALS,
   type Rule,
   createMessage,
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { perMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, anyServerHasSnapshot, isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
@@ -27,7 +27,7 @@ const pendingRotationOf = (input: PlannerInput, server: Member): Rotation | unde
   const request = input.requests.filter(isRequestOfKind('rotate')).find(({ state }) => state === 'open')
   return request !== undefined && needsRestart(input, server)
     ? request.params.what
-    : ROTATIONS.find((one) => ROTATION_KINDS[one].isBehind(input, server))
+    : ROTATABLE_CREDENTIALS.find((one) => ROTATION_KINDS[one].isBehind(input, server))
 }
 
 /** Returns the snapshot needed before any server restarts for a rotation. */
@@ -96,7 +96,7 @@ export const snapshotBeforeChange: Rule = {
       return snapshot === null || source === undefined ? [] : [{ taking: snapshot, giver: source }]
     })
     if (first === undefined) return { kind: 'done' }
-    return perMember(input, [first.giver], () => ({
+    return decideForEachMember(input, [first.giver], () => ({
       action: takeSnapshotAction(input, first.giver, first.taking),
     }))
   },

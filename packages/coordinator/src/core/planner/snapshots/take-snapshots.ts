@@ -22,7 +22,7 @@ import {
 import { ruleResult } from '../actions/rule-result.ts'
 import { snapshotServers } from './snapshot-servers.ts'
 import { takeSnapshotAction, type SnapshotOptions } from './take-snapshot-action.ts'
-import { waitApi, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitEtcdVote, waitReachable } from '../waits/wait.ts'
 
 /** A snapshot to take and the server to take it on, or null if no server can right now. */
 type PendingSnapshot = { readonly snapshot: SnapshotOptions; readonly server: Member | null }
@@ -74,7 +74,7 @@ const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null 
   const reachWait = waitReachable(input, awaited)
   if (reachWait !== null) return reachWait
   if (server === null) return waitEtcdVote(awaited)
-  return isOnEtcd(input) || isApiUp(input) ? null : waitApi(awaited)
+  return isOnEtcd(input) || isApiUp(input) ? null : waitForApi(awaited)
 }
 
 const decide = (input: PlannerInput, wanted: readonly PendingSnapshot[]): ReturnType<Rule['decide']> => {

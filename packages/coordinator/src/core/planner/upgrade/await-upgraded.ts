@@ -2,7 +2,7 @@ import { type PlannerInput, createMessage, type Wait } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { WAIT_LIMITS_MS, waitApi, waitOrder } from '../waits/wait.ts'
+import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
@@ -76,7 +76,7 @@ const ignorableOfflineAgents = (input: PlannerInput, upgraded: readonly Member[]
 const awaitServers = (input: PlannerInput): readonly Wait[] =>
   input.open
     .filter(({ host, kind }) => kind === 'k3s.start' && input.settled.roles[host] === 'server')
-    .map((order) => waitOrder(order, input.view.hosts[order.host]))
+    .map((order) => waitForStepInFlight(order, input.view.hosts[order.host]))
 
 /**
  * Returns what to wait for before upgrading the next host: every upgraded host must be up with its pods, and
@@ -95,7 +95,7 @@ export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readon
   const isApiAwaited = !isLast && upgraded.length > 0 && firstServer !== undefined && !isApiUp(input)
   return [
     ...(isLast ? [] : awaitServers(input)),
-    ...(isApiAwaited ? [waitApi(preferredServerOf(input, firstServer))] : []),
+    ...(isApiAwaited ? [waitForApi(preferredServerOf(input, firstServer))] : []),
     ...late.map((member) => waitUpgraded(input, member)),
     ...(isLast
       ? []

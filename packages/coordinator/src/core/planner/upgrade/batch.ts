@@ -24,7 +24,7 @@ const needsCanary = (input: PlannerInput, agents: readonly Member[]): boolean =>
   )
 
 /** Returns the agents that may restart together, including those already restarting or draining. */
-export const agentBatchOf = (input: PlannerInput, agents: readonly Member[]): readonly Member[] => {
+export const agentRestartBatchOf = (input: PlannerInput, agents: readonly Member[]): readonly Member[] => {
   if (agents.length === 0) return []
   const all = remainingMembersOf(input, 'agent')
   const size = needsCanary(input, agents) ? 1 : batchSizeOf(input, all.length)

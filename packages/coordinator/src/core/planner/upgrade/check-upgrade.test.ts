@@ -1,6 +1,6 @@
 import { type HostMeasurements, type PlannerInput, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { convergedInput } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -8,7 +8,7 @@ import { checkUpgrade } from './check-upgrade.ts'
 
 const clusterOf = (traits: HostMeasurements['traits'], upgrade?: object): PlannerInput => {
   const one = buildHost({ name: 'one', measured: traits === undefined ? {} : { traits } })
-  const input = convergedInput(buildPlannerInput({ hosts: [one] }).input)
+  const input = convergedPlannerInput(buildPlannerInput({ hosts: [one] }).input)
   const k3s = { version: 'v1.36.3+k3s1' }
   return { ...input, spec: buildSpec({ k3s, ...(upgrade === undefined ? {} : { upgrade }) }) }
 }

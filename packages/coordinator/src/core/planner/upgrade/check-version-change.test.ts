@@ -1,7 +1,7 @@
 import { formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -17,7 +17,7 @@ const findingsFor = (
   want: string,
   datastore: 'sqlite' | 'etcd' = 'etcd',
 ): readonly string[] => {
-  const running = convergedInput({ ...built, spec: buildSpec({ datastore, k3s: { version: want } }) })
+  const running = convergedPlannerInput({ ...built, spec: buildSpec({ datastore, k3s: { version: want } }) })
   const input = withFacts(running, { [ONE]: { binary: { version: have, sha256: 'a'.repeat(64) } } })
   return membersOf(input).flatMap((member) =>
     checkVersionChange(input, member).map(({ said: message }) => formatMessage(message)),

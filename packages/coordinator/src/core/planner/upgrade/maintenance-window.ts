@@ -30,7 +30,7 @@ const nextOpening = ({ upgrade }: Spec, now: Time): Time | null => {
 }
 
 /** True while the spec's maintenance window is open. False without a window, so nothing starts automatically. */
-export const isWindowOpen = (spec: Spec, now: Time): boolean =>
+export const isMaintenanceWindowOpen = (spec: Spec, now: Time): boolean =>
   spec.upgrade?.window !== undefined && nextOpening(spec, now) === null
 
 /**
@@ -76,7 +76,7 @@ export const membersWaitingForWindow = (
 }
 
 /** Waits until the maintenance window opens, however long that takes. */
-export const waitWindow = (input: PlannerInput, waiting: readonly Member[]): Wait => {
+export const waitForMaintenanceWindow = (input: PlannerInput, waiting: readonly Member[]): Wait => {
   const { window = '', timeZone = 'UTC' } = input.spec.upgrade ?? {}
   const opens = opensAt(input) ?? input.now
   return {

@@ -5,7 +5,7 @@ import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state
 import { isUpAndCurrent } from './await-upgraded.ts'
 import { uncordonAction } from './drain.ts'
 import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
-import { waitApi } from '../waits/wait.ts'
+import { waitForApi } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
 /** True for a host that Drover drained, once it is upgraded or no plan is being executed any more. */
@@ -26,6 +26,6 @@ export const uncordonUpgraded: Rule = {
     const due = remainingMembersOf(input).filter((member) => shouldUncordon(input, member))
     if (due.length === 0 || firstServer === undefined) return { kind: 'done' }
     const actions = isApiUp(input) ? due.flatMap((member) => uncordonAction(input, member) ?? []) : []
-    return ruleResult(actions, actions.length > 0 ? [] : [waitApi(preferredServerOf(input, firstServer))])
+    return ruleResult(actions, actions.length > 0 ? [] : [waitForApi(preferredServerOf(input, firstServer))])
   },
 }

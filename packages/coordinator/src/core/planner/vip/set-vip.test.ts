@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -25,7 +25,7 @@ const vip = { address: '10.0.0.50', by: 'keepalived' } as const
 const servers = { names: ['one', 'two', 'three'] }
 
 const inputOf = (patch: Parameters<typeof buildSpec>[0] = { vip }): PlannerInput =>
-  convergedInput(
+  convergedPlannerInput(
     buildPlannerInput({ hosts: [...hosts, worker], spec: buildSpec({ servers, ...patch }) }).input,
   )
 const actions = (input: PlannerInput): readonly string[] =>
@@ -65,7 +65,7 @@ it("adds a new server to the existing servers' peers first, even if one is offli
   })
   const changed = 'the servers that share 10.0.0.50 have changed'
   expect(actions(grown)).toEqual([`one: ${changed}`, `two: ${changed}`])
-  expect(actions(withOffline(grown, TWO))).toEqual([`one: ${changed}`])
+  expect(actions(withHostsOffline(grown, TWO))).toEqual([`one: ${changed}`])
 })
 
 it('removes keepalived from all servers when the spec has no virtual IP', () => {

@@ -9,7 +9,7 @@ import { makeAction } from '../actions/action.ts'
 import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 
 const isSet = (input: PlannerInput, member: Member): boolean =>
   member.own.vip.text === serializeVipConfig(desiredVip(input, member))
@@ -40,5 +40,6 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  */
 export const setVip: Rule = {
   independent: true,
-  decide: (input) => perMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+  decide: (input) =>
+    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

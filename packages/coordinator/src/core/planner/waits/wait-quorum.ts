@@ -13,7 +13,11 @@ type MissingVotes = {
  * Builds the wait before a server is restarted or removed. Both take away an etcd vote, so all other members
  * must be voting first.
  */
-export const waitQuorum = (input: PlannerInput, server: Member, { nonVoters, code }: MissingVotes): Wait => {
+export const waitForOtherVoters = (
+  input: PlannerInput,
+  server: Member,
+  { nonVoters, code }: MissingVotes,
+): Wait => {
   const voters = startedServers(input).length
   const args = {
     others: nonVoters.map(({ name }) => name).join(', '),

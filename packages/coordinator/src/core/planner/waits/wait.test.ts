@@ -5,7 +5,7 @@ import { type OpenOrder, formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { planRound } from '../plan-round.ts'
-import { expiredWaits, waitOrder } from './wait.ts'
+import { expiredWaits, waitForStepInFlight } from './wait.ts'
 
 describe('waits', () => {
   const { waits } = planRound(buildPlannerInput({ hosts: [buildHost({ name: 'one' })] }).input)
@@ -53,7 +53,10 @@ describe('waits', () => {
       host: hostIdOf('one'),
     } as OpenOrder
     const messagesFor = (online: boolean) => {
-      const { reason, endsWhen } = waitOrder(order, { ...host, online: { value: online, seenAt: 0 } })
+      const { reason, endsWhen } = waitForStepInFlight(order, {
+        ...host,
+        online: { value: online, seenAt: 0 },
+      })
       return [formatMessage(reason), formatMessage(endsWhen)]
     }
     expect([messagesFor(true), messagesFor(false)]).toEqual([

@@ -8,7 +8,7 @@ import {
   type PlannerInput,
   createMessage,
   type Time,
-  type ViewPatch,
+  type ClusterViewPatch,
   type Wait,
   isK3sRunning,
 } from '@drover/protocol'
@@ -40,10 +40,10 @@ export const WAIT_LIMITS_MS = {
   vip: minutes(5),
 } as const
 
-const assumeHost = (id: HostId, facts: Partial<HostFacts>): ViewPatch => ({ hosts: { [id]: facts } })
+const assumeHost = (id: HostId, facts: Partial<HostFacts>): ClusterViewPatch => ({ hosts: { [id]: facts } })
 
 /** Waits for an offline Drover agent. A plan preview continues with the host as it was last seen. */
-export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
+export const waitForOfflineHost = ({ id, name, own, heard }: Member): Wait => ({
   kind: 'offline',
   key: `offline@${id}`,
   reason: createMessage('wait.offline', { host: name }),
@@ -54,7 +54,7 @@ export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
 })
 
 /** Waits until the operator has decided which of two machines with the same key is the real host. */
-export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
+export const waitForCloneResolution = ({ id, name, own, heard }: Member): Wait => ({
   kind: 'clone',
   key: `clone@${id}`,
   reason: createMessage('wait.clone'),
@@ -68,7 +68,7 @@ export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
  * Shortens the wait for an offline host during a cluster deletion. The operator who approved it is present,
  * and can bring the host back or keep the cluster.
  */
-export const asDeletionWait = (wait: Wait): Wait =>
+export const asClusterDeletionWait = (wait: Wait): Wait =>
   wait.kind === 'offline'
     ? {
         ...wait,
@@ -82,7 +82,7 @@ export const asDeletionWait = (wait: Wait): Wait =>
  * Gives the wait for an offline, leaving host a short limit and its own message. The host must be waited for,
  * because nothing else can stop its k3s.
  */
-export const asRemovalWait = (wait: Wait): Wait =>
+export const asHostRemovalWait = (wait: Wait): Wait =>
   wait.kind === 'offline'
     ? {
         ...wait,
@@ -93,7 +93,7 @@ export const asRemovalWait = (wait: Wait): Wait =>
     : wait
 
 /** Waits for fresh facts from an online host. */
-export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
+export const waitForFreshFacts = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
   kind: 'stale-facts',
   key: `stale@${id}`,
   reason: createMessage('wait.stale', {
@@ -111,13 +111,13 @@ export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now:
  * it.
  */
 export const waitReachable = (input: PlannerInput, member: Member): Wait | null => {
-  if (member.clone === true) return waitClone(member)
-  if (!member.online.value) return waitOffline(member)
-  return hasFreshReport(member, input.now) ? null : waitStale(member, input.now)
+  if (member.clone === true) return waitForCloneResolution(member)
+  if (!member.online.value) return waitForOfflineHost(member)
+  return hasFreshReport(member, input.now) ? null : waitForFreshFacts(member, input.now)
 }
 
 /** Waits until a planned server has written its cluster membership record (claim) to disk and reported it. */
-export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
+export const waitForMembershipRecord = (input: PlannerInput, { id, name }: Member): Wait => {
   const { incarnation, seed } = input.settled
   return {
     kind: 'claim',
@@ -134,7 +134,7 @@ export const waitClaim = (input: PlannerInput, { id, name }: Member): Wait => {
  * Waits until a host has everything that k3s needs to start. A plan preview assumes nothing for this wait,
  * because other planned actions provide those things.
  */
-export const waitPrepared = (input: PlannerInput, { id, name }: Member, what: string): Wait => ({
+export const waitForPrerequisites = (input: PlannerInput, { id, name }: Member, what: string): Wait => ({
   kind: 'prerequisites',
   key: `prepared@${id}`,
   reason: createMessage('wait.prepared', { host: name, what }),
@@ -152,7 +152,7 @@ const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
 const isStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
 /** Waits until the API server responds. */
-export const waitApi = (member: Member): Wait => ({
+export const waitForApi = (member: Member): Wait => ({
   kind: 'api',
   key: `api@${member.id}`,
   reason: createMessage('wait.api', { host: member.name }),
@@ -201,7 +201,7 @@ export const waitEtcdVote = (member: Member): Wait => ({
  * Waits until all servers report the same CA, because a joining host sends its token only to a server with
  * that CA. Null if they already do.
  */
-export const waitAgreedCa = ({ view: { facts } }: PlannerInput): Wait | null => {
+export const waitForMatchingCa = ({ view: { facts } }: PlannerInput): Wait | null => {
   const [other, awaited] = [facts.otherCa?.value ?? null, facts.awaitedCa?.value ?? null]
   const id = other ?? awaited
   if (id === null) return null
@@ -217,7 +217,7 @@ export const waitAgreedCa = ({ view: { facts } }: PlannerInput): Wait | null => 
 }
 
 /** Waits until a server holds the virtual IP, before the first agents join. */
-export const waitVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): Wait => ({
+export const waitForVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): Wait => ({
   kind: 'vip',
   key: `vip@${id}`,
   reason: createMessage('wait.vip', { address: vip?.address ?? '' }),
@@ -228,7 +228,7 @@ export const waitVip = ({ spec: { vip } }: PlannerInput, { id, own }: Member): W
 })
 
 /** Makes an agent wait until a server has restarted. */
-export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
+export const waitForServerRestart = (agent: Member, { name }: Member): Wait => ({
   kind: 'server-restart',
   key: `after-servers@${agent.id}`,
   reason: createMessage('wait.server-first', { server: name }),
@@ -239,7 +239,7 @@ export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
 })
 
 /** Waits for a step already sent to a host to end, and then for a host report newer than that. */
-export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait => {
+export const waitForStepInFlight = (order: OpenOrder, host: HostView | undefined): Wait => {
   const { kind } = order
   const isOffline = host?.online.value === false
   return {

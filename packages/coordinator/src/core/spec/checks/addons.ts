@@ -1,7 +1,7 @@
 import { type AddonSpec, type ClusterSpec, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
-import { checkedManifest } from '../manifests/manifest-summary.ts'
+import { validateManifest } from '../manifests/manifest-summary.ts'
 import { parseAddressPool } from '../address-pool.ts'
 
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
@@ -9,7 +9,7 @@ const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 const manifestError = (text: string): string | null => {
   if (FILE_NAME.test(text))
     return "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
-  return checkedManifest(text).fault
+  return validateManifest(text).fault
 }
 
 type Field = keyof AddonSpec

@@ -1,9 +1,9 @@
 import type { ClusterSpec, FieldError } from '@drover/protocol'
 import { checkAddons } from './addons.ts'
-import { checkFirewall } from './firewall.ts'
+import { checkFirewallSpec } from './firewall.ts'
 import { checkHostSelection } from './hosts.ts'
 import { checkLabels } from './labels.ts'
-import { checkApiNames } from './names.ts'
+import { checkApiEndpointAndSans } from './names.ts'
 import { checkNetwork } from './network.ts'
 import { checkOptions } from './options.ts'
 import { checkTimeZones } from './time-zones.ts'
@@ -19,9 +19,9 @@ const CHECKS: readonly SpecCheck[] = [
   checkHostSelection,
   checkLabels,
   checkNetwork,
-  checkApiNames,
+  checkApiEndpointAndSans,
   checkVip,
-  checkFirewall,
+  checkFirewallSpec,
   checkOptions,
   checkTimeZones,
   checkAddons,

@@ -58,7 +58,9 @@ describe('a firewall in the spec', () => {
       /^4 firewall\.expose\.0\.ports\.0: must be a port from 1 to 65535, a range such as 8000-8100, or one of the names ingress, /,
     ],
     ['{ admins: [198.51.100.0/24], window: 5 }', /^4 firewall\.window: /],
-  ])('spec validation rejects the firewall section %s', (text, expected) => expect(faults(text).join('\n')).toMatch(expected))
+  ])('spec validation rejects the firewall section %s', (text, expected) =>
+    expect(faults(text).join('\n')).toMatch(expected),
+  )
 
   it('rejects a firewall with an unencapsulated pod network', () => {
     expect(faults('{ admins: [198.51.100.0/24] }', 'options: { flannel-backend: host-gw }\n')).toEqual([

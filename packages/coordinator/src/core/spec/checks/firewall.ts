@@ -25,9 +25,7 @@ const boundsOf = (port: number | string): readonly [first: number, last: number]
   return [first, last]
 }
 
-/**
- * Builds the error for a CIDR with host bits set, which could mean either the single address or its network.
- */
+/** Builds the error for a CIDR with host bits set, which could mean either the single address or its network. */
 const ambiguousCidrMessage = (text: string): string => {
   const [address = ''] = text.split('/')
   const alone = `${address}/${address.includes(':') ? '128' : '32'}`
@@ -103,7 +101,7 @@ const checkBackend = (spec: ClusterSpec): readonly SpecIssue[] => {
  * Rejects firewall networks and ports that are invalid or would expose the cluster, and pod networks that
  * don't work with a firewall.
  */
-export const checkFirewall = (spec: ClusterSpec): readonly SpecIssue[] => [
+export const checkFirewallSpec = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...checkAdmins(spec),
   ...checkExposed(spec),
   ...checkNodePorts(spec),

@@ -44,7 +44,9 @@ describe('host selection in a spec', () => {
       validSpecReplacing('count: 1', 'names: [One]'),
       '4:20 servers.names.0: must be lower-case letters, digits and dashes, with no dash at either end, 63 characters at most',
     ],
-  ])('spec validation rejects a host selection with %s', (_what, text, fault) => expect(specErrorsOf(text)).toContain(fault))
+  ])('spec validation rejects a host selection with %s', (_what, text, fault) =>
+    expect(specErrorsOf(text)).toContain(fault),
+  )
 
   it('rejects a host named as both server and agent', () => {
     const text = validSpecReplacing('{ count: 1, spread: site }', '{ names: [one] }').replace(

@@ -42,7 +42,7 @@ const check = (path: SpecPath, text: string): readonly SpecIssue[] => {
  * Checks that the API endpoint and the certificate's SANs are usable from other machines. A SAN may start
  * with `*.`.
  */
-export const checkApiNames = ({ apiEndpoint, tlsSans }: ClusterSpec): readonly SpecIssue[] => [
+export const checkApiEndpointAndSans = ({ apiEndpoint, tlsSans }: ClusterSpec): readonly SpecIssue[] => [
   ...(apiEndpoint === undefined ? [] : check(['apiEndpoint'], apiEndpoint)),
   ...tlsSans.flatMap((name, index) => check(['tlsSans', index], name.replace(/^\*\./, ''))),
 ]

@@ -139,13 +139,16 @@ describe('options', () => {
       'InPlacePodVerticalScaling=false',
       "InPlacePodVerticalScaling can't be turned off since Kubernetes v1.35: k3s wouldn't start",
     ],
-  ])('on k3s %s, the feature gates %s are rejected only if they turn off a locked gate', (version, gates, reason) => {
-    const text = options(`options: { kubelet-arg: ["feature-gates=${gates}"] }`).replace(
-      'v1.36.2+k3s1',
-      version,
-    )
-    expect(specErrorsOf(text)).toEqual(reason === null ? [] : [`8:26 options.kubelet-arg.0: ${reason}`])
-  })
+  ])(
+    'on k3s %s, the feature gates %s are rejected only if they turn off a locked gate',
+    (version, gates, reason) => {
+      const text = options(`options: { kubelet-arg: ["feature-gates=${gates}"] }`).replace(
+        'v1.36.2+k3s1',
+        version,
+      )
+      expect(specErrorsOf(text)).toEqual(reason === null ? [] : [`8:26 options.kubelet-arg.0: ${reason}`])
+    },
+  )
 
   it.each([
     'enable-admission-plugins=NodeRestriction,EventRateLimit',

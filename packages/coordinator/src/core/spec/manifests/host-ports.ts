@@ -1,13 +1,13 @@
 import type { AddonSpec, ClusterSpec } from '@drover/protocol'
 import { knownAddon } from '../known-addons.ts'
 import type { HostPort } from './manifest-ports.ts'
-import { approvedManifest } from './manifest-summary.ts'
+import { summarizeApprovedManifest } from './manifest-summary.ts'
 import { disabledComponentsOf } from '../options/options.ts'
 
 const WEB_PORTS = ['tcp/80', 'tcp/443']
 
 const manifestHostPorts = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boolean): readonly HostPort[] =>
-  approvedManifest(manifest)
+  summarizeApprovedManifest(manifest)
     .ports.filter(({ isService }) => hasServiceLb || !isService)
     .map(({ by, port, isEverywhere }) => ({ by: `${by} of add-on ${name}`, port, isEverywhere }))
 

@@ -4,7 +4,7 @@ import { specErrorsOf, VALID_SPEC } from '@drover/test/kit/builders/spec-errors.
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { parseManifestObjects } from './manifest-objects.ts'
-import { approvedManifest, checkedManifest } from './manifest-summary.ts'
+import { summarizeApprovedManifest, validateManifest } from './manifest-summary.ts'
 import { parseSpec } from '../parse/parse-spec.ts'
 import { createTextCache } from '../text-cache.ts'
 
@@ -59,8 +59,8 @@ describe('manifest parsing', () => {
 
   it('a manifest approved by an older Drover is still rendered, even if validation now rejects it', () => {
     const text = `${HEAD}a: ${nested(200)}\n`
-    expect(checkedManifest(text).fault).toMatch('nested too deeply')
-    expect(approvedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
+    expect(validateManifest(text).fault).toMatch('nested too deeply')
+    expect(summarizeApprovedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
   })
 
   it("a manifest's header lists at most 256 pods to watch, so that hosts still accept the file", () => {
@@ -68,7 +68,7 @@ describe('manifest parsing', () => {
       { length: 300 },
       (_, n) => `{ apiVersion: v1, kind: Pod, metadata: { name: p${n} } }`,
     )
-    const [file] = approvedManifest(pods.join('\n---\n')).files
+    const [file] = summarizeApprovedManifest(pods.join('\n---\n')).files
     expect(parseManifestHeader(file?.text ?? '')?.pods).toHaveLength(256)
   })
 

@@ -87,15 +87,15 @@ export const manifestSummaries: TextCache<ManifestSummary> = createTextCache(CAC
 const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
 
 /** Validates and summarizes a manifest, using the cache. */
-export const checkedManifest = (text: string): ManifestSummary =>
+export const validateManifest = (text: string): ManifestSummary =>
   manifestSummaries.get(text, () => summarize(parseManifestObjects(text)))
 
 /**
  * Summarizes a manifest that was already approved, perhaps by an older Drover. Its objects are returned even
  * if validation now rejects it, because k3s would delete any object missing from the files.
  */
-export const approvedManifest = (text: string): ManifestSummary => {
-  const summary = checkedManifest(text)
+export const summarizeApprovedManifest = (text: string): ManifestSummary => {
+  const summary = validateManifest(text)
   return summary.fault === null
     ? summary
     : lenientSummaries.get(text, () => summarize(parseManifestObjects(text, parseLeniently)))

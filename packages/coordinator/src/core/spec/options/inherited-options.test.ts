@@ -13,10 +13,13 @@ it.each([
     { 'flannel-backend': 'wireguard-native', 'disable-helm-controller': true },
     true,
   ],
-])('only options that agents inherit from servers count as a difference: %s', (_what, serverOptions, expected) => {
-  const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
-  expect(haveSameInheritedOptions(before, buildSpec({ serverOptions }))).toBe(expected)
-})
+])(
+  'only options that agents inherit from servers count as a difference: %s',
+  (_what, serverOptions, expected) => {
+    const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
+    expect(haveSameInheritedOptions(before, buildSpec({ serverOptions }))).toBe(expected)
+  },
+)
 
 it('the counter that triggers agent restarts rises only when their inherited settings change', () => {
   const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]

@@ -23,7 +23,7 @@ describe('the k3s option table', () => {
       expect(ConfigValueSchema.safeParse(choice).success).toBe(true)
   })
 
-  it("JavaScript prototype names such as \"constructor\" aren't treated as k3s options", () => {
+  it('JavaScript prototype names such as "constructor" aren\'t treated as k3s options', () => {
     expect(findOption('constructor', VERSION)).toBeUndefined()
     expect(forbiddenOptionReason('constructor')).toBeUndefined()
     expect(findOption('toString', VERSION)).toBeUndefined()

@@ -27,19 +27,22 @@ describe('suggestions for an invalid option value', () => {
   const table = optionTable('')
   const roles = { server: 'serverOptions', agent: 'agentOptions', both: 'options' } as const
 
-  it.each(Object.entries(table))('every correction suggested for an invalid %s option passes validation', (name, { on, args }) => {
-    const section = (line: string): string => withOption(line).replace('options:', `${roles[on]}:`)
-    const flags = Object.keys(args ?? {}).map((flag) => `["${flag}=?"]`)
-    const faults = [...INVALID_VALUES, ...flags].flatMap((value) =>
-      specErrorsOf(section(`${name}: ${value}`)),
-    )
-    const lines = faults.flatMap((fault) => lineIn(fault) ?? [])
-    expect(lines.length).toBeGreaterThan(0)
-    const refused = [...new Set(lines)]
-      .map((line) => [line, ...specErrorsOf(section(line))])
-      .filter(({ length }) => length > 1)
-    expect(refused).toEqual([])
-  })
+  it.each(Object.entries(table))(
+    'every correction suggested for an invalid %s option passes validation',
+    (name, { on, args }) => {
+      const section = (line: string): string => withOption(line).replace('options:', `${roles[on]}:`)
+      const flags = Object.keys(args ?? {}).map((flag) => `["${flag}=?"]`)
+      const faults = [...INVALID_VALUES, ...flags].flatMap((value) =>
+        specErrorsOf(section(`${name}: ${value}`)),
+      )
+      const lines = faults.flatMap((fault) => lineIn(fault) ?? [])
+      expect(lines.length).toBeGreaterThan(0)
+      const refused = [...new Set(lines)]
+        .map((line) => [line, ...specErrorsOf(section(line))])
+        .filter(({ length }) => length > 1)
+      expect(refused).toEqual([])
+    },
+  )
 
   it.each([
     ['write-kubeconfig-mode: 0644', 'write-kubeconfig-mode: "0600"'],
@@ -57,7 +60,9 @@ describe('suggestions for an invalid option value', () => {
     ['debug: 0', 'debug: false'],
     ['kubelet-arg: [max-pod=200]', 'kubelet-arg: [max-pods=100]'],
     ['kube-apiserver-arg: [anonymous-auth=true]', undefined],
-  ])('for the invalid option %s, the suggested correction is %s', (typed, line) => expect(suggestionFor(typed)).toBe(line))
+  ])('for the invalid option %s, the suggested correction is %s', (typed, line) =>
+    expect(suggestionFor(typed)).toBe(line),
+  )
 
   it('accepts component flags in command-line form or as keys', () => {
     for (const typed of ['--max-pods=200', '[max-pods: 200]', '{ max-pods: 200 }', '["--max-pods=200"]'])

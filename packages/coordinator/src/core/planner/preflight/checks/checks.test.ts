@@ -1,7 +1,7 @@
 import {
   HOST_CHECKS,
-  type CheckCode,
-  type CheckText,
+  type HostCheckCode,
+  type HostCheckText,
   explainCheck,
   type HostTraits,
   type HostView,
@@ -10,7 +10,7 @@ import {
   NO_FIREWALL,
   type Role,
 } from '@drover/protocol'
-import { buildHost, type HostPatch } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { runHostChecks, type HostCheckResult } from '../check-host.ts'
@@ -20,7 +20,7 @@ type HostSetup = {
   readonly traits?: HostTraits
   readonly role?: Role
   readonly spec?: Parameters<typeof buildSpec>[0]
-  readonly facts?: HostPatch['facts']
+  readonly facts?: BuildHostOptions['facts']
   readonly servers?: readonly HostView[]
 }
 
@@ -31,144 +31,148 @@ const results = (setup: HostSetup): readonly HostCheckResult[] => {
   if (host.measured === undefined) throw new Error('the host was not measured')
   return runHostChecks({ host, measured: host.measured.value, role, spec: buildSpec(spec), servers })
 }
-const faultsOf = (code: CheckCode, setup: HostSetup): NonNullable<HostCheckResult['faults']> | null =>
+const faultsOf = (code: HostCheckCode, setup: HostSetup): NonNullable<HostCheckResult['faults']> | null =>
   results(setup).find((one) => one.code === code)?.faults ?? null
 
 /** For each check, a host that fails it, with the expected severity and headline. */
-const FAILING: Readonly<Record<CheckCode, HostSetup & { readonly level: string; readonly is: string }>> = {
-  'finding.controllers': {
-    traits: { controllers: ['cpuset', 'cpu', 'io', 'pids'], bootLine: '/boot/firmware/cmdline.txt' },
-    level: 'fatal',
-    is: 'one runs without the cgroup controller memory',
-  },
-  'finding.cgroup': { measured: { cgroup: 'v1' }, level: 'note', is: 'one uses cgroup v1' },
-  'finding.memory': {
-    measured: { memoryMb: 1_024 },
-    level: 'note',
-    is: 'one has 1024 MB of memory; for the role server it needs 2048 MB',
-  },
-  'finding.disk': {
-    measured: { diskFreeMb: 100 },
-    level: 'fatal',
-    is: 'one has 100 MB free for k3s and needs 2048 MB',
-  },
-  'finding.latency': {
-    measured: { fsyncP99Us: 25_000 },
-    level: 'note',
-    is: 'the disk of one is slow: its fsync p99 is 25 ms',
-  },
-  'finding.clock': {
-    measured: { clockOffsetMs: 400_000 },
-    level: 'fatal',
-    is: 'the clock on one is off by 400000 ms',
-  },
-  'finding.used-port': {
-    measured: { usedPorts: ['tcp/6443 (nginx)'] },
-    level: 'fatal',
-    is: 'tcp/6443 (nginx) is already in use on one',
-  },
-  'finding.modules': {
-    measured: { modules: { overlay: 'available', br_netfilter: 'missing', vxlan: 'missing' } },
-    level: 'fatal',
-    is: "the kernel of one doesn't have br_netfilter, vxlan",
-  },
-  'finding.read-only': {
-    traits: { readOnly: ['/usr/local/bin'] },
-    level: 'fatal',
-    is: '/usr/local/bin on one is read-only',
-  },
-  'finding.noexec': {
-    traits: { data: { point: '/var', noexec: true } },
-    level: 'fatal',
-    is: '/var on one is mounted with noexec',
-  },
-  'finding.filesystem': {
-    measured: { filesystem: 'overlay' },
-    level: 'fatal',
-    is: '/var/lib/rancher on one is on overlay',
-  },
-  'finding.clock-apart': {
-    measured: { clockOffsetMs: -1_500 },
-    servers: [buildHost({ name: 'two', measured: { clockOffsetMs: 1_000 } })],
-    level: 'note',
-    is: 'the clocks on one and two are 2500 ms apart',
-  },
-  'finding.hostname': {
-    traits: { hostname: { name: 'box', resolves: false } },
-    level: 'note',
-    is: "one can't find an address for its own name, box",
-  },
-  'finding.selinux': {
-    traits: { selinux: { enforcing: true, policy: false } },
-    level: 'asks',
-    is: "SELinux is enforcing on one, without k3s's policy",
-  },
-  'finding.cloud-setup': {
-    traits: { cloudSetup: ['nm-cloud-setup.timer'] },
-    level: 'asks',
-    is: 'nm-cloud-setup is enabled on one',
-  },
-  'finding.firewall-in-charge': {
-    facts: { firewall: { ...NO_FIREWALL, inCharge: 'firewalld: its service is active' } },
-    level: 'asks',
-    is: 'another firewall is in charge on one: firewalld: its service is active',
-  },
-  'finding.cidr-overlap': {
-    measured: { routes: ['10.42.7.0/24'] },
-    level: 'asks',
-    is: 'network.pods 10.42.0.0/16 overlaps the network 10.42.7.0/24 of one',
-  },
-  'finding.no-route': {
-    measured: { defaultInterface: null },
-    level: 'note',
-    is: 'one has no default route',
-  },
-  'finding.inotify': {
-    traits: { inotify: { instances: 128, watches: 65_536 } },
-    level: 'note',
-    is: 'one allows 128 inotify instances per user',
-  },
-  'finding.page-size': {
-    traits: { pageKb: 16 },
-    level: 'note',
-    is: 'one has a kernel with pages of 16 KiB',
-  },
-  'finding.nvidia-runtime': {
-    traits: { gpus: ['nvidia', 'intel'], nvidia: { runtime: false } },
-    level: 'note',
-    is: 'one has an NVIDIA GPU, but no nvidia-container-runtime',
-  },
-  'finding.nvidia-restart': {
-    traits: { gpus: ['nvidia'], nvidia: { runtime: true, known: false } },
-    level: 'note',
-    is: "k3s on one doesn't know nvidia-container-runtime yet",
-  },
-  'finding.swap': { traits: { swapMb: 4_095 }, level: 'note', is: 'one has 4095 MB of swap on' },
-  'finding.web-port': {
-    measured: { usedPorts: ['tcp/80 (nginx)'] },
-    level: 'asks',
-    is: 'tcp/80 (nginx) is already in use on one',
-  },
-  'finding.other-kubernetes': {
-    traits: { kubernetes: ['/etc/kubernetes/kubelet.conf'] },
-    level: 'fatal',
-    is: 'one has another Kubernetes: /etc/kubernetes/kubelet.conf',
-  },
-  'finding.foreign-k3s': {
-    measured: { foreignK3s: ['/usr/local/bin/k3s'] },
-    level: 'fatal',
-    is: "one has a k3s that Drover didn't install: /usr/local/bin/k3s",
-  },
-}
+const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: string; readonly is: string }>> =
+  {
+    'finding.controllers': {
+      traits: { controllers: ['cpuset', 'cpu', 'io', 'pids'], bootLine: '/boot/firmware/cmdline.txt' },
+      level: 'fatal',
+      is: 'one runs without the cgroup controller memory',
+    },
+    'finding.cgroup': { measured: { cgroup: 'v1' }, level: 'note', is: 'one uses cgroup v1' },
+    'finding.memory': {
+      measured: { memoryMb: 1_024 },
+      level: 'note',
+      is: 'one has 1024 MB of memory; for the role server it needs 2048 MB',
+    },
+    'finding.disk': {
+      measured: { diskFreeMb: 100 },
+      level: 'fatal',
+      is: 'one has 100 MB free for k3s and needs 2048 MB',
+    },
+    'finding.latency': {
+      measured: { fsyncP99Us: 25_000 },
+      level: 'note',
+      is: 'the disk of one is slow: its fsync p99 is 25 ms',
+    },
+    'finding.clock': {
+      measured: { clockOffsetMs: 400_000 },
+      level: 'fatal',
+      is: 'the clock on one is off by 400000 ms',
+    },
+    'finding.used-port': {
+      measured: { usedPorts: ['tcp/6443 (nginx)'] },
+      level: 'fatal',
+      is: 'tcp/6443 (nginx) is already in use on one',
+    },
+    'finding.modules': {
+      measured: { modules: { overlay: 'available', br_netfilter: 'missing', vxlan: 'missing' } },
+      level: 'fatal',
+      is: "the kernel of one doesn't have br_netfilter, vxlan",
+    },
+    'finding.read-only': {
+      traits: { readOnly: ['/usr/local/bin'] },
+      level: 'fatal',
+      is: '/usr/local/bin on one is read-only',
+    },
+    'finding.noexec': {
+      traits: { data: { point: '/var', noexec: true } },
+      level: 'fatal',
+      is: '/var on one is mounted with noexec',
+    },
+    'finding.filesystem': {
+      measured: { filesystem: 'overlay' },
+      level: 'fatal',
+      is: '/var/lib/rancher on one is on overlay',
+    },
+    'finding.clock-apart': {
+      measured: { clockOffsetMs: -1_500 },
+      servers: [buildHost({ name: 'two', measured: { clockOffsetMs: 1_000 } })],
+      level: 'note',
+      is: 'the clocks on one and two are 2500 ms apart',
+    },
+    'finding.hostname': {
+      traits: { hostname: { name: 'box', resolves: false } },
+      level: 'note',
+      is: "one can't find an address for its own name, box",
+    },
+    'finding.selinux': {
+      traits: { selinux: { enforcing: true, policy: false } },
+      level: 'asks',
+      is: "SELinux is enforcing on one, without k3s's policy",
+    },
+    'finding.cloud-setup': {
+      traits: { cloudSetup: ['nm-cloud-setup.timer'] },
+      level: 'asks',
+      is: 'nm-cloud-setup is enabled on one',
+    },
+    'finding.firewall-in-charge': {
+      facts: { firewall: { ...NO_FIREWALL, inCharge: 'firewalld: its service is active' } },
+      level: 'asks',
+      is: 'another firewall is in charge on one: firewalld: its service is active',
+    },
+    'finding.cidr-overlap': {
+      measured: { routes: ['10.42.7.0/24'] },
+      level: 'asks',
+      is: 'network.pods 10.42.0.0/16 overlaps the network 10.42.7.0/24 of one',
+    },
+    'finding.no-route': {
+      measured: { defaultInterface: null },
+      level: 'note',
+      is: 'one has no default route',
+    },
+    'finding.inotify': {
+      traits: { inotify: { instances: 128, watches: 65_536 } },
+      level: 'note',
+      is: 'one allows 128 inotify instances per user',
+    },
+    'finding.page-size': {
+      traits: { pageKb: 16 },
+      level: 'note',
+      is: 'one has a kernel with pages of 16 KiB',
+    },
+    'finding.nvidia-runtime': {
+      traits: { gpus: ['nvidia', 'intel'], nvidia: { runtime: false } },
+      level: 'note',
+      is: 'one has an NVIDIA GPU, but no nvidia-container-runtime',
+    },
+    'finding.nvidia-restart': {
+      traits: { gpus: ['nvidia'], nvidia: { runtime: true, known: false } },
+      level: 'note',
+      is: "k3s on one doesn't know nvidia-container-runtime yet",
+    },
+    'finding.swap': { traits: { swapMb: 4_095 }, level: 'note', is: 'one has 4095 MB of swap on' },
+    'finding.web-port': {
+      measured: { usedPorts: ['tcp/80 (nginx)'] },
+      level: 'asks',
+      is: 'tcp/80 (nginx) is already in use on one',
+    },
+    'finding.other-kubernetes': {
+      traits: { kubernetes: ['/etc/kubernetes/kubelet.conf'] },
+      level: 'fatal',
+      is: 'one has another Kubernetes: /etc/kubernetes/kubelet.conf',
+    },
+    'finding.foreign-k3s': {
+      measured: { foreignK3s: ['/usr/local/bin/k3s'] },
+      level: 'fatal',
+      is: "one has a k3s that Drover didn't install: /usr/local/bin/k3s",
+    },
+  }
 
 describe('failing host checks', () => {
-  it.each(Object.keys(HOST_CHECKS) as CheckCode[])('a host failing check %s gets the right severity and a message with no unfilled placeholder', (code) => {
-    const { level, is, ...setup } = FAILING[code]
-    const [fault] = faultsOf(code, setup) ?? []
-    const texts = explainCheck(code, fault?.said.args ?? {})
-    expect([fault?.level, texts.is]).toEqual([level, is])
-    expect(Object.values(texts).join(' ')).not.toMatch(/\?|undefined/)
-  })
+  it.each(Object.keys(HOST_CHECKS) as HostCheckCode[])(
+    'a host failing check %s gets the right severity and a message with no unfilled placeholder',
+    (code) => {
+      const { level, is, ...setup } = FAILING[code]
+      const [fault] = faultsOf(code, setup) ?? []
+      const texts = explainCheck(code, fault?.said.args ?? {})
+      expect([fault?.level, texts.is]).toEqual([level, is])
+      expect(Object.values(texts).join(' ')).not.toMatch(/\?|undefined/)
+    },
+  )
 })
 
 it('finds no faults on an ordinary host, even if its Drover agent is too old to report', () =>
@@ -176,13 +180,13 @@ it('finds no faults on an ordinary host, even if its Drover agent is too old to 
 
 it('every host check that claims an automatic fix names a step kind that exists', () =>
   expect(
-    Object.values<CheckText>(HOST_CHECKS).flatMap(({ step }) =>
+    Object.values<HostCheckText>(HOST_CHECKS).flatMap(({ step }) =>
       step === undefined || isStepKind(step) ? [] : [step],
     ),
   ).toEqual([]))
 
 describe('harmless host conditions', () => {
-  it.each<[string, CheckCode, HostSetup]>([
+  it.each<[string, HostCheckCode, HostSetup]>([
     [
       'a kernel with the newer tables of iptables alone',
       'finding.modules',

@@ -24,7 +24,7 @@ export const checkDiskLatency: HostCheck = ({ role, measured: { fsyncP99Us: us }
   return us > MAX_FSYNC_P99_US ? [['note', { us }]] : []
 }
 
-export const checkReadOnly: HostCheck = ({ measured: { traits } }) =>
+export const checkReadOnlyFolders: HostCheck = ({ measured: { traits } }) =>
   traits?.readOnly?.map((folder) => ['fatal', { folder }] as const) ?? null
 
 export const checkNoexec: HostCheck = ({ measured: { traits } }) => {

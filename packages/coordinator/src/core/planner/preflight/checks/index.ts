@@ -1,6 +1,12 @@
-import type { CheckCode } from '@drover/protocol'
+import type { HostCheckCode } from '@drover/protocol'
 import type { HostCheck } from './check.ts'
-import { checkFilesystem, checkDiskLatency, checkNoexec, checkReadOnly, checkDiskSpace } from './disk.ts'
+import {
+  checkFilesystem,
+  checkDiskLatency,
+  checkNoexec,
+  checkReadOnlyFolders,
+  checkDiskSpace,
+} from './disk.ts'
 import {
   checkCgroupVersion,
   checkClock,
@@ -28,13 +34,13 @@ import {
 } from './conflicts.ts'
 
 /** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */
-export const HOST_CHECK_EVALUATORS: Readonly<Record<CheckCode, HostCheck>> = {
+export const HOST_CHECK_EVALUATORS: Readonly<Record<HostCheckCode, HostCheck>> = {
   'finding.controllers': checkCgroupControllers,
   'finding.cgroup': checkCgroupVersion,
   'finding.modules': checkKernelModules,
   'finding.memory': checkMemory,
   'finding.disk': checkDiskSpace,
-  'finding.read-only': checkReadOnly,
+  'finding.read-only': checkReadOnlyFolders,
   'finding.noexec': checkNoexec,
   'finding.filesystem': checkFilesystem,
   'finding.latency': checkDiskLatency,

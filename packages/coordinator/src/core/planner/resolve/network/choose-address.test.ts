@@ -1,12 +1,12 @@
 import { type Address, formatMessage } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { describe, expect, it } from 'vitest'
-import { chooseAddress, type ChosenAddress } from './choose-address.ts'
+import { chooseNodeAddress, type ChosenAddress } from './choose-address.ts'
 
 const lan = { iface: 'eth0', prefix: 24, dynamic: false }
 const route = '10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.30'
 const chosen = (addresses: readonly Address[], family: 4 | 6 = 4): ChosenAddress | null =>
-  chooseAddress(buildHost({ name: 'one', measured: { addresses } }), { network: undefined, family })
+  chooseNodeAddress(buildHost({ name: 'one', measured: { addresses } }), { network: undefined, family })
 
 describe('chooseAddress', () => {
   it("picks the host's source address over floating and secondary ones, and cites the route", () => {

@@ -83,7 +83,7 @@ export const formatAddresses = (host: Networks): string => {
  * Picks a host's node address: in the spec's network, on the spec's interface, or else on the default route's
  * interface. Returns null if none fits.
  */
-export const chooseAddress = (host: HostView, wanted: AddressCriteria): ChosenAddress | null => {
+export const chooseNodeAddress = (host: HostView, wanted: AddressCriteria): ChosenAddress | null => {
   const measured = host.measured?.value
   const found = measured && rankAddresses(measured, wanted).find(({ rejection: against }) => against === null)
   if (measured === undefined || found === undefined) return null

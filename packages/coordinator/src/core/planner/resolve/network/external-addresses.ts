@@ -7,7 +7,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../../finding.ts'
-import { chooseAddress } from './choose-address.ts'
+import { chooseNodeAddress } from './choose-address.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
@@ -18,7 +18,7 @@ const find = (input: ResolveInput, network: string, id: HostId): readonly HostAd
   const host = input.view.hosts[id]
   if (host === undefined) return []
   const family = parseCidr(network)?.family ?? parseCidr(input.spec.network.pods)?.family ?? 4
-  const chosen = chooseAddress(host, { network, family })
+  const chosen = chooseNodeAddress(host, { network, family })
   const address = chosen === null ? input.previous?.external?.[id] : { ip: chosen.ip, iface: chosen.iface }
   return address === undefined ? [] : [{ id, host: host.name, address }]
 }

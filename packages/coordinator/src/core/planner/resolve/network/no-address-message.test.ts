@@ -17,13 +17,16 @@ it.each([
     'one has only IPv4 addresses there, but network.pods is IPv6',
     'in the spec, set network.pods to 10.42.0.0/16 and network.services to 10.43.0.0/16',
   ],
-])("a host with no address in the pod CIDR's IP family is told which CIDRs to set: %j", ({ ip, network }, expected, next) => {
-  const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
-  const { findings } = buildPlannerInput({
-    hosts: [buildHost({ name: 'one', measured: { addresses } })],
-    spec: buildSpec({ network }),
-  })
-  expect(findings.map(({ said: message }) => [formatMessage(message), remedyFor(message)])).toEqual([
-    [expected, next],
-  ])
-})
+])(
+  "a host with no address in the pod CIDR's IP family is told which CIDRs to set: %j",
+  ({ ip, network }, expected, next) => {
+    const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
+    const { findings } = buildPlannerInput({
+      hosts: [buildHost({ name: 'one', measured: { addresses } })],
+      spec: buildSpec({ network }),
+    })
+    expect(findings.map(({ said: message }) => [formatMessage(message), remedyFor(message)])).toEqual([
+      [expected, next],
+    ])
+  },
+)

@@ -10,10 +10,10 @@ import {
 } from '@drover/protocol'
 import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
-import { chooseAddress, type AddressCriteria } from './choose-address.ts'
+import { chooseNodeAddress, type AddressCriteria } from './choose-address.ts'
 import { adoptedNodeAddressOf, k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { noAddressMessage } from './no-address-message.ts'
-import { keepsAssignment } from '../../cluster-state/role-candidate.ts'
+import { keepsRoleAndAddress } from '../../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 
 type Addresses = {
@@ -48,7 +48,7 @@ const movedTo = (input: ResolveInput, host: HostView, { ip, iface }: NodeAddress
   if (input.followsAddresses !== true || !hasFreshInventory(host, input.now)) return null
   const same = host.measured?.value.addresses.filter((address) => address.ip === ip) ?? []
   if (same.some((address) => address.iface === iface)) return null
-  const now = same[0] ?? chooseAddress(host, criteriaOf(input))
+  const now = same[0] ?? chooseNodeAddress(host, criteriaOf(input))
   if (now === null) return null
   const nodeAddress = { ip: now.ip, iface: now.iface }
   return {
@@ -62,7 +62,7 @@ const movedTo = (input: ResolveInput, host: HostView, { ip, iface }: NodeAddress
 const keptAddress = (input: ResolveInput, id: HostId): AddressResult | null => {
   const { previous, view, spec } = input
   const [nodeAddress, host] = [previous?.node[id], view.hosts[id]]
-  if (previous === null || nodeAddress === undefined || !keepsAssignment(view, previous, id)) return null
+  if (previous === null || nodeAddress === undefined || !keepsRoleAndAddress(view, previous, id)) return null
   const cidr = parseCidr(spec.network.node ?? '')
   const isElsewhere = cidr !== null && !cidrContains(cidr, nodeAddress.ip)
   const found = isElsewhere
@@ -77,7 +77,7 @@ const freshAddress = (input: ResolveInput, host: HostView, id: HostId): AddressR
   if (!hasFreshInventory(host, input.now))
     return failure(createMessage('finding.no-inventory', { host: host.name }), id)
   const wanted = criteriaOf(input)
-  const chosen = chooseAddress(host, wanted)
+  const chosen = chooseNodeAddress(host, wanted)
   return chosen === null
     ? failure(noAddressMessage(host, wanted), id)
     : { nodeAddress: { ip: chosen.ip, iface: chosen.iface }, why: chosen.why, found: null }

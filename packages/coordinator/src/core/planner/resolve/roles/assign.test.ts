@@ -2,7 +2,7 @@ import { type HostView, type PlannerInput, formatMessage } from '@drover/protoco
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -196,7 +196,7 @@ describe('assignRoles', () => {
     }
 
     it('when the first server leaves, the next voter becomes first server and API endpoint', () => {
-      const running = convergedInput(input)
+      const running = convergedPlannerInput(input)
       expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
       expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
         'two',
@@ -206,7 +206,7 @@ describe('assignRoles', () => {
     })
 
     it('a leaving first server stays the first server while no other server is voting', () => {
-      const silent = withFacts(convergedInput(input), {
+      const silent = withFacts(convergedPlannerInput(input), {
         [hostIdOf('three')]: { etcd: 'unhealthy' },
         [hostIdOf('two')]: { etcd: 'none' },
       })

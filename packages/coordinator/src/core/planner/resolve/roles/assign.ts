@@ -11,9 +11,9 @@ import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 import {
   type RoleCandidate,
-  candidatesOf,
+  roleCandidatesOf,
   isAssignable,
-  keepsAssignment,
+  keepsRoleAndAddress,
   isDeclaredLost,
   matchesSelector,
   mayTakeRole,
@@ -230,7 +230,7 @@ const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandid
   const known = new Map(all.map((one) => [one.id, one]))
   for (const [key, role] of Object.entries(previous.roles)) {
     const id = key as HostId
-    if (!keepsAssignment(view, previous, id)) continue
+    if (!keepsRoleAndAddress(view, previous, id)) continue
     draft.roles.set(id, role)
     const one = known.get(id)
     if (one === undefined || isDeclaredLost(input, id) || !isStillInSpec(input, one, role))
@@ -242,7 +242,7 @@ const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandid
 /** Assigns roles by name, then by label, then by hardware. Existing members keep theirs. */
 export const assignRoles = (input: ResolveInput): RoleAssignment => {
   const draft: Draft = { roles: new Map(), leaving: new Set(), why: [], runnersUp: [], findings: [] }
-  const all = candidatesOf(input.view)
+  const all = roleCandidatesOf(input.view)
   const byName = new Map(all.map((one) => [one.host.name, one]))
   const free = all.filter((one) => isAssignable(input, one))
   keepMembers(input, draft, all)
