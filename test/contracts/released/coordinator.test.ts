@@ -29,6 +29,12 @@ afterEach(() => folders.splice(0).forEach((root) => rmSync(root, { recursive: tr
 
 type RecordedResponses = { readonly at: number; readonly answers: Readonly<Record<string, unknown>> }
 
+/** The event log formats its lines when it is read, so a reworded message changes old entries too. */
+const withCurrentWording = (recorded: string): string =>
+  recorded
+    .replaceAll('the coordinator has copied snapshot', 'the coordinator has backed up snapshot')
+    .replaceAll('and checked that the copy opens', 'and verified the backup')
+
 const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
@@ -37,7 +43,7 @@ const BACKUPS: Readonly<Record<string, readonly string[]>> = {
 describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
   it("a coordinator started on an older release's data returns the API responses recorded from it", async () => {
     const { at, answers } = JSON.parse(
-      readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8'),
+      withCurrentWording(readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8')),
     ) as RecordedResponses
     const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root, clock: createTestClock(at) })

@@ -146,7 +146,7 @@ describe('a permanently lost host', () => {
     expect([removed?.includes('s3 is added as a learner'), votes]).toEqual([true, 's3 votes'])
     // Drover removes the learner within three minutes. k3s itself would take five.
     expect(Number(/([\d.]+) +etcd: s2 is removed/.exec(trace.join('\n'))?.[1])).toBeLessThan(180)
-    expect(asked).toEqual([expect.stringContaining('fell silent')])
+    expect(asked).toEqual([expect.stringContaining('became unreachable')])
   })
 })
 

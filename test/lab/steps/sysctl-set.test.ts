@@ -126,6 +126,7 @@ describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
       await lab.close()
     }
     // Check only if no other lab was open, because the values are restored only when the last lab closes.
-    if (wasAlone && (await isAlone())) expect(values()).toEqual(before)
+    const after = wasAlone && (await isAlone()) ? values() : before
+    expect(after).toEqual(before)
   })
 })

@@ -155,7 +155,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perCluster(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_restore_point_size_bytes: [
-    'The size of the snapshot that drover restore --latest would choose.',
+    'The size of the snapshot that drover restore CLUSTER --latest would choose.',
     restorePointBytes,
   ],
   drover_backup_timestamp_seconds: [

@@ -19,7 +19,7 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
       'k3s.adopt',
       state.clusters.has(cluster)
         ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue`
-        : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply, and it keeps its data and tokens`,
+        : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply -f SPEC, and it keeps its data and tokens`,
     )
   if (host.capability < Capability.exactAdoption)
     throw new DroverError(
