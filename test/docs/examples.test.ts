@@ -3,7 +3,7 @@ import { type ClusterSpec, ClusterSpecSchema, type HostView, formatMessage } fro
 import { parse } from 'yaml'
 import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { buildPlan } from '../../packages/coordinator/src/core/reconciler/build-plan.ts'
-import { buildHost, type BuildHostOptions } from '../kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '../kit/builders/host.ts'
 import { buildPlannerInput } from '../kit/builders/planner-input.ts'
 import { codeBlocksOf, globRepoFiles, readPage, readPages } from './pages.ts'
 
@@ -16,7 +16,7 @@ const lanOf = ({ network, vip }: ClusterSpec): string =>
   /^\d+\.\d+\.\d+/.exec(vip?.address ?? network.node ?? '')?.[0] ?? '10.0.0'
 
 /** Gives a host one NIC for each network in the spec. */
-const nicsFor = (spec: ClusterSpec, at: number): Pick<BuildHostOptions, 'measured'> => {
+const nicsFor = (spec: ClusterSpec, at: number): Pick<TestHostSpec, 'measured'> => {
   const networks = [lanOf(spec), spec.network.external?.replace(/\.0\/.*$/, '')]
   const named = /^[a-z]/.test(spec.network.node ?? '') ? spec.network.node : undefined
   const addresses = networks.flatMap((network, index) =>

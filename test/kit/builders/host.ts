@@ -45,7 +45,7 @@ const PEER_REPORTED: ExternalFacts = {
 export const BARE_HOST_FACTS: HostFacts = { ...OWN, ...PEER_REPORTED }
 
 /** Overrides for `buildHost`, whose default is a host without k3s at 10.0.0.11. */
-export type BuildHostOptions = {
+export type TestHostSpec = {
   readonly name: string
   readonly now?: Time
   readonly ip?: string
@@ -61,7 +61,7 @@ export type BuildHostOptions = {
 }
 
 /** Builds a host as the planner sees it, with its state last observed at `now` (default 0). */
-export const buildHost = (patch: BuildHostOptions): HostView => {
+export const buildHost = (patch: TestHostSpec): HostView => {
   const {
     name,
     now = 0,

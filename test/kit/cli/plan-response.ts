@@ -2,7 +2,7 @@ import type { ClusterSpec, PlanResponse, HostView } from '@drover/protocol'
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { planView } from '../../../packages/coordinator/src/views/plan.ts'
 import { emptyFleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'
-import { buildHost, type BuildHostOptions } from '../builders/host.ts'
+import { buildHost, type TestHostSpec } from '../builders/host.ts'
 import { hostIdOf } from '../builders/host-id.ts'
 import { buildPlannerInput } from '../builders/planner-input.ts'
 import { SAMPLE_IDS } from './fixtures.ts'
@@ -14,7 +14,7 @@ import { SAMPLE_IDS } from './fixtures.ts'
 export const buildLabelledHosts = (
   servers: number,
   agents: number,
-  patch: Partial<BuildHostOptions> = {},
+  patch: Partial<TestHostSpec> = {},
 ): readonly HostView[] =>
   Array.from({ length: servers + agents }, (_, at) =>
     buildHost({

@@ -108,10 +108,10 @@ const SCRIPT = 'mount -t tmpfs -o size=64k tmpfs "$1/small" && exec "$2" "$1/app
 const PROGRAM = `
 import { readdirSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import { createFolderStore } from ${JSON.stringify(fileURLToPath(new URL('folder-store.ts', import.meta.url)))}
+import { createFolderBackupStore } from ${JSON.stringify(fileURLToPath(new URL('folder-store.ts', import.meta.url)))}
 const folder = process.argv[2] + '/small'
 const body = Readable.from(Array.from({ length: 20 }, () => Buffer.alloc(8192, 'a')))
-const answer = await createFolderStore(folder, async () => 0)
+const answer = await createFolderBackupStore(folder, async () => 0)
   .append(${JSON.stringify(SNAPSHOT)}, 0, body)
   .catch((error) => error.code)
 process.stdout.write(JSON.stringify({ answer, left: readdirSync(folder + '/${SNAPSHOT.cluster}') }))

@@ -1,11 +1,11 @@
 import { formatMessage } from '@drover/protocol'
-import { BARE_HOST_FACTS, buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { BARE_HOST_FACTS, buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { checkAddonRequirements } from './check-addons.ts'
 
-const found = (patch: Omit<BuildHostOptions, 'name'>): readonly string[] => {
+const found = (patch: Omit<TestHostSpec, 'name'>): readonly string[] => {
   const { input } = buildPlannerInput({
     hosts: [buildHost({ name: 'one', ...patch })],
     spec: buildSpec({ addons: [{ name: 'longhorn' }] }),

@@ -1,5 +1,5 @@
 import { type HostMeasurements, formatMessage } from '@drover/protocol'
-import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { TEST_ARTIFACTS, buildClusterView } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -18,7 +18,7 @@ const address = (iface: string, ip: string): HostMeasurements['addresses'][numbe
 const spec = buildSpec({ firewall: { admins: ['198.51.100.0/24'] } })
 const two = { name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }
 
-const resolved = (hosts: readonly BuildHostOptions[], more: Partial<ResolveInput> = {}): ResolveResult =>
+const resolved = (hosts: readonly TestHostSpec[], more: Partial<ResolveInput> = {}): ResolveResult =>
   resolveConfig({
     now: 0,
     spec,
@@ -78,7 +78,7 @@ describe('the coordinator', () => {
 })
 
 describe('the drover command as a prober', () => {
-  const alone = (more: Partial<ResolveInput>, hosts: readonly BuildHostOptions[] = [{ name: 'one' }]) =>
+  const alone = (more: Partial<ResolveInput>, hosts: readonly TestHostSpec[] = [{ name: 'one' }]) =>
     resolved(hosts, more).settled.firewall
   it("the CLI probes a single-host cluster's firewall when it runs in an admin network", () => {
     expect(alone({ operator: '198.51.100.7' })).toMatchObject({

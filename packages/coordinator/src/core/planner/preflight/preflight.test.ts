@@ -5,7 +5,7 @@ import {
   type PlannerInput,
   formatMessage,
 } from '@drover/protocol'
-import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
@@ -19,13 +19,13 @@ const worker = { role: 'worker' }
 const findingsOf = (input: PlannerInput): readonly string[] =>
   runPreflight(input).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
 const server = (
-  patch: Partial<BuildHostOptions>,
+  patch: Partial<TestHostSpec>,
   options: Readonly<Record<string, boolean | string | string[]>> = {},
 ): readonly string[] =>
   findingsOf(
     buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input,
   )
-const agent = (patch: Partial<BuildHostOptions>): readonly string[] =>
+const agent = (patch: Partial<TestHostSpec>): readonly string[] =>
   findingsOf(
     buildPlannerInput({
       hosts: [
@@ -38,7 +38,7 @@ const agent = (patch: Partial<BuildHostOptions>): readonly string[] =>
 describe('host requirements', () => {
   it('reports nothing for a host that meets the requirements', () => expect(server({})).toEqual([]))
 
-  it.each<[string, BuildHostOptions['measured'], readonly string[]]>([
+  it.each<[string, TestHostSpec['measured'], readonly string[]]>([
     [
       'a used port',
       { usedPorts: ['tcp/6443 (nginx)'] },
@@ -182,7 +182,7 @@ describe('protect-kernel-defaults', () => {
 
 describe('host ownership', () => {
   const claim = { cluster: 'shop', incarnation: 1, seed: ONE } as unknown as HostFacts['claim']
-  it.each<[string, Partial<BuildHostOptions>, readonly string[]]>([
+  it.each<[string, Partial<TestHostSpec>, readonly string[]]>([
     ['given to another cluster', { cluster: 'shop' }, ['fatal one belongs to cluster shop']],
     ['claimed by another cluster', { facts: { claim } }, ['fatal one belongs to cluster shop']],
     [
@@ -213,7 +213,7 @@ describe('host ownership', () => {
 })
 
 describe('networks', () => {
-  const with2 = (patch: Partial<BuildHostOptions>, network: object = {}): readonly string[] => {
+  const with2 = (patch: Partial<TestHostSpec>, network: object = {}): readonly string[] => {
     const hosts: readonly HostView[] = [
       buildHost({ name: 'one' }),
       buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, ...patch }),

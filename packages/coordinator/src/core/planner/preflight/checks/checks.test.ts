@@ -10,7 +10,7 @@ import {
   NO_FIREWALL,
   type Role,
 } from '@drover/protocol'
-import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { runHostChecks, type HostCheckResult } from '../check-host.ts'
@@ -20,7 +20,7 @@ type HostSetup = {
   readonly traits?: HostTraits
   readonly role?: Role
   readonly spec?: Parameters<typeof buildSpec>[0]
-  readonly facts?: BuildHostOptions['facts']
+  readonly facts?: TestHostSpec['facts']
   readonly servers?: readonly HostView[]
 }
 

@@ -1,5 +1,5 @@
 import { type HostMeasurements, formatMessage } from '@drover/protocol'
-import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -14,13 +14,13 @@ const address = (iface: string, ip: string): HostMeasurements['addresses'][numbe
   dynamic: false,
 })
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
-const one: BuildHostOptions = {
+const one: TestHostSpec = {
   name: 'one',
   measured: { addresses: [address('eth0', '10.0.0.11'), address('eth1', '198.51.100.11')] },
 }
-const two: BuildHostOptions = { name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }
+const two: TestHostSpec = { name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }
 
-const resolved = (external: string, hosts: readonly BuildHostOptions[] = [one, two]): ResolveResult => {
+const resolved = (external: string, hosts: readonly TestHostSpec[] = [one, two]): ResolveResult => {
   const spec = buildSpec({
     network: { node: '10.0.0.0/24', external },
     firewall: { admins: ['203.0.113.0/24'] },

@@ -1,5 +1,5 @@
 import { type HostView, formatMessage } from '@drover/protocol'
-import { buildHost, type BuildHostOptions } from '@drover/test/kit/builders/host.ts'
+import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -28,7 +28,7 @@ it('reports how many servers were found and which hosts came closest', () => {
   ])
 })
 
-it.each<[string, Partial<BuildHostOptions>, string]>([
+it.each<[string, Partial<TestHostSpec>, string]>([
   ['another state', { state: 'revoked' }, 'revoked'],
   ['no such label', { labels: {} }, 'without the label role=server'],
   ['another role in its join command', { mayBe: 'agent' }, 'its join command only allows the role agent'],
