@@ -47,7 +47,6 @@ const SignedOutLayout = ({ session, linkError: linkFault = '', retryAt }: AppSta
   </>
 )
 
-/** The root component of the web page. */
 export const App = ({ store, connection, go }: Props) => {
   const state = useStore(store)
   const { session, live, url, retryAt, lastUpdate } = state

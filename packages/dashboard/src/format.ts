@@ -30,7 +30,10 @@ const formatDate = (at: number, now: number): string => {
 
 export const isSameDay = (a: number, b: number): boolean => formatDate(a, b) === formatDate(b, b)
 
-/** Formats a date as `Today` or `Yesterday`. Any other day is shown as `other`, by default like `2 Dec`. */
+/**
+ * Returns `Today` or `Yesterday`. For any other day it returns `other`, which defaults to a date like `2
+ * Dec`.
+ */
 export const formatDay = (at: number, now: number, other = formatDate(at, now)): string => {
   if (isSameDay(at, now)) return 'Today'
   return isSameDay(at, new Date(now).setDate(new Date(now).getDate() - 1)) ? 'Yesterday' : other

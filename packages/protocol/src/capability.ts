@@ -52,8 +52,8 @@ export const Capability = {
    */
   tokenRecovery: 3,
   /**
-   * From level 3, the Drover agent parses k3s flags exactly as k3s does, and repairs settings that were
-   * damaged when an earlier version took over the host's k3s.
+   * From level 3, the Drover agent parses k3s flags exactly as k3s does, and repairs settings that an earlier
+   * Drover version damaged while taking over k3s.
    */
   exactAdoption: 3,
 } as const

@@ -46,7 +46,6 @@ export type PlanId = z.infer<typeof PlanIdSchema>
 
 /** A SHA-256 as 64 lower-case hex digits. The core package never computes these itself. */
 export const Sha256Schema = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 lower-case hex digits')
-/** SHA-256 as 64 lower-case hex digits. */
 export type Hash = z.infer<typeof Sha256Schema>
 
 /** Milliseconds since 1970, an integer, by the coordinator's clock. */

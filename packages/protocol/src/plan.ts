@@ -18,8 +18,8 @@ export type ActionKey = string
 type StepPattern = { readonly kind: StepKind; readonly params?: Readonly<Record<string, string | number>> }
 
 /**
- * The reason that a step may run although the approved plan doesn't list it. Before the step is sent, the
- * approval check verifies that the reason covers it.
+ * Why a step may run although the approved plan doesn't list it. The reason is checked against the step
+ * before the step is sent.
  */
 type Authority =
   /**
@@ -32,15 +32,14 @@ type Authority =
   /** The step undoes a temporary change that an earlier plan made to a host, even long afterwards. */
   | { readonly kind: 'undo' }
   /**
-   * The step restores a setting of the approved spec that a user or a snapshot restore may have changed
-   * since.
+   * The step reapplies a setting of the approved spec, in case a user or a snapshot restore has changed it.
    */
   | { readonly kind: 'spec' }
   /** The step removes a stuck etcd learner, if the plan's failure policy allows that. */
   | { readonly kind: 'compensation' }
   /**
-   * The step completes an approved step that matches one of `after`. The plan couldn't list it because its
-   * params weren't known yet.
+   * The step is a follow-up to an approved step that matches a pattern in `after`. The plan couldn't list it
+   * because its params weren't known yet.
    */
   | { readonly kind: 'follow-up'; readonly after: readonly StepPattern[] }
 
@@ -58,8 +57,8 @@ export type ActionOfKind<K extends StepKind> = {
    */
   readonly change: HostId | null
   /**
-   * Why the step may run without being in the approved plan. Omitted if it must be in the plan, and on the
-   * steps that a plan itself lists.
+   * Why the step may run although the approved plan doesn't list it. Omitted if the step needs approval, and
+   * in the steps stored in a plan.
    */
   readonly authority?: Authority
 }
@@ -147,8 +146,8 @@ type OrderedStep = {
 }[StepKind]
 
 /**
- * A permanently lost host's former role, and when it was declared lost. `unasked` means that the spec's
- * policy declared it, not the operator.
+ * A permanently lost host's former role, and when it was declared lost. `unasked` means that this happened
+ * automatically, under the spec's policy.
  */
 export type LostHost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
 
@@ -221,10 +220,11 @@ export type FirewallProber = HostId | 'coordinator' | 'operator'
  */
 export type ResolvedFirewall = {
   /**
-   * The firewall settings of each host. `coordinator` is the coordinator's port if it runs on this host, else
-   * null. `outside` lists filtered interfaces on which no source is trusted as a node. `isFlushed` means that
-   * firewalld is running, whose reloads flush the rules of k3s. `vpnPort` is the UDP port of the tunnel that
-   * carries the node address.
+   * The firewall settings of each host.
+   * - `coordinator`: the coordinator's port if it runs on this host, else null.
+   * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
+   * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
+   * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<
     Record<
@@ -279,8 +279,8 @@ export type PlannerInput = {
    */
   readonly isIdle?: true
   /**
-   * Set when the planner simulates its later passes to build a plan. Host measurements haven't changed since
-   * the first pass, so only the planner rules are evaluated.
+   * Set on the simulated passes that build a plan, after the first one. They skip the preflight checks,
+   * because host measurements haven't changed.
    */
   readonly isPredicted?: true
 }
@@ -342,7 +342,10 @@ export type Plan = {
 export type AttemptCounts = { readonly sent: number; readonly done: number; readonly failed: number }
 export type RunState =
   | { readonly kind: 'running' | 'waiting' }
-  /** `left` lists the agents that were unreachable. They catch up when they reconnect. Omitted when empty. */
+  /**
+   * `left` lists the k3s agents that were skipped because they were unreachable. They catch up when they
+   * reconnect. Omitted when empty.
+   */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
   | { readonly kind: 'asking' | 'failed'; readonly said: Message }
   /** `cause` is omitted if a user paused the run. */

@@ -18,8 +18,8 @@ export type RotationCounts = { readonly [K in Rotation]?: number }
 export const KEY_ROTATION_STAGES = 3
 
 /**
- * The generation of each token and key that a host has, by rotation kind. A missing kind means the original
- * generation. Unknown kinds from newer versions are accepted.
+ * The generation (number of rotations) of each token and key on a host. A missing key means the original
+ * credential. Unknown keys from newer Drover versions are accepted.
  */
 export const CredentialGenerationsSchema = z.lazy(() => z.record(z.string().max(32), z.int().min(0)))
 export type CredentialGenerations = Readonly<Record<string, number>>

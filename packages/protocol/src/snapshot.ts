@@ -81,8 +81,8 @@ export const isRestorableSnapshot = (
 export const MAX_REPORTED_SNAPSHOTS = 64
 
 /**
- * A host's snapshots as the planner sees them. `foreign` marks one that the host's token can't decrypt. It is
- * listed only so that its name isn't reused.
+ * A host's snapshots as the planner sees them. `foreign` marks a snapshot that the host's token can't
+ * decrypt, which is listed only so that its name isn't reused.
  */
 export type SnapshotsByName = Readonly<
   Record<string, { readonly cluster: string; readonly incarnation: number; readonly foreign?: true }>

@@ -1,7 +1,6 @@
 /** Size limits for strict JSON parsing. String lengths are in UTF-16 code units. */
 export type StrictJsonLimits = { depth: number; string: number; array: number; keys: number }
 
-/** The reason that a JSON text was rejected. */
 export type StrictJsonReason =
   | 'syntax'
   | 'byte-order-mark'

@@ -23,13 +23,12 @@ export type ExternalFacts = {
   /** The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown. */
   readonly given: readonly string[]
   /**
-   * The status of the host's etcd member in the voters' member lists. The coordinator derives it from the
-   * other servers' reports.
+   * The status of the host's etcd member, according to the member lists that the other voting servers report.
    */
   readonly listed: 'none' | 'learner' | 'voter'
   /**
-   * The digest of the uncommitted firewall rules that were active when a connection test from outside reached
-   * the host. The coordinator records this; the host doesn't report it.
+   * The digest of the uncommitted firewall rules that passed a connection test from outside the host. The
+   * coordinator records this; the host doesn't report it.
    */
   readonly witnessed: string | null
   /**
@@ -39,7 +38,7 @@ export type ExternalFacts = {
   readonly pinned: boolean
 }
 
-/** Everything about a host's state that the planner can predict a step to change. */
+/** All of a host's state that the planner can predict changes to. */
 export type HostFacts = OwnFacts & ExternalFacts
 
 const EXTERNAL_FACT_NAMES = [
@@ -65,7 +64,7 @@ export const splitFactsBySource = (
   }
 }
 
-/** Everything about the cluster-wide state that the planner can predict a step to change. */
+/** All of the cluster-wide state that the planner can predict changes to. */
 export type ClusterFacts = {
   /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
@@ -73,10 +72,7 @@ export type ClusterFacts = {
   readonly answered: Readonly<Record<string, true>>
   /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null
-  /**
-   * A voting server whose CA differs from that of the servers checked before it, or null if all report the
-   * same CA.
-   */
+  /** A voting server whose CA differs from another server's, or null if all report the same CA. */
   readonly otherCa: HostId | null
   /**
    * A running server that has not reported its CA yet. Null once any server has reported it, or if none is

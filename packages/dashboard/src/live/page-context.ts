@@ -41,8 +41,8 @@ export type QueryResult<T> = {
 const MIN_REFETCH_INTERVAL_MS = 1_000
 
 /**
- * Fetches a route, or nothing if the request is null. Refetches when `cause` changes, at most once a second.
- * The last successful response is kept while later requests fail.
+ * Calls an API route, unless the request is null. Refetches when the `cause` dependency changes, at most once
+ * a second. The last successful response is kept while later requests fail.
  */
 export const useQuery = <K extends CallableRoute>(
   name: K,

@@ -3,8 +3,8 @@ import { type SharedStream, shareOverviewStream } from './shared-stream.ts'
 import { elapsedMs, readClocks, type Store } from './store.ts'
 
 /**
- * The page reports user activity to extend the session once the session would expire within `left` ms. It
- * leaves at least `again` ms between reports.
+ * User activity is reported to the coordinator only when the session expires within `left` ms, and at most
+ * once every `again` ms. Each report extends the session.
  */
 const ACTIVITY_REPORT_MS = { left: 25 * 60_000, again: 5_000 } as const
 /**

@@ -10,8 +10,8 @@ import { type TableRow, Table } from './table.tsx'
 const COLLAPSE_THRESHOLD = 12
 const COLUMNS = [['Host'], ['Role'], ['Address'], ['Hardware'], ['Free disk'], ['Status']] as const
 /**
- * When a status text is longer than `from` characters, the table uses these columns, which omit hardware and
- * disk to make room.
+ * The columns to use when a status text is longer than `from` characters. They omit hardware and disk to make
+ * room.
  */
 const LONG_STATUS_LAYOUT = { from: 40, columns: [['Host'], ['Role'], ['Address'], ['Status', 3]] } as const
 

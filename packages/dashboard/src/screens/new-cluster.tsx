@@ -67,8 +67,8 @@ export const NewClusterScreen = () => {
     .map(({ name }) => name)
     .toSorted(compareNames)
   if (id !== null && earlier.value === null) return <LoadingOrError refusal={earlier.refusal} />
-  // When editing the spec of an earlier plan, its cluster may already exist, so that name is left out of the
-  // taken names.
+  // An earlier plan may already have created its cluster. When editing that plan's spec, don't count its name
+  // as taken.
   const own = earlier.value === null ? null : clusterNameFromSpec(earlier.value.text)
   const taken = live.clusters.map(({ name }) => name).filter((name) => name !== own)
   return (

@@ -118,7 +118,10 @@ const snapshotsHeadline = (
   } as const
 }
 
-/** Form state for the restore options: continuing without lost servers, and rolling back the k3s version too. */
+/**
+ * Form state for the restore options: whether to continue without lost servers, and whether to also restore
+ * the snapshot's k3s version.
+ */
 const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePoint[]) => {
   const [{ live, now }, [areGone, setGone], [withK3s, setWithK3s], onto] = [
     usePage(),

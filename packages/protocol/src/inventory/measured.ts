@@ -15,7 +15,7 @@ export type HostMeasurements = {
   readonly diskFreeMb: number
   readonly addresses: readonly Address[]
   readonly defaultInterface: string | null
-  /** The line that the default route was read from. */
+  /** The line of `ip` output that shows the default route. */
   readonly defaultEvidence?: string
   /** The host's VPN interfaces, each with its UDP listening port if known. */
   readonly vpns?: readonly { readonly iface: string; readonly port: number | null }[]

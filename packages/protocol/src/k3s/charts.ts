@@ -2,12 +2,11 @@ import type { Json } from '../json.ts'
 import { k3sAddonName } from './manifest.ts'
 import { K3S_LAYOUT } from './paths.ts'
 
-/** Values of a Helm chart. */
 export type ChartValues = { readonly [key: string]: Json }
 
 /**
- * A Helm chart's location, supported version and namespace. `values` apply to every cluster, and include all
- * values that enable or disable components, so that an air-gap bundle contains the right images.
+ * A Helm chart's location, supported version and namespace. `values` apply to every cluster. Any value that
+ * enables or disables a component belongs there, so that an air-gap bundle contains the right images.
  */
 export type Chart = {
   readonly repo: string

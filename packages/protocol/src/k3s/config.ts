@@ -13,7 +13,7 @@ const word = z
 export const ConfigValueSchema = z.union([z.boolean(), z.int(), word, z.array(word).max(64)])
 export type ConfigValue = z.infer<typeof ConfigValueSchema>
 
-/** k3s config keys (flag names without dashes) to values. */
+/** A k3s config, as a map from flag name (without the leading dashes) to value. */
 export const K3sConfigSchema = z.record(z.string().regex(/^[a-z][a-z0-9-]{0,63}$/), ConfigValueSchema)
 export type K3sConfig = z.infer<typeof K3sConfigSchema>
 

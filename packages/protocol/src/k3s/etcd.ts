@@ -1,6 +1,5 @@
 import type { Ms } from '../ids.ts'
 
-/** etcd's heartbeat interval and election timeout. */
 export type EtcdTiming = { readonly heartbeatMs: Ms; readonly electionMs: Ms }
 
 /** The etcd timing that k3s uses by default, which suits slow disks and distant hosts. */
@@ -20,8 +19,8 @@ export const etcdArgs = ({ heartbeatMs, electionMs }: EtcdTiming, quotaMb = ETCD
 ]
 
 /**
- * TCP ports of a server whose datastore is etcd: clients, peers, metrics and health, the HTTP gateway (the
- * last two on loopback alone).
+ * etcd's TCP ports: clients, peers, metrics and health, and the HTTP gateway. The last two listen only on
+ * loopback.
  */
 export const ETCD_PORTS = { client: 2_379, peer: 2_380, metrics: 2_381, gateway: 2_382 } as const
 

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 
 /**
- * A Node label with this key shows that Drover manages some of the Node's labels or taints. The annotation
- * with this key lists them as a JSON array, so that Drover never removes any others.
+ * The key of both a Node label and an annotation. The label marks a Node that has Drover-managed labels or
+ * taints. The annotation lists them as a JSON array, so that Drover never removes any others.
  */
 export const MANAGED_LABELS_KEY = 'drover/given'
 

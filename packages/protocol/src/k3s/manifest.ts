@@ -44,8 +44,8 @@ const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
   textDigest(`${canonicalJson({ charts: [...charts], pods: [...pods] })}\n${rest}`)
 
 /**
- * Renders a manifest file whose first line lists the resources to watch, along with a digest for detecting
- * edits.
+ * Renders a manifest file. Its first line lists the resources to check for readiness, and holds a digest for
+ * detecting edits.
  */
 export const renderManifest = (watch: ManifestWatch, body: string): string => {
   const rest = `${NOTE}${body}`
@@ -65,7 +65,10 @@ const tryParseJson = (text: string): unknown => {
   }
 }
 
-/** Returns the resources to watch from a manifest's first line, or null if the file was edited. */
+/**
+ * Reads the resources to check for readiness from a manifest's first line. Returns null if the file was
+ * edited.
+ */
 export const parseManifestHeader = (text: string): ManifestWatch | null => {
   const end = text.indexOf('\n')
   if (!text.startsWith(HEADER_PREFIX) || end === -1) return null

@@ -17,7 +17,7 @@ export const K3S_LAYOUT = {
   adopted: '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
   /** The original files of an adopted k3s are preserved here. */
   beforeDrover: '/etc/rancher/k3s/before-drover',
-  /** The settings and tokens of a k3s that Drover has released from management. */
+  /** When Drover stops managing k3s, this file gets its settings and the paths of its token files. */
   released: '/etc/rancher/k3s/config.yaml.d/50-k3s.yaml',
   releasedServerToken: '/etc/rancher/k3s/k3s-server-token',
   releasedAgentToken: '/etc/rancher/k3s/k3s-agent-token',
@@ -45,8 +45,8 @@ export const DROVER_LAYOUT = {
   fired: '/var/lib/drover/schedules-fired.json',
   vip: '/var/lib/drover/vip.json',
   /**
-   * Records which upgrade was unpacked in advance. It is in /run so that a reboot clears it, because k3s
-   * doesn't fsync what it unpacks.
+   * Records the hash of the k3s binary that was unpacked ahead of an upgrade. It is in /run so that a reboot
+   * clears it, because k3s doesn't fsync what it unpacks.
    */
   unpacked: '/run/drover/k3s-unpacked',
   importFolder: '/var/lib/drover/import',

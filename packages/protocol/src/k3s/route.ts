@@ -1,7 +1,7 @@
 /**
  * The default route that Drover adds to a host that has none. 203.0.113.0/24 is reserved for documentation
- * (RFC 5737), so it hides no real network. The metric (the digits of 203.0.113.0) is higher than any that a
- * network manager sets, so a real route wins immediately, and it also identifies the route as Drover's.
+ * (RFC 5737), so it hides no real network. The metric is higher than any that a network manager sets, so a
+ * real route wins immediately. Its value (the digits of 203.0.113.0) also identifies the route as Drover's.
  */
 export const FALLBACK_ROUTE = {
   link: 'drover-route',

@@ -15,7 +15,6 @@ export const versionParts = (version: string): readonly [number, number, number,
   return [a ?? 0, b ?? 0, c ?? 0, d ?? 0]
 }
 
-/** A sort comparator for k3s release tags. */
 export const compareVersions = (a: string, b: string): number => {
   const right = versionParts(b)
   for (const [index, part] of versionParts(a).entries()) {

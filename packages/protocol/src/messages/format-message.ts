@@ -8,8 +8,7 @@ const formatArgument = (value: string | number, modifier: string): string => {
   const operand = modifier.slice(1)
   if (modifier.startsWith('|'))
     return typeof value === 'number' ? pluralize(value, operand) : `${value} ${operand}s`
-  // Divides every number in the text, because the value may be a range such as "12000 to 24000" after similar
-  // messages were merged.
+  // Divide every number in the value, because a merged message can hold a range such as "12000 to 24000".
   return modifier === ''
     ? String(value)
     : String(value).replaceAll(/\d+/g, (digits) => String(Math.round(Number(digits) / Number(operand))))

@@ -10,7 +10,7 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
   waits.filter(({ reason }) => reason.code !== 'wait.order')
 
 /**
- * The waits that never time out and ask for the operator's attention: an upgrade window always opens
+ * These waits have no time limit, so they never need the operator's attention. An upgrade window always opens
  * eventually, and an offline host doesn't block the others.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [

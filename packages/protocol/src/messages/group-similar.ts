@@ -10,8 +10,8 @@ export type MessageWithHosts = { readonly said: Message; readonly on: readonly s
 const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
 
 /**
- * Returns a key that is equal for messages that can be merged: it covers the code and all arguments except
- * the host, numbers and host lists.
+ * Returns a key that is equal for messages that can be merged. It ignores the host, numeric arguments and
+ * host lists.
  */
 export const similarityKey = ({ code, args, text }: Message): string =>
   JSON.stringify([
@@ -41,7 +41,10 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
   return formatNameList(values.flatMap((value) => String(value).split(', ')))
 }
 
-/** Merges similar messages into one. Differing hosts become "each", and differing numbers become a range. */
+/**
+ * Merges similar messages into one. Differing host names are replaced by a placeholder, and differing numbers
+ * by a range.
+ */
 export const mergeMessages = (all: readonly [Message, ...Message[]]): Message => {
   const [first] = all
   if (!isKnownMessageCode(first.code)) return first

@@ -15,10 +15,11 @@ export type AuthenticatedHello = {
 export type EnrolHello = AuthenticatedHello & { tokenId: string }
 
 /**
- * The HELLO handshake message of a reconnecting host. `claimed` is the host's enrolment record, already
- * verified as signed by this coordinator for this key, or null if it sent none. The record lets a coordinator
- * that was restored from an older backup re-admit a host that it doesn't know. An unknown host without a
- * record gets `unknown-node`, never `revoked`.
+ * The HELLO handshake message of a reconnecting host. `claimed` is its enrolment record, or null unless it
+ * sent one that this coordinator signed for its key.
+ *
+ * The record lets a coordinator that was restored from an older backup re-admit a host that it doesn't know.
+ * An unknown host without a record is refused as `unknown-node`, never as `revoked`.
  */
 export type ResumeHello = AuthenticatedHello & { claimed: EnrolmentRecord | null }
 

@@ -38,9 +38,9 @@ export const parseBackupHeader = (
 }
 
 /**
- * Derives a backup's key from the cluster key and the entire header, so each snapshot has its own key and the
- * header can't be altered. The header includes the plaintext's SHA-256, so one key only ever encrypts one
- * file. That makes it safe to use frame numbers as nonces, and makes encryption deterministic.
+ * Derives a backup's key from the cluster key and the entire header, so the header can't be altered. The
+ * header includes the plaintext's SHA-256, so each key only ever encrypts one snapshot. That makes it safe to
+ * use frame numbers as nonces, and makes encryption deterministic.
  */
 const deriveBackupKey = (clusterKey: Uint8Array, head: Uint8Array): Uint8Array => {
   const info = Buffer.concat([utf8('drover snapshot copy 1 '), createHash('sha256').update(head).digest()])

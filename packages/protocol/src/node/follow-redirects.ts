@@ -3,7 +3,7 @@ import { sendHttpRequest, type HttpRequestOptions } from './http-request.ts'
 
 const MAX_REDIRECTS = 5
 
-/** Request options, plus `endsAt` to stop at a redirect to a matching URL. */
+/** Request options. A redirect is not followed if `endsAt` returns true for its URL. */
 export type RedirectOptions = HttpRequestOptions & { readonly endsAt?: (url: URL) => boolean }
 
 /** Plain HTTP can be tampered with in transit, except on loopback. */

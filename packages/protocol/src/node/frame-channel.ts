@@ -10,7 +10,10 @@ export type FrameChannelOptions = {
   peer: VerifyKey
 }
 
-/** Both directions of a session with their sequence numbers, which start at 1 and rise by 1. */
+/**
+ * Encodes and decodes the frames of one session. Each direction has its own sequence number, which starts at
+ * 1 and rises by 1.
+ */
 export type FrameChannel = {
   /** Encodes and signs the next outgoing frame. */
   seal: (content: FrameContent) => Uint8Array

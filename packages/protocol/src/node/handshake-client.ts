@@ -119,8 +119,8 @@ const readReply = (
 }
 
 /**
- * Returns what is wrong with the coordinator's correctly signed ACCEPT reply, or null: a wrong session, an
- * unsupported version, or an enrolment record for another key or host.
+ * Validates an ACCEPT reply whose signature is already verified. Returns null if it is valid, or else the
+ * problem: a wrong session, an unsupported version, or an enrolment record for another key or host.
  */
 const acceptFault = (
   options: ClientHandshakeOptions,

@@ -92,8 +92,8 @@ const modeOf = (bytes: Uint8Array): HelloMode | null => {
 }
 
 /**
- * Returns the join token id of an enrolling host, null for a reconnecting host, and undefined if the ten
- * bytes are invalid.
+ * Returns the join token id of an enrolling host, null for a reconnecting host, and undefined if the token id
+ * field is malformed.
  */
 const tokenIdOf = (bytes: Uint8Array, mode: HelloMode): string | null | undefined => {
   const raw = bytes.subarray(HELLO_OFFSETS.tokenId, HELLO_OFFSETS.tokenId + TOKEN_ID_LENGTH)

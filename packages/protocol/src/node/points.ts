@@ -16,7 +16,6 @@ const DER = {
   x25519: { pub: fromHex('302a300506032b656e032100'), priv: fromHex('302e020100300506032b656e04220420') },
 } as const
 
-/** The two curves in use. */
 export type Curve = keyof typeof DER
 
 /** Wraps a raw 32-byte public key in a KeyObject, without validating the point. */
@@ -38,8 +37,8 @@ export const rawPrivateKey = (key: KeyObject): Uint8Array =>
   new Uint8Array(key.export({ format: 'der', type: 'pkcs8' }).subarray(-KEY_LENGTH))
 
 /**
- * The 14 encodings of Ed25519 points of small order (orders 1, 2, 4, 8; canonical and not): a signature that
- * verifies under one of them verifies for any message.
+ * The 14 encodings, canonical or not, of the Ed25519 points of order 1, 2, 4 or 8. With such a public key,
+ * one signature can be valid for any message.
  */
 export const SMALL_ORDER_ENCODINGS: readonly string[] = [
   `01${'00'.repeat(31)}`,
@@ -58,7 +57,6 @@ export const SMALL_ORDER_ENCODINGS: readonly string[] = [
   `ee${'ff'.repeat(31)}`,
 ]
 
-/** The reason that a public key is rejected. */
 export type InvalidKeyReason = 'length' | 'non-canonical' | 'small-order'
 
 /**

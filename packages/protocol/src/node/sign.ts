@@ -17,7 +17,10 @@ export const signingKeyFromSeed = (seed: Uint8Array): SigningKey => {
   return { publicKey: rawPublicKey(key), key }
 }
 
-/** A public key to verify with, or null where the point is malformed, non-canonical or of small order. */
+/**
+ * Converts raw bytes to a key for verifying signatures. Returns null if the curve point is malformed,
+ * non-canonical or of small order.
+ */
 export const toVerifyKey = (raw: Uint8Array): VerifyKey | null =>
   validateSigningKey(raw) === null
     ? { publicKey: new Uint8Array(raw), key: publicKeyObject('ed25519', raw) }
@@ -27,7 +30,6 @@ export const toVerifyKey = (raw: Uint8Array): VerifyKey | null =>
 export const sign = (domain: SignatureDomain, parts: readonly Uint8Array[], key: SigningKey): Uint8Array =>
   new Uint8Array(signNative(null, signedInput(domain, parts), key.key))
 
-/** A signature and the key to verify it with. */
 export type SignatureWithKey = { signature: Uint8Array; key: VerifyKey | SigningKey }
 
 /**
@@ -43,7 +45,6 @@ export const verify = (
   return verifyNative(null, signedInput(domain, parts), publicHalf(by.key), by.signature)
 }
 
-/** The exact bytes that a signature covers. */
 export const signedInput = (domain: SignatureDomain, parts: readonly Uint8Array[]): Uint8Array =>
   concatBytes([utf8(`${domain}\0`), ...parts])
 

@@ -21,7 +21,7 @@ export const signKeyRotationRecord = (record: KeyRotationRecord, key: SigningKey
   return toBase64Url(concatBytes([sign(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
-/** Returns the succession record, or null if it is malformed or not signed by this key. */
+/** Returns the key rotation record, or null if it is malformed or not signed by this key. */
 const verifyKeyRotationRecord = (blob: string, key: VerifyKey): KeyRotationRecord | null => {
   const all = fromBase64Url(blob)
   if (all === null) return null

@@ -7,7 +7,9 @@ import { signingKeyFromSeed, type SigningKey } from './sign.ts'
 
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 
-/** A token's purpose, which is encoded in its text and verified by every check. */
+/**
+ * Whether a token is a join token or an API token. The token's prefix encodes this, and parsing checks it.
+ */
 export type TokenKind = keyof typeof PREFIXES
 
 /** A parsed token: an id of ten base32 characters and a 32-byte secret. */
@@ -73,8 +75,8 @@ const classifyForeignToken = (text: string): TokenParseError => {
 }
 
 /**
- * Derives, with HKDF-SHA256, the signing key with which a host proves that it has a join token without
- * sending the secret.
+ * Derives a signing key from a join token with HKDF-SHA256. A host signs with it to prove that it has the
+ * token without sending the secret.
  */
 export const tokenSigningKey = (token: TokenParts): SigningKey =>
   signingKeyFromSeed(

@@ -3,8 +3,8 @@ import { HANDSHAKE_HASH_PREFIXES } from '../wire/domains.ts'
 import { utf8, dataViewOf } from './bytes.ts'
 
 /**
- * SHA-256 over the exact bytes of CHALLENGE and of HELLO without its signatures, each behind its length (32
- * bit).
+ * Hashes the handshake with SHA-256: the exact bytes of CHALLENGE, then of HELLO without its signatures. Each
+ * is prefixed with its 32-bit length.
  */
 export const transcriptHash = (challenge: Uint8Array, helloUnsigned: Uint8Array): Uint8Array =>
   new Uint8Array(
@@ -17,7 +17,7 @@ export const transcriptHash = (challenge: Uint8Array, helloUnsigned: Uint8Array)
       .digest(),
   )
 
-/** The session's id, 32 bytes: it is in the signed bytes of every frame. */
+/** Derives the 32-byte session id, which every frame's signature covers. */
 export const sessionIdOf = (transcript: Uint8Array): Uint8Array =>
   new Uint8Array(
     createHash('sha256').update(utf8(HANDSHAKE_HASH_PREFIXES.session)).update(transcript).digest(),

@@ -3,7 +3,10 @@ import { HostIdSchema } from '../ids.ts'
 import { Base64Url32BytesSchema } from '../order.ts'
 import { defineRequest } from './request.ts'
 
-/** A request for a kubeconfig, encrypted to the requester's key. It uses the given server, or any server. */
+/**
+ * A request for a kubeconfig, encrypted to the requester's key. If `server` is given, the kubeconfig points
+ * to that server instead of the cluster's API endpoint.
+ */
 export const kubeconfigRequest = defineRequest({
   kind: 'kubeconfig',
   needsApproval: false,

@@ -104,7 +104,7 @@ export const PlanQuerySchema = z.strictObject({
     .default('no')
     .describe("yes: adopt the existing k3s on the spec's hosts, which Drover didn't install"),
 })
-/** Body of POST …/adoption: names of the hosts on which the cluster runs. */
+/** Body of POST …/adoption: the names of the hosts that run the existing k3s cluster to take over. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })
 /** A generated spec, as commented YAML, that describes the k3s already running on the hosts. */
 export const AdoptionResponseSchema = z.strictObject({ spec: z.string() }).meta({ id: 'Adoption' })

@@ -63,7 +63,7 @@ export type HostResponse = z.infer<typeof HostResponseSchema>
 /** Body of POST …/replacement: the replacement host, for a spec that lists hosts by name. */
 export const ReplacementBodySchema = z.strictObject({ with: NameSchema.optional() })
 
-/** Query of GET …/logs: the unit, and how many of its last lines. */
+/** Query of GET …/logs: the systemd unit, and the number of latest lines to return. */
 export const LogsQuerySchema = z.strictObject({
   unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']).default('drover-agent'),
   lines: z

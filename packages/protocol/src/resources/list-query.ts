@@ -11,7 +11,10 @@ export const ListQuerySchema = z.strictObject({
     .describe('at most this many, from the beginning of the list'),
 })
 
-/** Query of the run list, which covers a year and so supports paging and filtering by cluster. */
+/**
+ * Query for listing runs (plan executions). The list covers a year, so it supports paging and filtering by
+ * cluster.
+ */
 export const RunsQuerySchema = ListQuerySchema.extend({
   cluster: ClusterNameSchema.optional().describe('only runs of this cluster'),
   before: RunIdSchema.optional().describe(

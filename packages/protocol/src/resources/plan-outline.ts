@@ -52,7 +52,7 @@ export const PlanOutlinesQuerySchema = ListQuerySchema.extend({
   approved: z.enum(['yes']).optional().describe('only those that were approved'),
 })
 
-/** A spec's text, together with the files needed to plan it again. */
+/** A spec's text and the files that it refers to, so that a new plan can be made from it. */
 export const SpecTextSchema = z
   .strictObject({
     text: z.string(),

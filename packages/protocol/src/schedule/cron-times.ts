@@ -27,9 +27,9 @@ const wallTimes = (cron: Cron, day: Time): readonly Time[] =>
 const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
 
 /**
- * Converts a scheduled local time to UTC instants on a day with a daylight saving change. If the local time
- * occurs twice, an hourly schedule runs both times and any other only the first. If it is skipped, an hourly
- * schedule drops it and any other uses the UTC offset from before the change.
+ * Converts a scheduled local time to UTC instants on a day with a daylight saving change.
+ * - If the time occurs twice, hourly schedules run both times, and others only the first time.
+ * - If the time is skipped, hourly schedules don't run, and others use the UTC offset from before the change.
  */
 const instantsOf = (
   wall: Time,

@@ -22,8 +22,8 @@ const TERM_PATTERN = /^(?:\*|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/
 type FieldRange = readonly [least: number, most: number]
 
 /**
- * Parses one term, such as `5`, `1-5` or `*` + `/2`, into first, last and step. Returns null if it is
- * invalid, which includes a step without a range.
+ * Parses one term of a cron field, such as `5`, `1-5` or `0-30/2`, into [first, last, step]. Returns null if
+ * it is invalid, as is a step after a single number (`5/2`).
  */
 const boundsOf = (
   part: string,

@@ -9,7 +9,10 @@ const DAY_RANGE = `${DAY}(?:-${DAY})?`
 const CLOCK = '(\\d{1,2}):(\\d\\d)'
 const WINDOW_PATTERN = new RegExp(`^(?:(${DAY_RANGE}(?:,${DAY_RANGE})*) )?${CLOCK}-${CLOCK}$`, 'i')
 
-/** A time window as two cron schedules: it opens on its listed days, and closes at a fixed time on any day. */
+/**
+ * A time window as two cron schedules. `opens` fires on the window's weekdays. `closes` fires every day,
+ * because a window can end after midnight.
+ */
 type Window = { readonly opens: Cron; readonly closes: Cron }
 
 const dayOf = (name: string): number => DAYS.findIndex((day) => day === name.toLowerCase())

@@ -44,8 +44,8 @@ const notStartedK3s = ({ role, claim: { incarnation } }: Params): K3s => ({
 })
 
 /**
- * Predicts the k3s state after a config change. Changing only the cluster membership record, the server to
- * join or the labels doesn't require a restart.
+ * Predicts the k3s state after a config change. No restart is needed for changes to the cluster membership
+ * record, the `server` URL or the labels.
  */
 const k3sAfterConfigChange = (
   k3s: K3s,

@@ -5,7 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 
-/** Predicts a server's k3s fact after k3s is stopped and its data is moved away. */
+/** Predicts the k3s state that a server reports after k3s is stopped and its data is moved away. */
 export const predictK3sWithoutData = (
   known: HostFacts['k3s'] | undefined,
   incarnation: number,
@@ -16,8 +16,8 @@ export const predictK3sWithoutData = (
 }
 
 /**
- * Stops k3s on a server and moves its data from before a restore to a rollback copy, so that the server can
- * join the restored cluster.
+ * Stops k3s on a server and moves its old data to a rollback copy, so that the server can join a cluster that
+ * was restored from a snapshot.
  */
 export const k3sSetAsideStep = defineStep({
   kind: 'k3s.set-aside',

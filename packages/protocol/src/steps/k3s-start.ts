@@ -73,8 +73,8 @@ export const k3sStartStep = defineStep({
       hosts: {
         [host]: {
           k3s: runningK3s(params, view.hosts[host]?.own),
-          // Predicts that a new Node has no Drover-managed labels or taints. It gets them from its config,
-          // but nothing on the Node records yet that Drover manages them.
+          // A new Node gets its labels and taints from the k3s config, but they aren't marked as
+          // Drover-managed yet, so predict an empty list.
           given: view.hosts[host]?.heard.given ?? [],
           ...(isMember ? { etcd: 'voter' as const, listed: 'voter' as const } : {}),
         },

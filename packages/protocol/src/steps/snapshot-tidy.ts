@@ -5,8 +5,8 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Deletes the snapshots and rollback copies that Drover made around changes, once they are old and newer ones
- * exist.
+ * Deletes the snapshots that Drover took before and after cluster changes, and the rollback copies from
+ * restores, once they are old and newer ones exist.
  */
 export const snapshotTidyStep = defineStep({
   kind: 'snapshot.tidy',

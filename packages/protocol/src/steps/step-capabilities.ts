@@ -5,7 +5,10 @@ import type { StepKind } from './index.ts'
 /** The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters. */
 export type StepCapability = {
   readonly min: number
-  /** Parameters added after the step, by dotted path. If one is set, the agent must support it. */
+  /**
+   * Parameters that were added later than the step, by dotted path, each with the capability level it needs.
+   * If one is set, the agent must have that level.
+   */
   readonly required?: Readonly<Record<string, number>>
   /**
    * Top-level parameters that were added later than the step, each with the capability level it needs. They

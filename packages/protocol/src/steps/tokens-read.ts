@@ -4,7 +4,10 @@ import { CredentialGenerationsSchema } from '../rotation.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
-/** Gives a coordinator that was restored from an older backup the tokens that a running server uses. */
+/**
+ * Reads a running server's k3s tokens for the coordinator, which needs them after it is restored from an
+ * older backup.
+ */
 export const tokensReadStep = defineStep({
   kind: 'tokens.read',
   summary:

@@ -27,8 +27,8 @@ import {
 } from './work-concerns.ts'
 
 /**
- * `cluster` limits the summaries to one cluster, and `clock` formats times. `newsMs` is how long an
- * unreachable host keeps being reported, one day by default.
+ * `cluster` limits the summaries to one cluster, and `clock` formats times. `newsMs` is how long the
+ * summaries keep mentioning an unreachable host, one day by default.
  */
 export type SummaryOptions = {
   readonly cluster?: string | undefined

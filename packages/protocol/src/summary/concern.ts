@@ -49,7 +49,7 @@ export type StatusCheckContext = {
   readonly clock: (at: number) => string
   /** Looks up the remedy for a finding. */
   readonly remedy: (message: Message) => string | null
-  /** How long an unreachable host keeps being reported. */
+  /** How long the summaries keep mentioning an unreachable host. */
   readonly newsMs: number
 }
 

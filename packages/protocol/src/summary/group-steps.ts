@@ -1,6 +1,6 @@
 /**
- * The fields needed to group and order a plan's step for display: its host, its round (the index of its phase
- * in the plan), and a key that is equal for steps that can share a line.
+ * What is needed to group a plan's step for display. `round` is the index of its phase in the plan. Steps
+ * with the same `key` can share a line.
  */
 export type GroupableStep = {
   readonly host: string
@@ -27,13 +27,13 @@ type StepGroup<T> = Pick<GroupableStep, 'key' | 'isMovable' | 'isMain' | 'family
   readonly hosts: Map<string, RoundRange>
 }
 
-/** Returns true if some host runs the first group's step in an earlier round than the second group's. */
+/** Returns true if `one` must be listed before `other`, because some host runs their steps in that order. */
 const mustPrecede = <T>(one: StepGroup<T>, other: StepGroup<T>): boolean =>
   [...one.hosts].some(([host, { first }]) => first < (other.hosts.get(host)?.last ?? -1))
 
 /**
- * Reorders the groups from `limit` on, so that the one at `at` and its prerequisites come first. Returns null
- * if a prerequisite can't be moved.
+ * Moves the group at index `at`, preceded by the groups that must come before it, forward to index `limit`.
+ * Returns null if one of those groups can't be moved.
  */
 const moveEarlier = <T>(
   lines: readonly StepGroup<T>[],
@@ -92,10 +92,11 @@ const findGroupFor = <T extends GroupableStep>(
 }
 
 /**
- * Groups equal steps of a plan so that each group can be displayed as one line, and returns the groups in
- * display order. It works backwards: each step joins the last equal group that comes before its host's later
- * steps, and that group is moved earlier if needed and possible. So a preparing step is always listed before
- * the step that it prepares for, and otherwise as late as possible.
+ * Groups a plan's equal steps, one group per displayed line, and returns the groups in display order. A
+ * preparation step is listed as late as possible, but always before the step that it prepares for.
+ *
+ * The steps are processed last to first. Each joins the last matching group that precedes its host's later
+ * steps. If there is none, a matching group is moved earlier where possible.
  */
 export const groupSteps = <T extends GroupableStep>(
   steps: readonly T[],

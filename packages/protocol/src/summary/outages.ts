@@ -31,8 +31,8 @@ const findCommonCause = (hosts: readonly HostOverview[], online: readonly HostOv
 const sinceOf = ({ silentSince }: HostOverview): number => silentSince ?? 0
 
 /**
- * Groups unreachable hosts by when they disconnected, newest first. The online hosts are used to rule out
- * common causes.
+ * Groups unreachable hosts by when they disconnected, newest first. A property that an online host also has
+ * is not reported as an outage's common cause.
  */
 export const groupIntoOutages = (
   unreachable: readonly HostOverview[],

@@ -58,7 +58,7 @@ const LIST_MESSAGE_CODES: Readonly<Partial<Record<MessageCode, MessageCode>>> = 
   'step.firewall.stage': 'step.firewall.stage.each',
   'step.firewall.commit': 'step.firewall.commit.each',
 }
-/** The start step restarts a k3s that is already running, so it is then described as a restart. */
+/** Messages to use when the `k3s.start` step restarts a k3s that is already running. */
 const RESTART_MESSAGE_CODES: typeof LIST_MESSAGE_CODES = {
   'step.k3s.start.agent': 'step.k3s.restart.agent',
   'step.k3s.start.server': 'step.k3s.restart.server',

@@ -11,7 +11,9 @@ const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
   'why.delete': 'risk.delete',
 }
 
-/** Returns the warnings that a user should see before approving a plan, beyond its findings. */
+/**
+ * Returns warnings about a plan's steps that interrupt the API or can't be undone, to show before approval.
+ */
 export const stepRisks = (lines: readonly PlanStepGroup[]): readonly Message[] =>
   [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
     const hosts = lines

@@ -39,8 +39,8 @@ const LogLineSchema = z.strictObject({
 export type LogLine = z.infer<typeof LogLineSchema>
 
 /**
- * The start of a log, if it is later than the requested time, and the reason. `boot`: the journal is lost at
- * each boot. `age`: older lines never existed or were removed. `file`: older lines are in another file.
+ * Where a log starts, if that is later than the requested time, and why. `boot`: the journal is lost at each
+ * boot. `age`: older lines never existed or were removed. `file`: older lines are in another file.
  */
 const LogStartSchema = z.strictObject({
   at: z.int().min(0),

@@ -19,7 +19,7 @@ export const FRAME_OFFSETS = {
   seq: 12,
   header: 20,
 } as const
-/** Bytes of an Ed25519 signature. */
+/** The length of an Ed25519 signature in bytes. */
 export const SIGNATURE_LENGTH = 64
 /** The smallest well-formed frame has only the fixed fields and a signature. */
 export const MIN_FRAME_BYTES = FRAME_OFFSETS.header + SIGNATURE_LENGTH

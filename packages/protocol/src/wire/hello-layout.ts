@@ -22,7 +22,7 @@ export const HELLO_OFFSETS = {
   body: 148,
 } as const
 
-/** Bytes of a raw public key and of a nonce. */
+/** The length in bytes of a raw public key, and also of a nonce. */
 export const KEY_LENGTH = 32
 /** The length of a token id. When resuming, HELLO has ten zero bytes in its place. */
 export const TOKEN_ID_LENGTH = 10

@@ -1,7 +1,9 @@
 import * as z from 'zod'
 import { base64UrlUpTo, base64UrlOfLength } from './encoded-schemas.ts'
 
-/** An order on the wire: its exact JSON bytes and the coordinator's signature under the order domain. */
+/**
+ * A step for a host (an order) as it is sent: its exact JSON bytes and the coordinator's signature over them.
+ */
 const signedOrderSchema = z.strictObject({
   order: base64UrlUpTo(46_500),
   signature: base64UrlOfLength(64),

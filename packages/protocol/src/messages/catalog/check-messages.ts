@@ -16,8 +16,8 @@ export type HostCheckText = {
    */
   readonly step?: `${string}.${string}`
   /**
-   * Set if so many hosts fail the check that plans omit it. It is shown only when a host's checks are
-   * requested explicitly.
+   * Set for a check that fails on so many hosts that plans don't mention it. It is shown only when a user
+   * asks for a host's checks.
    */
   readonly isCommon?: true
 }
