@@ -54,7 +54,7 @@ describe('packages for this machine', () => {
     }
   })
 
-  test("the release package's agent and coordinator run on the bundled Node, with no extra agent files", () => {
+  test('the packaged agent and coordinator run on the bundled Node, and the agent has no extra files', () => {
     const agent = join(folder, 'agent')
     execFileSync('mkdir', [agent])
     execFileSync('tar', ['-xzf', join(folder, top, 'assets', packages.agents[0]?.file ?? ''), '-C', agent])

@@ -117,7 +117,7 @@ describe('commands that Drover suggests', () => {
     ['drover-coordinator rotate ca', 'which key'],
     ['drover-coordinator install --force', 'unknown option'],
     ['drover-coordinator upgrade', 'unknown command'],
-  ])('the check of suggested commands rejects the wrong command in: %s', async (text, error) => {
+  ])('the command-line parser rejects the invalid command suggested in: %s', async (text, error) => {
     expect(await Promise.all(findCommands(text).map(parseErrorOf))).toEqual([expect.stringContaining(error)])
   })
 

@@ -2,7 +2,7 @@ import { SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { buildTimeline } from './timeline.ts'
 
-it('a timeline limited to 12 hosts keeps the busy host and draws its running step up to now', () => {
+it('a timeline limited to 12 hosts keeps a host whose step is still running, and draws it up to now', () => {
   const orders = Array.from({ length: 30 }, (_, at) =>
     SAMPLE_RUN.orders.slice(0, 1).map((order) => ({
       ...order,

@@ -59,7 +59,7 @@ const TABLE: readonly (readonly [name: string, text: string, reason: StrictJsonR
 
 describe('strict JSON', () => {
   it.each(TABLE)(
-    'parseStrictJson accepts %s, or rejects it with the listed reason',
+    'parseStrictJson returns the expected result for %s',
     (_name, text, reason) => {
       expect(reasonOf(text)).toBe(reason)
     },

@@ -66,7 +66,7 @@ describe('proxyFor', () => {
     ['', 'https://127.0.0.1:8443', 'direct'],
     ['', 'https://[::1]:8443', 'direct'],
     ['', 'https://localhost:8443', 'direct'],
-  ])('with NO_PROXY=%s, the route for %s is %s', (except, url, way) =>
+  ])('with NO_PROXY=%s, proxyFor(%s) chooses: %s', (except, url, way) =>
     expect(proxyHostFor(url, except)).toBe(way),
   )
 

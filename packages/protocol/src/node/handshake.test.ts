@@ -164,7 +164,7 @@ describe('the handshake', () => {
     expect(hello.includes(toBase32(token.secret).slice(0, 20))).toBe(false)
   })
 
-  it("the coordinator accepts an enrolment record only if it signed it for the connecting host's key", async () => {
+  it("an enrolment record is accepted only if this coordinator signed it for the connecting host's key", async () => {
     const it = server()
     await it.hello(helloFor(it.challenge, { entry: resume }))
     expect(it.asked.resume[0]?.claimed).toMatchObject({ nodeId, serial: 1 })
@@ -325,7 +325,7 @@ describe('the coordinator sends a signed refusal', () => {
     expect(await codeOf(spent, {})).toBe('token-refused')
   })
 
-  it('the coordinator refuses an agent that saw a foreign TLS certificate, unless behind a proxy', async () => {
+  it('unless it is behind a proxy, the coordinator refuses an agent that saw another TLS certificate', async () => {
     const seen = { tlsPin: `sha256//${'B'.repeat(43)}=` }
     expect(await codeOf(server(), seen)).toBe('tls-intercepted')
     const identity = { key: coordinator, tlsPins: [pin], behindProxy: true }

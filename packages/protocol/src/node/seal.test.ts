@@ -91,7 +91,7 @@ describe('a secret at rest', () => {
     expect(await decryptAtRest(stored.subarray(0, 10), 'cluster/prod', key)).toBeNull()
   })
 
-  it("a stored secret doesn't decrypt for a row id that merely starts with its own", async () => {
+  it("a stored secret doesn't decrypt under a longer row id that starts with the right one", async () => {
     const stored = await encryptAtRest(utf8('b:token'), 'a', key)
     expect(await decryptAtRest(stored, 'a:b', key)).toBeNull()
   })

@@ -65,7 +65,7 @@ describe('a join token', () => {
   })
 
   it.each(TABLE)(
-    'parseToken accepts a join token or gives the listed error, for case %s',
+    'parseToken returns the expected result for a join token: %s',
     (_name, input, fault) => {
       expect(faultOf(input)).toBe(fault)
     },

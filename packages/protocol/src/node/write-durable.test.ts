@@ -28,7 +28,7 @@ const writeWithSizeLimit = (path: string): void => {
   )
 }
 
-it('keeps the old file and leaves no temporary file when there is no space for the new one', () => {
+it('a write that runs out of space keeps the old file and leaves no temporary file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-durable-'))
   try {
     writeFileSync(join(folder, 'record.json'), 'the record')

@@ -21,7 +21,7 @@ describe('time windows', () => {
     expect(next('Sat 02:00-05:00', at)).toBe(expected)
   })
 
-  it('a time window can end on the next day, even after its last listed weekday', () => {
+  it('a Mon-Fri window that spans midnight stays open into Saturday morning', () => {
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T03:59Z')).toBe('open')
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T04:00Z')).toBe('2026-12-28T22:00')
     expect(next('Fri-Mon 22:00-24:00', '2026-12-27T23:00Z')).toBe('open')
