@@ -33,7 +33,6 @@ export const defaultCidrFlags = (ip: string): K3sFlagValues =>
     ? { 'cluster-cidr': ['fd00:42::/56'], 'service-cidr': ['fd00:43::/112'] }
     : { 'cluster-cidr': ['10.42.0.0/16'], 'service-cidr': ['10.43.0.0/16'] }
 
-/** Converts a k3s config file to flags. */
 export const configToFlags = (config: K3sConfig): K3sFlagValues =>
   Object.fromEntries(Object.entries(config).map(([flag, value]) => [flag, [value].flat().map(String)]))
 

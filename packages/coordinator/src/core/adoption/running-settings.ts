@@ -35,7 +35,7 @@ export type SettingChange = {
 export type SettingsDiff = {
   /** Running settings to preserve, which are written to the k3s config file 60-adopted.yaml. */
   readonly kept: K3sConfig
-  /** Changes that k3s keeps working with; they are listed for approval. */
+  /** Harmless changes, which are listed in the plan for approval. */
   readonly listed: readonly SettingChange[]
   /** Settings that the spec would change; they stop the adoption. */
   readonly conflicts: readonly string[]
@@ -53,7 +53,10 @@ export type SettingsDiff = {
 const UNCOMPARED_FLAGS =
   /^(?:config|(?:agent-)?token(?:-file)?|cluster-init|with-node-id|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
 
-/** Flags that Drover sets without the spec asking for a value, so the running value takes precedence. */
+/**
+ * Flags whose values Drover generates itself. Since the spec doesn't ask for those values, the running ones
+ * are kept.
+ */
 const GENERATED_FLAGS: readonly string[] = [
   'advertise-address',
   'etcd-arg',
@@ -130,8 +133,8 @@ export const compareK3sSettings = (compared: SettingsComparisonInput): SettingsD
     effectiveK3sSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
   const running = settingsOf(existing.flags)
   const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
-  // The second comparison includes the flags that the spec doesn't set, because k3s derives other values from
-  // them.
+  // Compare twice: with only the spec's config, then with the other running flags added, because k3s derives
+  // some settings from those flags.
   const candidates = [
     ...changesBetween(running, settingsOf(configToFlags(wanted))).filter(
       ({ flag }) => wanted[flag] === undefined,

@@ -66,7 +66,10 @@ type Groups = { readonly servers: readonly AdoptableHost[]; readonly agents: rea
 type Field = 'options' | 'serverOptions' | 'agentOptions'
 type Entry = readonly [field: Field, flag: string, value: ConfigValue]
 
-/** Chooses the spec field for a k3s option. The option is left out if hosts of the same role disagree on it. */
+/**
+ * Puts a k3s option under the spec's `options`, `serverOptions` or `agentOptions`. It is left out for a role
+ * whose hosts disagree on its value.
+ */
 const placeOption = ({ servers, agents }: Groups, flag: string, option: K3sOption): readonly Entry[] => {
   const ofServers = appliesToRole(option, 'server') ? commonValuesOf(servers, flag) : null
   const ofAgents = appliesToRole(option, 'agent') ? commonValuesOf(agents, flag) : null

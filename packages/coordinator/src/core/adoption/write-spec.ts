@@ -54,7 +54,10 @@ const networkOf = (hosts: readonly AdoptableHost[], first: ExistingK3s): Record<
   return { ...(node === '' || others.length > 0 ? {} : { node }), ...Object.fromEntries(ranges) }
 }
 
-/** Returns the name or address that hosts use to reach the API, or null if it belongs to one of the servers. */
+/**
+ * Returns the name or address through which hosts reach the API, or null if they only use the servers' own
+ * names and addresses.
+ */
 const endpointOf = (servers: readonly AdoptableHost[], agents: readonly AdoptableHost[]): string | null => {
   const urls = [...agents, ...servers].flatMap(({ existing }) => existing.flags['server'] ?? [])
   const own = new Set(servers.flatMap(({ name, existing }) => [name, existing.node, existing.ip]))

@@ -10,15 +10,15 @@ import { isSnapshotFutureDated } from './misdated.ts'
 
 /** How many automatic backups are kept when the spec has no snapshot schedule. */
 export const DEFAULT_BACKUPS_KEPT = 8
-/** How long a backup is protected from pruning by newer backups that all come from a single other host. */
+/** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */
 const SINGLE_SOURCE_GRACE_MS: Ms = 30 * 86_400_000
 
 /** A snapshot on a reachable host. */
 export type HostSnapshot = { readonly host: HostId; readonly snapshot: SnapshotFact }
 
 /**
- * The evidence that a snapshot is genuine: a user requested it (`asked`), two servers reported one for that
- * time (`shared`), or only its host reported it (`alone`).
+ * Why a snapshot is trusted: a user requested it (`asked`), two servers reported a snapshot for the same time
+ * (`shared`), or only its own host reported it (`alone`).
  */
 export type BackupProvenance = 'asked' | 'shared' | 'alone'
 
@@ -70,7 +70,10 @@ const isSameScheduledSnapshot = (backup: Snapshot, { datastore, incarnation, tok
   backup.incarnation === incarnation &&
   backup.token === token
 
-/** An intact backup is replaced by a snapshot of the same name only if the same host took that snapshot later. */
+/**
+ * True if a snapshot may be stored under its name. It replaces an intact backup of that name only if it is
+ * newer and from the same host.
+ */
 const mayReplace = (backup: CachedBackup | undefined, { host, snapshot }: HostSnapshot): boolean =>
   backup === undefined ||
   backup.damage !== undefined ||
@@ -80,8 +83,9 @@ const mayReplace = (backup: CachedBackup | undefined, { host, snapshot }: HostSn
     !isSameScheduledSnapshot(backup.snapshot, snapshot))
 
 /**
- * A snapshot dated in the future by its own host's clock has an unknown age, and would be uploaded again
- * after every pruning. So back it up only if a user requested it or no intact backup exists.
+ * True if a snapshot is worth backing up. One dated in the future by its host's own clock has an unknown age,
+ * and would be uploaded again after every pruning. It qualifies only if a user requested it or no intact
+ * backup exists.
  */
 const isWanted = (
   { cluster, backups: copies, asked, clockOf }: BackupSelectionInput,
@@ -120,8 +124,9 @@ const chooseSources = (input: BackupSelectionInput): readonly HostSnapshot[] => 
 const hasWrongDate = ({ snapshot, since }: CachedBackup): boolean => isSnapshotFutureDated(snapshot, since)
 
 /**
- * Returns the intact backups newer than `one`, from a list sorted newest first. A future-dated backup never
- * counts as newer than a correctly dated one, and counts as older than those uploaded after it.
+ * Returns the intact backups newer than `one`, from a list sorted newest first. A future-dated backup is
+ * never newer than a correctly dated one. A correctly dated one is newer than a future-dated one if it was
+ * uploaded later.
  */
 const newerThan = (one: CachedBackup, sorted: readonly CachedBackup[]): readonly CachedBackup[] => {
   const position = sorted.indexOf(one)
@@ -133,9 +138,9 @@ const newerThan = (one: CachedBackup, sorted: readonly CachedBackup[]): readonly
 }
 
 /**
- * Drops each automatic backup that has at least `keep` newer ones. While a backup is within the grace period,
- * the count excludes the one other host that uploaded the most newer backups, so a single host can't push out
- * everyone else's.
+ * Drops each automatic backup that has at least `keep` newer ones. One host must not be able to push out
+ * everyone else's backups. So during a backup's grace period, the newer ones from the other host that
+ * uploaded the most aren't counted.
  */
 const retainedBackups = <T extends CachedBackup>(
   all: readonly T[],

@@ -15,8 +15,8 @@ export type TrackedAlert = {
 }
 
 /**
- * How long a problem must last, or be over, before a message is sent. A pending plan gets longer, because its
- * author usually approves it soon.
+ * How long a problem must last (`begun`) or be over (`over`) before a message is sent. A plan awaiting
+ * approval has a longer delay, because its author usually approves it soon.
  */
 const DEBOUNCE_MS = { begun: 30_000, plan: 15 * 60_000, over: 60_000 } as const
 const RETRY_DELAY_MS = { first: 10_000, longest: 3_600_000 } as const
@@ -95,7 +95,10 @@ export const isAlertDue = (
   return now - since >= (cause.kind === 'plan' ? DEBOUNCE_MS.plan : DEBOUNCE_MS.begun)
 }
 
-/** Updates an alert after a delivery attempt. Returns no alert once its resolution has been delivered. */
+/**
+ * Returns the alert, updated after a delivery attempt. Empty once the message that resolves it has been
+ * delivered.
+ */
 export const afterDeliveryAttempt = (
   alert: TrackedAlert,
   wasDelivered: boolean,

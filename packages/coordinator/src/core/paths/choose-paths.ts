@@ -28,9 +28,9 @@ export const isProbeSampled = (all: readonly ProbeEndpoint[]): boolean =>
   all.length > PATH_PROBE_LIMITS.peers + 1
 
 /**
- * Returns the hosts that the host at index `at` probes. Each host starts with its successor, so they don't
- * all probe the same host at once. When sampling, every host is probed by some agents, and each server probes
- * a share of the agents.
+ * Returns the hosts that the host at index `at` probes. Each host starts with the next one in the list, so
+ * they don't all probe the same host at once. In a large cluster, every host probes all servers but only some
+ * of the agents.
  */
 export const probePeersOf = (all: readonly ProbeEndpoint[], at: number): readonly ProbeEndpoint[] => {
   const others = [...all.slice(at + 1), ...all.slice(0, at)]

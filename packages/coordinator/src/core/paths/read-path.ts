@@ -5,7 +5,6 @@ type ReportedPath = ToCoordinatorBody<'paths.probed'>['paths'][number]
 /** The ports and addresses that a host listens on during a probe. */
 export type ProbeListeners = Omit<ToCoordinatorBody<'paths.listening'>, 're'>
 
-/** True if the host listens on the port. */
 export const isListeningOn = (
   { ports }: ProbeListeners,
   { proto, port }: Pick<RequiredPort, 'proto' | 'port'>,

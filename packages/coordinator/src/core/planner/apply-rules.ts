@@ -10,9 +10,8 @@ import { isSkippedAgentWait, withSkippedAgents } from './waits/wait-skipped-agen
 import { waitForStepInFlight } from './waits/wait.ts'
 
 /**
- * The result of a planning round so far. `isBlocked`: a planner rule that later rules depend on has
- * unfinished work. `now`: the server being changed by a step already sent. `next`: the server that this round
- * will change.
+ * The result of a planning round so far. `isBlocked`: an earlier blocking rule has unfinished work. `now`:
+ * the server that a step in flight is changing. `next`: the server that this round will change.
  */
 type DraftRound = {
   readonly actions: Map<string, Action>

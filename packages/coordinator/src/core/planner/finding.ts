@@ -1,6 +1,5 @@
 import type { Finding, HostId, Message } from '@drover/protocol'
 
-/** Builds a finding about the given hosts. */
 export const finding = (level: Finding['level'], message: Message, on: readonly HostId[] = []): Finding => ({
   level,
   said: message,

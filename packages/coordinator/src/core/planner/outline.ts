@@ -89,8 +89,8 @@ const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonl
 }
 
 /**
- * Spec fields left out of the list of changed fields when the summary already mentions a change of hosts,
- * datastore or version.
+ * Spec fields that aren't listed as changed when the summary already mentions a change of hosts, datastore or
+ * version.
  */
 const SHAPE_FIELDS: readonly string[] = ['servers', 'agents', 'datastore', 'k3s']
 

@@ -51,7 +51,7 @@ import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
 const RULES: readonly Rule[] = [
   // First, so that k3s is never restarted with settings known to be damaged.
   repairAdoptedSettings,
-  // Requests that affect the whole cluster, and data left from before a restore.
+  // Delete or restore the cluster, and move aside data from before a restore.
   deleteClusterRule,
   restoreSnapshotRule,
   stopPreRestoreMembers,
@@ -95,9 +95,8 @@ const RULES: readonly Rule[] = [
 ]
 
 /**
- * Returns the planner rules that apply now. While a cluster is being deleted, adopted or restored (until the
- * snapshot is in place), only the rules for that operation run. None run until an adopted cluster's tokens
- * are stored.
+ * Returns the planner rules that apply now. During a deletion, an adoption or the snapshot phase of a
+ * restore, only that operation's rules run. No rule runs until an adopted cluster's tokens are stored.
  */
 const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]

@@ -12,7 +12,6 @@ import { hasDroverFirewall, hasClusterFiles } from './cluster-state/left-on-host
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
 import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
 
-/** Returns a type guard for requests of one kind. */
 export const isRequestOfKind =
   <K extends RequestKind>(kind: K) =>
   (request: Request): request is Extract<Request, RequestOfKind<K>> =>

@@ -32,15 +32,18 @@ export type ApprovalContext = {
  */
 export type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
 
-/** The key that matches an action to the approved plan: its own key, unless its step declares an identity. */
+/**
+ * Returns the key that matches an action to the approved plan: the action's own key, unless its step defines
+ * `approvalIdentity`.
+ */
 export const approvalKeyOf = ({ key, kind, host, params }: Action): string => {
   const identity = stepDefinitionOf(kind).approvalIdentity?.(params, host)
   return identity === undefined ? key : `${kind} ${canonicalJson(identity as Json)}`
 }
 
 /**
- * For each action: how many times the plan contains it, and how many server failures were tolerated before
- * it.
+ * For each planned action: how often it occurs in the plan (`lines`), and how many server failures the
+ * cluster should tolerate just before it (`before`).
  */
 type ApprovedActions = ReadonlyMap<string, { readonly lines: number; readonly before: number }>
 
@@ -81,8 +84,9 @@ const verdictByOwnAttempts = ({ run, tried }: ApprovalContext, { key }: Action):
   )
 
 /**
- * True if the action changes a host while the cluster tolerates fewer failures than the plan predicted at
- * that point. A changed server that already doesn't vote isn't counted, because it has no vote to lose.
+ * True if the action changes a host while the cluster tolerates fewer failures than the plan predicted. If
+ * that host is itself a non-voting server, its missing vote is excused, because changing it loses no further
+ * vote.
  */
 export const isBelowPlannedTolerance = (
   { tolerates, voteless }: Pick<ApprovalContext, 'tolerates' | 'voteless'>,

@@ -15,10 +15,7 @@ export type AbandonReason = keyof typeof ABANDON_REASONS
 
 type Abandoned = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
 
-/**
- * The state of an order (a signed step for one host), with only the fields that exist in that state. Times
- * are on the coordinator's clock.
- */
+/** The state of an order (a signed step for one host). Times are on the coordinator's clock. */
 export type OrderState =
   | { readonly kind: 'queued' }
   | { readonly kind: 'sent' | 'received'; readonly at: Time }

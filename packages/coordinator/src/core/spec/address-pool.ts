@@ -17,13 +17,11 @@ export const parseAddressPool = (text: string): AddressPool | null => {
     : null
 }
 
-/** True if the pool contains the address. */
 export const isInPool = ({ family, first, last }: AddressPool, ip: string): boolean => {
   const address = parseAddress(ip)
   return address !== null && address.family === family && first <= address.value && address.value <= last
 }
 
-/** True if two pools have an address in common. */
 export const poolsOverlap = (a: AddressPool, b: AddressPool): boolean =>
   a.family === b.family && a.first <= b.last && b.first <= a.last
 

@@ -3,7 +3,6 @@ import { k3sOptionsFor } from './options/options.ts'
 
 /** How pods on different hosts reach each other. */
 export type PodNetwork = {
-  /** The flannel backend's name. */
   readonly backend: string
   /** The UDP ports that carry pod traffic. Empty if packets aren't encapsulated. */
   readonly ports: readonly number[]

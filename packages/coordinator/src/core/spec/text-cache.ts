@@ -6,7 +6,7 @@ export type TextCache<T> = {
   readonly takeAll: () => readonly (readonly [string, T])[]
 }
 
-/** Keeps the results for the most recently used texts, up to `maxLength` characters of them in all. */
+/** Creates an LRU cache whose keys total at most `maxLength` characters. */
 export const createTextCache = <T>(maxLength: number): TextCache<T> => {
   const values = new Map<string, T>()
   let length = 0

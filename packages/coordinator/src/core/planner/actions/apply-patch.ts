@@ -14,8 +14,8 @@ import { stepDefinitionOf } from '../step-of.ts'
 type Hosts = Record<HostId, HostView>
 
 /**
- * Merges facts into a host's state. Facts that only the host itself can report also mark it as online and not
- * a cloned machine; facts that other hosts report about it don't.
+ * Merges facts into a host's state. Facts that the host reports itself also mark it as online and not cloned.
+ * Facts that other hosts report about it don't.
  */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
   const { own, heard } = splitFactsBySource(facts)

@@ -66,8 +66,8 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
 }
 
 /**
- * True if k3s has run on the host since the last restore and its settings or certificates are outdated. False
- * while k3s is still starting, except on an agent that has gone offline meanwhile.
+ * True if k3s has run on the host since the last restore and has outdated settings or certificates. False
+ * while k3s is still starting, unless the host is an offline agent that may be skipped.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own

@@ -39,7 +39,6 @@ const sourceOf = (addon: AddonSpec, { repo, chart, version: defaultVersion }: Ch
   return addon.chart.startsWith('oci:') ? { chart: addon.chart, version } : { chart: addon.chart }
 }
 
-/** Serializes objects as a multi-document YAML file. */
 export const toYamlDocuments = (...objects: readonly object[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
 
@@ -57,9 +56,8 @@ const helmChart = (name: string, spec: Values, values: Values): string =>
   )
 
 /**
- * Builds the HelmChart file for k3s to install. By default k3s uninstalls a chart whose upgrade fails, with
- * all its data, and retries a thousand times. This one stops after five tries and leaves the release in
- * place.
+ * Builds an add-on's HelmChart file. By default, k3s retries a failed upgrade a thousand times and uninstalls
+ * the chart with all its data. This file makes it stop after five tries and keep the release.
  */
 export const helmChartFile = (addon: AddonSpec, chart: Chart, values: Values = {}): AddonFile => ({
   name: addon.name,

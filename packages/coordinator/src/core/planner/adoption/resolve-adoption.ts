@@ -13,8 +13,8 @@ import type { ResolveInput } from '../resolve/resolve-input.ts'
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }
 
 /**
- * Returns the adopted hosts: those with a running k3s if adoption was requested, and previously adopted ones
- * that haven't been wiped.
+ * Returns the hosts that count as adopted: those adopted earlier and not wiped since, plus those with a
+ * running k3s if adoption was requested.
  */
 export const resolveAdoptedHosts = (
   input: ResolveInput,

@@ -24,8 +24,8 @@ export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member
   startedServers(input).filter((server) => server.id !== id && server.membership !== 'voter')
 
 /**
- * Picks the server that promotes or removes another's etcd member: the first server, or another remaining
- * voter. Its own etcd must be responding, because it makes the change.
+ * Picks the server that promotes or removes the etcd member of `joiner`: the first server, or another voter
+ * that isn't leaving. Its own etcd must be responding, because the change is made through it.
  */
 export const serverToChangeEtcdMember = (input: PlannerInput, joiner: HostId): Member | undefined => {
   const candidates = startedServers(input).filter(

@@ -8,7 +8,10 @@ import { membershipOf } from './membership.ts'
 /** A remaining server that other hosts can join through. */
 type JoinCandidate = { readonly id: HostId; readonly url: string; readonly votes: boolean }
 
-/** Every host needs the candidates, so they are built once per input. The first server comes first. */
+/**
+ * Caches the servers to join through per input, because every host needs them. The first server leads the
+ * list.
+ */
 const CANDIDATES_CACHE = new WeakMap<PlannerInput, readonly JoinCandidate[]>()
 
 const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
@@ -39,8 +42,8 @@ const configuredJoinUrl = ({ view }: PlannerInput, id: HostId): string | null =>
   serverUrlFromConfig(view.hosts[id]?.own.config?.text ?? '')
 
 /**
- * Returns the server that a host's config already names, if it is still in the cluster. Before k3s has run on
- * the host, that server must also be voting.
+ * Returns the join server named in a host's config, if it is still in the cluster. For a host that hasn't
+ * started k3s yet, it must also be voting.
  */
 const currentJoinServer = (
   input: PlannerInput,
@@ -53,9 +56,9 @@ const currentJoinServer = (
 }
 
 /**
- * Returns the server that a host joins through, and rejoins through if it loses its data. A joined host keeps
- * its server, and a new one uses the first server, or the next voter if that isn't voting. The first server
- * gets null until another server votes.
+ * Returns the server that a host joins through, also after losing its data. A joined host keeps the one it
+ * has. A new host gets the first server, or the next voter if the first isn't voting. For the first server
+ * itself, the result is null until another server votes.
  */
 export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => {
   const { seed } = input.settled
@@ -66,8 +69,9 @@ export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => 
 }
 
 /**
- * Returns the virtual IP if this agent joins through it. New agents do, and keep using it. Null for agents
- * that joined through a server's address, and for servers, which must find each other even without quorum.
+ * Returns the virtual IP if the host joins through it, otherwise null. New agents use it, and joined agents
+ * keep the address they joined through. Servers never use it, because they must find each other even without
+ * quorum.
  */
 export const joinVipOf = (input: PlannerInput, id: HostId): string | null => {
   const { vip } = input.spec

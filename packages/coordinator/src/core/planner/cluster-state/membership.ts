@@ -20,7 +20,9 @@ export type Membership =
   | 'lost'
   /** The server holds data, but its k3s isn't running. */
   | 'stopped'
-  /** The server votes, by its own report or, during its first start, by another member's. */
+  /**
+   * The server votes, according to its own report. During its first start, another member's report is enough.
+   */
   | 'voter'
   /** The server holds data, but there is no current report that it votes. */
   | 'silent'
@@ -45,8 +47,8 @@ const isVoteReportFresh = ({ now, isPaced }: MembershipObservation, { seenAt }: 
   seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER_MS.etcd : STALE_AFTER_MS.host)
 
 /**
- * False for a server whose data is from before the restore that the first server has made. If it is an etcd
- * voter, it is one in the old cluster.
+ * False if the first server has restored a snapshot and this server's data predates that restore. Any etcd
+ * vote it has belongs to the old cluster.
  */
 const isInCurrentIncarnation = (
   { view, settled: { seed, incarnation } }: MembershipObservation,
@@ -74,13 +76,14 @@ const reportsOwnVote = (observation: MembershipObservation, host: HostView): boo
 const isListedAsVoter = ({ online, own: { k3s, etcd }, heard }: HostView): boolean =>
   online.value && k3s?.state === 'starting' && !k3s.wasActive && etcd === 'none' && heard.listed === 'voter'
 
-/** True for a joiner that won't finish: it has been offline too long, or no longer has k3s. */
+/** True for a joining server that will never finish: it has been offline too long, or no longer has k3s. */
 const isStuckLearner = (observation: MembershipObservation, host: HostView): boolean =>
   host.online.value ? host.own.k3s === null : isOfflinePastGrace(observation, host)
 
 /**
- * True if the server may be in its first start: the etcd member list says nothing about it yet, or a
- * k3s.start step is in flight. Otherwise, a server that etcd doesn't list isn't a member.
+ * True if k3s may be starting on the server for the first time: a k3s.start step is in flight, or it isn't
+ * known yet whether etcd lists the server. Outside that start, a server that etcd doesn't list isn't a
+ * member.
  */
 const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostView): boolean =>
   host.heard.listed === undefined ||
@@ -100,8 +103,8 @@ const newServerMembership = (observation: MembershipObservation, id: HostId, hos
 }
 
 /**
- * Returns the membership of a server whose k3s has been up. It is a learner by its own report or, if it has
- * none, by the other members'.
+ * Returns the membership of a server whose k3s has been up. Its own report decides whether it is a learner.
+ * If it reports no etcd status, the other members' reports decide.
  */
 const existingServerMembership = (host: HostView): Membership => {
   const { own, heard } = host

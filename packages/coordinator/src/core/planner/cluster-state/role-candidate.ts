@@ -56,7 +56,6 @@ export const formatSelector = (select: Readonly<Record<string, string>>): string
     .map(([key, value]) => `${key}=${value}`)
     .join(',') || formatMessage(createMessage('selector.any'))
 
-/** True if the host has all of the selector's labels. */
 export const matchesSelector = (host: HostView, select: Readonly<Record<string, string>>): boolean =>
   Object.entries(select).every(([key, value]) => host.labels[key] === value)
 
@@ -64,9 +63,9 @@ const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
   seenAt !== null && claim === null && k3s === null
 
 /**
- * True if a previously approved host keeps its role and address. It does unless it reports having neither k3s
- * nor a cluster membership record. Even then, the first server is kept once k3s has run on another host,
- * because only it may initialize the cluster.
+ * True if a previously approved host keeps its role and address. It loses them only if it reports having
+ * neither k3s nor a cluster membership record. The first server keeps them even then if k3s has run on
+ * another host, because no other server may initialize the cluster.
  */
 export const keepsRoleAndAddress = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
   const host = view.hosts[id]

@@ -8,9 +8,9 @@ export const serverChangedBy = (
 ): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
 
 /**
- * True if an unfinished step for a joining server no longer blocks other server changes: the server already
- * votes, or has been offline for a while without joining. Voting isn't enough for a restart or removal, since
- * such a server keeps voting until it stops.
+ * True if a server's unfinished join step no longer blocks changes to other servers: it already votes, or has
+ * been offline for a while without joining. Restarts and removals still block, because the server votes until
+ * it stops.
  */
 const isJoinOver = (input: PlannerInput, { kind, class: stepClass }: OpenOrder, server: HostId): boolean => {
   const host = input.view.hosts[server]

@@ -26,10 +26,7 @@ export const faultToleranceOf = (input: PlannerInput): FaultTolerance => {
   }
 }
 
-/**
- * Returns the servers that hold data but aren't reported as voting. Empty if the other servers have no quorum
- * without them.
- */
+/** Returns the servers that hold data but aren't reported as voting. Empty if etcd has lost quorum. */
 export const nonVotersOf = (input: PlannerInput): ReadonlySet<HostId> => {
   const holders = quorumMembersOf(input)
   const nonVoters = holders.filter(({ membership }) => membership !== 'voter')

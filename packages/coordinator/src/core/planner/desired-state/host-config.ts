@@ -28,7 +28,9 @@ export const joinUrl = (input: PlannerInput, id: HostId): string | null => {
   return joinServer === null ? null : apiUrl(joinVipOf(input, id) ?? node[joinServer]?.ip ?? apiEndpoint)
 }
 
-/** Sets the server that a host joins through, or `cluster-init` on the first server while there is none. */
+/**
+ * Returns `server` with the host's join URL, or `cluster-init` for a first server that has no join URL yet.
+ */
 const joinKeys = (input: PlannerInput, id: HostId): K3sConfig => {
   const url = joinUrl(input, id)
   return url === null ? { 'cluster-init': true } : { server: url }
@@ -41,9 +43,9 @@ const joinKeys = (input: PlannerInput, id: HostId): K3sConfig => {
 type ConfigTarget = { readonly id: HostId; readonly afterMigration: boolean }
 
 /**
- * Only the first server initializes etcd; the others join it. k3s's own snapshots are disabled, and all
- * members share one timing. Once another server votes, the first server gets a join URL too: k3s ignores it
- * while it has data, and rejoins if the data is lost.
+ * Returns a server's etcd settings. Only the first server initializes etcd. Once another server votes, the
+ * first gets a join URL too, which k3s uses only to rejoin after losing its data. All members share one
+ * timing, and k3s's own snapshots are disabled.
  */
 const etcdKeys = (input: PlannerInput, { id, afterMigration: asMoved }: ConfigTarget): K3sConfig => {
   const { etcd, seed } = input.settled

@@ -46,8 +46,8 @@ export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =
   member.own.config.text === renderK3sConfig(hostConfig(input, member.id))
 
 /**
- * False if k3s has joined but its token doesn't include the CA hash, so its next start would trust any
- * server. Joining adds the hash, but older hosts and CA rotations leave it out.
+ * False if the host has joined with a token that lacks the CA hash, so that its next start would trust any
+ * server. Joining adds the hash, but it is missing on older hosts and after a CA rotation.
  */
 export const isTokenPinnedToCa = (
   input: PlannerInput,

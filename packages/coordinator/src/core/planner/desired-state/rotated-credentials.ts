@@ -54,9 +54,9 @@ export const desiredCredentialGeneration = (
 ): number => (resolved.rotated?.[kind] ?? 0) * (isInDatastore(kind) ? DATASTORE_CREDENTIALS[kind].stages : 1)
 
 /**
- * Returns the generation of a credential that may be written to hosts now. For one kept in the datastore,
- * this becomes the desired generation once any server has it, because the first server to get it also updates
- * the datastore.
+ * Returns the generation of a credential that may be written to hosts now. A credential kept in the datastore
+ * stays at its old generation until some server has the desired one, because that server also updates the
+ * datastore.
  */
 export const currentCredentialGeneration = (input: PlannerInput, kind: CredentialKind): number => {
   const wanted = desiredCredentialGeneration(input, kind)

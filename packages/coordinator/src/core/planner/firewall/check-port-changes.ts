@@ -14,7 +14,10 @@ import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 type PortChange = { readonly ports: string; readonly to: FirewallSource; readonly why: string }
 
-/** Returns the ports that `spec` opens for a role and that `other` doesn't open to the same or a wider source. */
+/**
+ * Returns the ports that `spec` opens for a role but `other` doesn't. A port that `other` opens to a wider
+ * source counts as open.
+ */
 const onlyIn = (spec: ClusterSpec, other: ClusterSpec, role: Role): readonly PortChange[] =>
   portOpeningsOf(spec, role).flatMap(({ from, proto, ports, why }) => {
     const wider: readonly FirewallSource[] = [

@@ -6,10 +6,7 @@ import { type DesiredFirewall, desiredFirewall } from './ruleset.ts'
 export const desiredFirewallOf = (input: PlannerInput, member: Member): DesiredFirewall | null =>
   desiredFirewall(input, member.id)
 
-/**
- * True if the host can't read its firewall. The planner then assumes neither that rules exist nor that they
- * don't.
- */
+/** True if the host can't read its firewall. The planner then treats its rules as unknown. */
 export const isFirewallUnreadable = ({ own }: Member): boolean => own.firewall.unread !== null
 
 /** True if the desired rules are active and confirmed, or no firewall is desired. */

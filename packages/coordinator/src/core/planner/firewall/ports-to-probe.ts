@@ -4,8 +4,7 @@ import type { Member } from '../cluster-state/members.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
 /**
- * Returns the firewall source groups (anyone, nodes, servers, admins) that have a machine to probe this host
- * from.
+ * Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host.
  */
 const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
   const others = Object.keys(input.settled.roles).filter((key) => key !== id)

@@ -79,8 +79,9 @@ const resolveProbers = (
 }
 
 /**
- * Returns the interfaces on which cluster traffic isn't trusted. With a separate external network or a VPN as
- * node interface, that is all but the node interface. Also returns the VPN's port, which must stay open.
+ * Returns the interfaces on which cluster traffic isn't trusted. If the spec has an external network or the
+ * node interface is a VPN, these are all filtered interfaces except the node interface. Also returns the
+ * VPN's port, which must stay open.
  */
 const externalInterfacesOf = (
   { spec }: ResolveInput,

@@ -5,8 +5,7 @@ import { proberNames } from './probers.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /**
- * Extra time after a firewall trial expires before the run needs attention, so that the host's rollback
- * report can arrive.
+ * How long to wait for a host's rollback report after its firewall trial expires, before asking the operator.
  */
 const GRACE_MS = 30_000
 

@@ -23,7 +23,7 @@ const restart = (input: PlannerInput, member: Member): HostDecision => {
     : { action: drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true) }
 }
 
-/** Hosts are drained one at a time, because each takes on the pods of the previous one. */
+/** Keeps only one drain action, because a host may have to take the pods of the one drained before it. */
 const limitToOneDrain = (input: PlannerInput, actions: readonly Action[]): readonly Action[] => {
   const drains = actions.filter(({ kind }) => kind === 'node.drain')
   const first =

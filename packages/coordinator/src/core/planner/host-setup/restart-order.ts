@@ -50,8 +50,9 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
 }
 
 /**
- * True if a server on the new k3s version may join before this server is upgraded: the versions are
- * compatible, and the upgrade is waiting for its maintenance window, possibly for days.
+ * True if a new server may join with the newer k3s version before this server is upgraded. That is allowed
+ * when the versions are compatible and the upgrade is waiting for its maintenance window, which may take
+ * days.
  */
 const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}
@@ -61,8 +62,8 @@ const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
 }
 
 /**
- * True if an agent may restart outside the batches, which exist to keep most agents working. That holds when
- * its k3s is already down, it isn't being upgraded, and the servers are up to date.
+ * True if an agent needn't wait for its restart batch: its k3s is already down, it isn't being upgraded, and
+ * the servers are up to date. Batches only exist to keep most agents working.
  */
 const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
   (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
@@ -86,9 +87,9 @@ const precedesJoins = (input: PlannerInput, server: Member): boolean =>
     ))
 
 /**
- * Returns the phase in which a host with outdated settings restarts, or null if it needs no restart.
- * `immediate`: a stopped agent, started outside the batches. `before-joins`: no server joins until this one
- * has restarted. `rolling`: after the joins, in the order of {@link nextRestarts}.
+ * Returns when a host with outdated settings restarts, or null if it needs no restart. `immediate`: now,
+ * because it is a stopped agent. `before-joins`: before any server joins. `rolling`: after the joins, in the
+ * order of {@link nextRestarts}.
  */
 export const restartPhaseOf = (
   input: PlannerInput,
@@ -115,7 +116,10 @@ const nextServer = (input: PlannerInput, due: readonly Member[]): readonly Membe
     .toSorted((a, b) => restartPriorityOf(input, a) - restartPriorityOf(input, b))
     .slice(0, 1)
 
-/** Picks the next batch of agents, plus one of those that are waiting for a server, so that the wait is shown. */
+/**
+ * Picks the next batch of agents. It adds one agent that is waiting for a server to restart, so that this
+ * wait is reported.
+ */
 const nextAgents = (input: PlannerInput, due: readonly Member[]): readonly Member[] => {
   const agents = due.filter(({ role }) => role === 'agent')
   const free = agents.filter((agent) => serverToRestartFirst(input, agent) === undefined)

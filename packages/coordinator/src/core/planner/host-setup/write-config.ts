@@ -26,9 +26,10 @@ import { isSnapshotRestored } from '../requests.ts'
 import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 
 /**
- * True if writing the config now would record the new restore generation (incarnation) on a server too early.
- * After the snapshot is restored, a server with old etcd data must not record it. If the restore was
- * abandoned before that, the first server records it last, because its record marks the restore as done.
+ * True if a server's config must not be written yet, because that records the new restore generation
+ * (incarnation). After a restore, this holds for servers that still have old etcd data. After an abandoned
+ * restore, it holds for the first server until all others are written, because its record marks the restore
+ * as done.
  */
 const isTooEarly = (input: PlannerInput, member: Member): boolean => {
   if (isSnapshotRestored(input)) return isPreRestoreMember(input, member)

@@ -22,7 +22,10 @@ const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): r
         ]
   })
 
-/** Returns the starts that would create a cluster: an initializing server on which k3s has never run. */
+/**
+ * Returns the k3s.start actions that would create a cluster: those that initialize a server on which k3s has
+ * never run.
+ */
 const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): readonly Action[] =>
   actions.filter(
     ({ kind, host, params }) =>
@@ -33,8 +36,8 @@ const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): re
   )
 
 /**
- * A cluster is initialized only once, until it is restored. A first server without data must not initialize
- * it if another host shows that it has already been up.
+ * A cluster is initialized only once, plus once per restore. A first server without data must not initialize
+ * it if k3s has already run on another member.
  */
 const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec

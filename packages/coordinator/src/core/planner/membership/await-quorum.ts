@@ -5,7 +5,10 @@ import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 
-/** Returns a wait if too few members vote and unreachable hosts have the missing votes, otherwise null. */
+/**
+ * Returns a wait for the unreachable etcd members if quorum is lost. Null if there is quorum or all members
+ * are reachable.
+ */
 const lostQuorumWait = (input: PlannerInput): Wait | null => {
   const holders = quorumMembersOf(input)
   const unreachable = holders.filter((server) => !isReachable(input, server))

@@ -91,15 +91,15 @@ const nextJoiner = (input: PlannerInput): Member | undefined => {
 }
 
 /**
- * Returns the servers that aren't voting yet and must be waited for. Before a join, every started server must
- * vote and have room in etcd. With no join pending, offline servers aren't waited for, because they would
+ * Returns the servers whose etcd vote must be waited for. Before a join, every started server must vote and
+ * its etcd must not be full. If no join is pending, offline servers aren't waited for, because they would
  * block unrelated work.
  */
 const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): readonly Member[] =>
   startedServers(input).filter((server) => {
     if (server.membership === 'stopped' || server.id === joiner?.id) return false
-    // Don't wait for a server that needs a restart, so that the restart can go first. Before a join, still
-    // wait if it isn't voting, for example because it is offline.
+    // Don't wait for a server that needs a restart, or the restart would be blocked. The exception is a
+    // non-voting server (e.g. an offline one) while a join is pending.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
       ? !isLeaving(input, server.id) && !isVotingMember(server.own.etcd)
@@ -163,8 +163,8 @@ const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
 }
 
 /**
- * Joins etcd servers one at a time in spec order, each once every member votes and the API is up. A Node
- * becoming Ready is awaited in parallel with the next join.
+ * Joins etcd servers one at a time, in spec order. Each join requires that every member votes and the API is
+ * up, but not that the previous server's Node is Ready.
  */
 export const joinServers: Rule = {
   independent: false,

@@ -27,7 +27,6 @@ export const drainAction = (removal: MemberRemoval): Action => {
   )
 }
 
-/** Builds the action that uninstalls k3s from a leaving host. */
 export const uninstallAction = ({
   input,
   leaver: leavingMember,
@@ -38,7 +37,6 @@ export const uninstallAction = ({
     createMessage('why.leave', { host: leavingMember.name }),
   )
 
-/** Builds the action that deletes a removed host's Node. */
 export const deleteNodeAction = (removal: MemberRemoval): Action =>
   asChangeOf(
     makeAction(

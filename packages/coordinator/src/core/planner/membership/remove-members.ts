@@ -52,8 +52,8 @@ const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): bo
   open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === id && endedAt === null)
 
 /**
- * Returns the non-voting servers that block this removal. A server that is no longer an etcd member isn't
- * blocked.
+ * Returns the other servers that must vote again before this member is removed. Empty if it isn't an etcd
+ * member.
  */
 const missingVotes = (input: PlannerInput, { id, role, heard }: Member): readonly Member[] =>
   role === 'server' && isOnEtcd(input) && heard.listed !== 'none' ? otherNonVoters(input, id) : []

@@ -38,7 +38,8 @@ const isClusterDeleted = ({ requests }: PlannerInput): boolean =>
 /**
  * Adjusts the planner input for hosts declared permanently lost. An offline one is treated as having nothing
  * installed, so nothing waits for it. One that came back is removed like any leaving member, unless it now
- * belongs to another cluster. One kept for its local volumes counts as offline until the cluster is deleted.
+ * belongs to another cluster. If it is being kept for its local volumes, it is treated as offline until the
+ * cluster is deleted.
  */
 export const withLostHosts = (input: PlannerInput): PlannerInput => {
   const { settled: resolved, view } = input

@@ -23,7 +23,7 @@ const isUp = (member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
   (member.heard.node === 'ready' || member.heard.node === 'cordoned')
 
-/** True if the agent's Node exists and its config is current, and it is merely offline. */
+/** True for an agent that has a Node and has been offline long enough to be skipped. */
 const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
   (agent.heard.node ?? 'absent') !== 'absent' && isSkippableOfflineAgent(input, agent)
 

@@ -39,7 +39,7 @@ export const hasK3sStarted = ({ own: { k3s }, measured }: HostView): boolean =>
   (k3s.wasActive || k3s.state !== 'stopped') &&
   (measured?.value.foreignK3s ?? []).length === 0
 
-/** Conditions that are true on most hosts aren't shown in a plan. */
+/** Checks that would fire on most hosts aren't shown in a plan. */
 const isShownInPlan = (code: HostCheckCode): boolean => {
   const text: HostCheckText = HOST_CHECKS[code]
   return text.isCommon !== true

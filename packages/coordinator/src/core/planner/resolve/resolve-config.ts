@@ -24,7 +24,10 @@ import { checkHostPortConflicts } from '../addons/check-port-conflicts.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
 import { withoutVipAddress } from '../vip/without-vip-address.ts'
 
-/** The resolved config, the runner-up hosts, and the findings against it. */
+/**
+ * The resolved config, its findings, and messages about the hosts that were considered as servers but not
+ * chosen.
+ */
 export type ResolveResult = {
   readonly settled: ResolvedConfig
   readonly runnersUp: readonly Message[]
@@ -49,9 +52,9 @@ const successorOf = (
 }
 
 /**
- * Chooses the first server. An existing cluster keeps it while it stays a member at the same address;
- * otherwise a voter takes over. If nothing has started yet, any server can be first, and the incarnation
- * counter rises so that hosts record the new choice.
+ * Chooses the first server. It stays the same unless it leaves or changes its address, and then a voter takes
+ * over. If the cluster has never started, any server can take over, and the incarnation counter rises so that
+ * hosts record the new choice.
  */
 const chooseFirstServer = (
   input: ResolveInput,
@@ -71,8 +74,8 @@ const chooseFirstServer = (
 }
 
 /**
- * The API endpoint in kubeconfigs stays while a remaining server has that address, even if the first server
- * changes.
+ * Returns the previous API endpoint if a remaining server has that address, so that kubeconfigs stay valid
+ * when the first server changes.
  */
 const keptEndpoint = (
   { previous }: ResolveInput,

@@ -2,7 +2,6 @@ import type { HostId, View } from '@drover/protocol'
 
 export type ServerPair = readonly [HostId, HostId]
 
-/** Returns every unordered pair of servers. */
 export const serverPairsOf = (servers: readonly HostId[]): readonly ServerPair[] =>
   servers.flatMap((a, index) => servers.slice(index + 1).map((b): ServerPair => [a, b]))
 

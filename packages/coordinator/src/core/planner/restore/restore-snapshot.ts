@@ -23,10 +23,10 @@ import { ruleResult } from '../actions/rule-result.ts'
 import { waitForPreRestoreMembers } from './wait-old-members.ts'
 
 /**
- * Returns the action that gives the first server the right k3s binary or config for the snapshot, or null if
- * it has both. A host that is new to the cluster, or whose token can't decrypt the snapshot, is configured
- * with the previous restore generation (incarnation), because recording the new one would mark the restore as
- * done.
+ * Returns the action that gives the first server the k3s binary or config that the snapshot needs, or null if
+ * it has both. The config is written if the host is new to the cluster or its token can't decrypt the
+ * snapshot. It carries the previous restore generation (incarnation), because the new one would mark the
+ * restore as done.
  */
 const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
   const isMember = firstServer.own.claim?.cluster === input.spec.cluster

@@ -21,8 +21,8 @@ const setAside = (input: PlannerInput, { id, name }: Member): Action => {
       incarnation,
     }),
   )
-  // Until the restored first server starts, attribute the action to it. The one-server-at-a-time limit then
-  // lets all old members stop together.
+  // Until the restored first server starts, count the action as a change to that server. All old members can
+  // then stop together despite the one-server-at-a-time limit.
   return hasRestoredClusterStarted(input) ? action : { ...action, change: seed }
 }
 

@@ -67,8 +67,8 @@ const requiredSnapshot = (input: PlannerInput, server: Member): SnapshotOptions 
   snapshotForUpgrade(input, server) ?? snapshotForRotation(input, server)
 
 /**
- * Picks the server that takes the snapshot: the one about to restart, or on etcd another one if that isn't
- * voting.
+ * Picks the server that takes the snapshot. By default it is the one about to restart; if that one isn't
+ * voting in etcd, it is a voter.
  */
 const snapshotServerFor = (
   input: PlannerInput,

@@ -14,8 +14,8 @@ import { finding } from '../finding.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
 /**
- * The first release of each line whose etcd (3.5.26) repairs its stored member list. Later releases have etcd
- * 3.6, which trusts that list, so long-removed members would come back and quorum would be lost.
+ * For each minor version, the first k3s release whose etcd (3.5.26) repairs its stored member list. etcd 3.6
+ * trusts that list, so skipping this release would bring back long-removed members and lose quorum.
  */
 const MEMBER_LIST_FIX_VERSIONS = ['v1.32.11+k3s3', LAST_K3S_WITH_ETCD_3_5] as const
 const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS

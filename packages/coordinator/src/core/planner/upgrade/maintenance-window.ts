@@ -47,7 +47,9 @@ const formatDate = (timeZone: string, at: Time): string =>
 const isNewer = ({ own: { k3s, binary } }: Member): boolean =>
   compareVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
 
-/** True if a host restarts only for new certificates, and no user asked for them immediately. */
+/**
+ * True if a host needs a restart only to renew its certificates, and no user requested an immediate rotation.
+ */
 const isRenewal = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.current === true &&
   certificateRotation.isBehind(input, member) &&

@@ -11,7 +11,10 @@ export const serverInterfaces = ({
   ),
 ]
 
-/** kube-vip's default lease timing, which k3s's default etcd timing needs. */
+/**
+ * kube-vip's default lease duration, renew deadline and retry period. With k3s's default etcd timing, they
+ * can't be shorter.
+ */
 const DEFAULT_LEASE_S = [15, 10, 2] as const
 
 /**

@@ -151,7 +151,6 @@ const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
 /** Only a k3s that was started can come up. Until then, other waits and actions come first. */
 const isStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
-/** Waits until the API server responds. */
 export const waitForApi = (member: Member): Wait => ({
   kind: 'api',
   key: `api@${member.id}`,
@@ -164,7 +163,6 @@ export const waitForApi = (member: Member): Wait => ({
     : {},
 })
 
-/** Waits until a host's Node is Ready. */
 export const waitNodeReady = (member: Member): Wait => ({
   kind: 'node-ready',
   key: `node@${member.id}`,

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@drover/protocol'
 import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
 
-/** Of the reserved prefixes the kubelet may set only these on its own Node (NodeRestriction). */
+/** The labels under reserved prefixes that a kubelet may set on its own Node (NodeRestriction). */
 const ALLOWED =
   /^(?:node\.kubernetes\.io\/|kubelet\.kubernetes\.io\/|topology\.kubernetes\.io\/(?:region|zone)$)/
 const RESERVED = /(?:^|\.)(?:kubernetes\.io|k8s\.io)\//

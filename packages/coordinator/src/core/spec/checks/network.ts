@@ -23,7 +23,10 @@ const LARGEST_PREFIX = {
   node: { 4: 32, 6: 128 },
   external: { 4: 32, 6: 128 },
 } as const
-/** Kubernetes refuses to start with more than 65,536 nodes' worth of pods. */
+/**
+ * The shortest usable prefixes. Kubernetes refuses to start if the pod CIDR has room for more than 65,536
+ * nodes.
+ */
 const SMALLEST_PREFIX = {
   pods: { 4: 8, 6: 48 },
   services: { 4: 12, 6: 108 },

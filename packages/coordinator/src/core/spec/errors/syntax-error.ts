@@ -43,7 +43,7 @@ const LINE_MISTAKES: readonly (readonly [RegExp, (found: readonly string[]) => s
   ],
 ]
 
-/** A longer line is neither searched nor repeated in a message. */
+/** Longer lines aren't checked for common mistakes or quoted in messages. */
 const MAX_LINE_LENGTH = 500
 
 /** Explains a mistake that is visible in a single spec line, or returns null if there is none. */

@@ -12,8 +12,8 @@ const manifestHostPorts = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boo
     .map(({ by, port, isEverywhere }) => ({ by: `${by} of add-on ${name}`, port, isEverywhere }))
 
 /**
- * Returns the host ports of a built-in add-on. If the spec sets chart values, they aren't certain, because
- * the values may change the ports or hosts.
+ * Returns the host ports of a built-in add-on. `isEverywhere` is false if the spec sets chart values, because
+ * those may change the ports or hosts.
  */
 const chartHostPorts = (addon: AddonSpec, hasMetallb: boolean): readonly HostPort[] =>
   [

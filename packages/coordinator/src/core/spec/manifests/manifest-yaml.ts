@@ -24,8 +24,8 @@ const scalar = (name: string, pattern: RegExp, construct: (text: string) => unkn
   })
 
 /**
- * The core schema of YAML 1.2, with unknown tags ignored. The one in js-yaml reads more numbers, such as 0b1,
- * which would change the files that existing clusters have.
+ * The core schema of YAML 1.2, with unknown tags ignored. js-yaml's own core schema also reads forms such as
+ * 0b1 as numbers, which would change the manifest files of existing clusters.
  */
 const SCHEMA = FAILSAFE_SCHEMA.extend({
   implicit: [

@@ -26,7 +26,6 @@ const normalizeHosts: Normalizer = (value) => {
   return normalizeNames(value)
 }
 
-/** Splits a text at commas and trims each part. */
 export const splitAtCommas = (text: string): string[] => text.split(',').map((word) => word.trim())
 
 /** Accepts labels as `role=server,site=a`, the form that kubectl and `drover join-command` take. */

@@ -78,7 +78,6 @@ export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** The flags that a spec may pass to kube-controller-manager. */
 export const CONTROLLER_ARGS: Readonly<Record<string, RegExp>> = {
   'feature-gates': gates,
   'node-monitor-grace-period': duration,
@@ -89,7 +88,6 @@ export const CONTROLLER_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** The flags that a spec may pass to kube-scheduler. */
 export const SCHEDULER_ARGS: Readonly<Record<string, RegExp>> = {
   'feature-gates': gates,
   profiling: off,
@@ -119,7 +117,6 @@ export const KUBELET_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** The flags that a spec may pass to kube-proxy. */
 export const PROXY_ARGS: Readonly<Record<string, RegExp>> = {
   'conntrack-max-per-core': count,
   'conntrack-min': count,

@@ -22,7 +22,6 @@ export const findOption = (name: string, version: string): K3sOption | undefined
   return Object.hasOwn(table, name) ? table[name] : undefined
 }
 
-/** True if k3s accepts the option in this role. */
 export const appliesToRole = (option: K3sOption, role: Role): boolean =>
   option.on === 'both' || option.on === role
 

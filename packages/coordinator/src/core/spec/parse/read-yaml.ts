@@ -28,7 +28,10 @@ export type YamlReadResult = {
   readonly isAmbiguous: boolean
 }
 
-/** Reports anchors where they are defined, aliases that have no anchor, and tags. */
+/**
+ * Returns an error message if a YAML node has an anchor or a tag, or is an alias without an anchor. Other
+ * aliases are reported at their anchor.
+ */
 const forbiddenFeatureOf = (node: unknown, anchors: ReadonlySet<string>): string | null => {
   if (isAlias(node))
     return anchors.has(node.source)
@@ -108,7 +111,7 @@ export const isIndentedTooDeeply = (text: string): boolean => {
   return false
 }
 
-/** A value of a valid spec takes at most five tokens. */
+/** Each value in a valid spec takes at most five YAML tokens. */
 const MAX_TOKENS = 5 * MAX_VALUES
 
 /**

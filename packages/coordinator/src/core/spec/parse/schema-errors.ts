@@ -10,7 +10,10 @@ import { explainLineMistake } from '../errors/syntax-error.ts'
 
 type Issue = z.core.$ZodIssue
 
-/** A spec issue, with the paths of fields that only appear to be missing because of it. */
+/**
+ * A spec issue. `explains` lists the fields that only seem to be missing because of it, e.g. after a
+ * misspelled key. Those aren't reported.
+ */
 type SchemaIssue = SpecIssue & { readonly explains?: readonly string[] }
 
 const nameOf = (path: SpecPath): string => path.map(String).join('.')
@@ -72,7 +75,7 @@ const valueAt = (source: YamlSource, path: SpecPath): unknown => {
   return isScalar(found) && found.value !== null ? (found.source ?? found.value) : undefined
 }
 
-/** Builds the error for two ranges in one field, suggesting a line with the first usable one. */
+/** Builds the error for two CIDRs in one field. It suggests a line with only one of them, preferring IPv4. */
 const oneRange = (path: SpecPath, value: unknown): string => {
   const ranges = [value].flat().flatMap((one) => String(one).split(/[\s,]+/))
   const range =

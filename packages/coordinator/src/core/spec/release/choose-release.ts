@@ -15,7 +15,7 @@ export type UpstreamLookup = { readonly url: string } & (
   | {
       readonly version: null
       readonly failure: string
-      /** The stable release, if upstream returned that instead. */
+      /** Set if upstream didn't know the alias and returned its stable release instead. */
       readonly stable?: string
     }
 )

@@ -47,7 +47,7 @@ export const checkClock: HostCheck = ({ measured: { clockOffsetMs: offset } }) =
     : [[off > MAX_CLOCK_OFFSET_MS.fatal ? 'fatal' : 'note', { offset }]]
 }
 
-/** etcd itself warns above this skew. It also allows for the error of measuring a clock. */
+/** etcd itself warns above this skew. The limit is also wide enough for measurement error. */
 const MAX_CLOCK_SKEW_MS = 2_000
 
 /**

@@ -8,8 +8,9 @@ const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, 
 ]
 
 /**
- * A network that the host is on must not overlap a cluster CIDR. Other routes matter only if they lie inside
- * the CIDR, because k3s's own routes are more specific than a wider one.
+ * Returns the host's networks and routes that conflict with a cluster CIDR. A network conflicts if it
+ * overlaps the CIDR. A route conflicts only if it lies inside it, because k3s's more specific routes win over
+ * a wider one.
  */
 const overlapping = (
   { measured }: HostCheckInput,

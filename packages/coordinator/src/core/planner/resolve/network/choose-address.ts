@@ -21,7 +21,10 @@ type Networks = Pick<HostMeasurements, 'addresses' | 'defaultInterface'>
 /** Link-local, loopback and unspecified addresses can't identify a host to others. */
 const isGlobal = ({ ip }: Address): boolean => !/^(?:127\.|169\.254\.|0\.|fe80:|::1$|::$)/i.test(ip)
 
-/** Excludes the addresses of k3s's bridges and tunnels, and of the link for Drover's default route. */
+/**
+ * False for the addresses of container bridges and tunnels, and of the link that carries Drover's default
+ * route.
+ */
 const isOwn = ({ iface }: Address): boolean =>
   iface !== FALLBACK_ROUTE.link && !/^(?:cni|flannel|kube-|veth|docker)/.test(iface)
 
@@ -45,9 +48,10 @@ const outsideNetworkReason = (
 }
 
 /**
- * Returns why an address can't be the node address, or null. Besides the wrong family or network, it rejects
- * transient addresses and floating ones (never used as a source), which may move to another host. Older
- * Drover agents don't report those two properties.
+ * Returns why an address can't be the node address, or null if it can. It must have the right family and
+ * network, and must not be secondary, temporary or deprecated. An address that the host never sends from is
+ * rejected too, because it may float between hosts. Older Drover agents report neither those flags nor source
+ * addresses.
  */
 const unsuitableReason = (
   address: Address,

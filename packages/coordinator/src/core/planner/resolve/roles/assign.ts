@@ -23,7 +23,10 @@ import {
 import { tooFewServersFinding } from './too-few-servers.ts'
 import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
 
-/** Each host's role, with the reasons, the runners-up and the findings. */
+/**
+ * Each host's role, with the reasons, the findings, and messages about the hosts that weren't chosen as
+ * servers.
+ */
 export type RoleAssignment = {
   readonly roles: ReadonlyMap<HostId, Role>
   /** The members that are no longer in the spec. */
