@@ -164,7 +164,7 @@ describe('snapshots that are dated in the future', () => {
     expect(missing({ held: onHost(...FUTURE) })).toEqual(['future-3', 'future-2'])
   })
 
-  it('future-dated backups never cause correctly dated ones to be pruned, even after their date', () => {
+  it('future-dated backups never displace correctly dated ones, even once their date has passed', () => {
     for (const now of [NOW, 2 * MONTH])
       expect(prunable({ backups: [A, B, ...FUTURE], now })).toEqual(['future-1'])
     expect(missing({ held: onHost(C), backups: [A, ...FUTURE] })).toEqual(['snapshot-3'])

@@ -167,7 +167,7 @@ describe('unreachable hosts', () => {
   it('still plans with facts that are exactly 45 s old', () =>
     expect(planRound({ ...bare, now: 45_000 }).actions).toHaveLength(2))
 
-  it('the planner skips a host that it has no data for, and plans nothing if that is the first server', () => {
+  it('the planner skips a host with no known state, and plans nothing if it is the first server', () => {
     const { [TWO]: _two, ...rest } = bare.view.hosts
     expect(actionsOf({ ...bare, view: { ...bare.view, hosts: rest } })).toEqual(['binary.install one'])
     const { [ONE]: _one, ...withoutFirstServer } = ready.view.hosts
@@ -234,7 +234,7 @@ describe('orders in flight', () => {
   const open = (patch: Partial<OpenOrder>): readonly OpenOrder[] =>
     install === undefined ? [] : [{ ...install, endedAt: null, ...patch } as OpenOrder]
 
-  it('a step already sent is awaited, not resent, until the host reports after the step ended', () => {
+  it("a sent step isn't resent: the planner waits for it to end and for the host's next report", () => {
     for (const endedAt of [null, 5]) {
       const input = { ...bare, open: open({ endedAt }) }
       expect(actionsOf(input)).toEqual(['binary.install two'])

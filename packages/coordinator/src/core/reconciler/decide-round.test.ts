@@ -34,7 +34,7 @@ describe('decideRound', () => {
     })
   })
 
-  it('sends nothing while there is a fatal finding, and asks the operator after a wait', () => {
+  it('a fatal finding stops all actions, and the operator is asked once it has lasted two minutes', () => {
     const late = { ...built.input.view.hosts[ONE], clone: false, state: 'suspended' as const }
     const input = {
       ...built.input,

@@ -170,7 +170,7 @@ describe('joining through the virtual IP', () => {
     expect([ONE, TWO, FOUR].map((id) => joinUrl(withVip(bare), id))).toEqual([null, url(11), url(50)])
   })
 
-  it('a joined agent keeps its join URL, virtual IP or server, unless the virtual IP is removed', () => {
+  it('a joined agent keeps its join URL, unless that is a virtual IP removed from the spec', () => {
     const joined = withFacts(resolved, {
       [FOUR]: { config: { text: renderK3sConfig({ server: url(50) }), overridden: {} } },
     })

@@ -140,7 +140,7 @@ describe('serverBeingChanged', () => {
       true,
     ],
     ['not for an agent', { ...converged, open: [{ ...order, change: hostIdOf('four') }] }, false],
-  ])('decides whether a server counts as being changed: %s', (_what, input, expected) => {
+  ])('serverBeingChanged tells whether a server is being changed: %s', (_what, input, expected) => {
     expect(serverBeingChanged(input)?.server).toBe(expected ? TWO : undefined)
   })
 })

@@ -18,7 +18,7 @@ const converged = convergedPlannerInput(
 const withDown = (...names: readonly string[]): PlannerInput =>
   withFacts(converged, Object.fromEntries(names.map((name) => [hostIdOf(name), { etcd: 'unhealthy' }])))
 
-it('lists non-voting servers only while the others have quorum', () => {
+it('nonVotersOf lists the non-voting servers, or none once quorum is lost', () => {
   expect([...nonVotersOf(converged)]).toEqual([])
   expect([...nonVotersOf(withDown('two'))]).toEqual([hostIdOf('two')])
   expect([...nonVotersOf(withDown('one', 'two'))]).toEqual([])

@@ -29,7 +29,7 @@ const blocked = (
   return blockedSshSessions({ ...host, own: { ...host.own, firewall: { ...host.own.firewall, ssh } } }, RULES)
 }
 
-it('lists each SSH session that would be blocked once', () => {
+it('lists the SSH sessions that would be blocked, without duplicates', () => {
   expect(
     blocked(
       ['203.0.113.9', 22, '10.0.0.11'],

@@ -139,7 +139,7 @@ describe('firewall rollout order', () => {
     expect(staged(ordered(kept, 'firewall.commit', 'one'))).toEqual([])
   })
 
-  it('the firewall rollout starts with another agent, or a server, if the first choices are offline', () => {
+  it('the firewall rollout skips offline agents, and starts with a server if all are offline', () => {
     expect(staged(offline(input, 'two'))).toEqual(['wok'])
     expect(staged(offline(input, ...AGENTS))).toEqual(['one'])
   })

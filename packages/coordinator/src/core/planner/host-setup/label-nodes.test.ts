@@ -58,7 +58,7 @@ describe('labelNodes', () => {
     )
   })
 
-  it("no labels are changed if no server's Drover agent supports it, or a Node needs over 64", () => {
+  it("labelling is skipped if the servers' Drover agents are too old or a Node needs over 64 labels", () => {
     expect(labels(withAgentCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...converged, spec: labelled(many) })).toEqual([])

@@ -158,7 +158,7 @@ describe('certificate rotation', () => {
     ).toEqual([])
   })
 
-  it('certificate rotation restarts agents only after all servers, even one that is still starting', () => {
+  it('certificate rotation restarts no agent until every server has finished restarting', () => {
     const input = renewing(['one', 'two'])
     const crashed = k3sOf(input, 'three', { state: 'starting' })
     expect(plannedActions(withFacts(input, { [hostIdOf('three')]: crashed }))).toEqual([])
@@ -182,7 +182,7 @@ describe('agent batches', () => {
     expect(plannedActions(upgrading({}, SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
-  it('with upgrade.batch, one agent restarts first, then batches that count restarts in flight', () => {
+  it('with upgrade.batch, one agent restarts first, then the rest in batches of that size', () => {
     const upgrade = { batch: 3 }
     const first = upgrading({ upgrade }, SERVERS)
     expect(plannedActions(first)).toEqual(['k3s.start w10'])

@@ -92,7 +92,7 @@ describe('joining servers', () => {
     expect([plannedActions(booted), plannedWaits(booted)]).toEqual([[], ['node three']])
   })
 
-  it("a joining server counts as a voter on another member's report only until its own etcd answers", () => {
+  it("other members' reports that a joining server votes count only until its own etcd answers", () => {
     const unreported = { ...starting(TWO), etcd: 'none', listed: 'voter' } as const
     const begun = withFacts(first, { [TWO]: unreported })
     expect([plannedActions(begun), fatalFindings(begun)]).toEqual([
@@ -192,7 +192,7 @@ describe('restarts on etcd', () => {
     )
   })
 
-  it("restarts a server that isn't voting first", () => {
+  it('a non-voting server is restarted before the voting ones', () => {
     const broken = withFacts(
       resolved,
       { [ONE]: older(ONE), [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true }, etcd: 'none' } },

@@ -48,7 +48,7 @@ const disruptive = (input: PlannerInput): readonly string[] =>
     .map(({ kind, host }) => `${kind} ${hostNameOf(input, host)}`)
 
 describe('migration from SQLite to etcd', () => {
-  it('the first server takes a snapshot, then migrates to etcd, while the others are prepared', () => {
+  it('the first server takes a snapshot and migrates to etcd while the others install k3s', () => {
     expect([disruptive(requested), fatalFindings(requested)]).toEqual([['snapshot.take one'], []])
     expect([disruptive(withSnapshot), fatalFindings(withSnapshot)]).toEqual([['k3s.to-etcd one'], []])
     expect(

@@ -45,7 +45,7 @@ it('delays a new agent during an upgrade until the servers are upgraded', () => 
   expect(buildPlan(upgrading()).findings.filter(({ level }) => level !== 'note')).toEqual([])
 })
 
-it('agents restart after the server when inherited settings change, even before it is configured', () => {
+it('a change to inherited settings restarts the server first, then the agents', () => {
   const { config, k3s } = converged.view.hosts[hostIdOf('one')]?.own ?? {}
   const changed = { ...converged, settled: { ...converged.settled, shared: 1 } }
   const behind = (name: string): Partial<HostFacts> => {
@@ -61,7 +61,7 @@ it('agents restart after the server when inherited settings change, even before 
   expect(starts(withFacts(changed, agents))).toEqual(['w1', 'w2'])
 })
 
-it('a stopped, outdated agent starts despite another stuck agent, but only after its servers', () => {
+it("a stopped agent needn't wait for another agent's restart, but does wait for the servers", () => {
   const outdated = (name: string, more: object = {}): Record<string, Partial<HostFacts>> => {
     const { k3s } = converged.view.hosts[hostIdOf(name)]?.own ?? {}
     return k3s ? { [hostIdOf(name)]: { k3s: { ...k3s, current: false, ...more } } } : {}

@@ -57,7 +57,7 @@ describe('resolveEtcdTiming', () => {
     ])
   })
 
-  it('etcd timing needs no round trip for one server, and accepts one measured from either end', () => {
+  it('etcd timing needs each round trip measured from only one end, and none for a single server', () => {
     expect(timingOf(three({}, ['one']))).toEqual([100, 1_000])
     const hosts = [server('one', {}), server('two', rtt(1)), server('three', rtt(1))]
     expect(timingOf(buildPlannerInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])

@@ -10,7 +10,7 @@ describe('rttUsOf', () => {
   const between = (...hosts: readonly HostView[]): number | null =>
     rttUsOf(buildPlannerInput({ hosts }).input.view, [one, two])
 
-  test("uses the lower of the two hosts' measurements", () => {
+  test('the round trip between two hosts is the lower of their two measurements', () => {
     expect(
       between(
         buildHost({ name: 'one', measured: { rttUs: { [two]: 175_000 } } }),

@@ -59,7 +59,7 @@ describe('a restore on etcd', () => {
   it('restores the snapshot on the first server while the others keep running', () =>
     expect([plannedActions(requested), findings(requested)]).toEqual([['k3s.restore one'], []]))
 
-  it('after the first server is restored, all others move their old data aside before any start', () => {
+  it('once the first server is restored, all others move their old data aside before k3s starts', () => {
     const input = withFacts(requested, { [ONE]: restored })
     expect([plannedActions(input), findings(input)]).toEqual([
       ['k3s.set-aside two for one', 'k3s.set-aside three for one'],
@@ -182,7 +182,7 @@ describe('restore invariants', () => {
     ["the first server's data", input, ONE],
     ['data of this incarnation', withFacts(input, { [TWO]: alreadySetAside }), TWO],
     ['any data before the first server has restored the snapshot', requested, TWO],
-  ])('rejects setting aside %s', (_what, of, host) =>
+  ])('the invariants reject moving aside %s', (_what, of, host) =>
     expect(violationsOf(of, setAside(host))).toEqual(['finding.wrong-aside']),
   )
 

@@ -159,7 +159,7 @@ describe('snapshot schedules of etcd servers', () => {
     expect(desiredSnapshotSchedules(spec, 1)).toMatchObject([{ params: { datastore: 'etcd' }, jitterS: 300 }])
   })
 
-  it("resets the schedule of a server that has another server's offset", () => {
+  it("a server's snapshot schedule is corrected if it is in another server's time slot", () => {
     expect(
       actionsOf(
         inputOf({ facts: { three: { schedule: serializeSchedules(desiredSnapshotSchedules(spec, 1)) } } }),

@@ -13,7 +13,7 @@ describe('the k3s option table', () => {
     expect(Object.keys(table).filter((name) => forbiddenOptionReason(name) !== undefined)).toEqual([])
   })
 
-  it('in the k3s option table, only strings and lists have choices, and only lists have flag=value', () => {
+  it('only string and list options have `choices`, and only list options have `args`', () => {
     const options = Object.values(table)
     const typesOf = (has: (option: K3sOption) => boolean): ReadonlySet<string> =>
       new Set(options.filter(has).map(({ type }) => type))

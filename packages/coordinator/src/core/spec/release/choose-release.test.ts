@@ -40,7 +40,7 @@ describe('with upstream access', () => {
     ])
   })
 
-  it('a version alias is looked up upstream only for an unpinned first plan or a requested upgrade', () => {
+  it('an alias is looked up upstream on a first plan or upgrade, unless the spec pins hashes', () => {
     const asked: VersionAliasQuery = {
       word: 'stable',
       typed: 'stable',

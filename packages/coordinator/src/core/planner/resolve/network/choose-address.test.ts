@@ -9,7 +9,7 @@ const chosen = (addresses: readonly Address[], family: 4 | 6 = 4): ChosenAddress
   chooseNodeAddress(buildHost({ name: 'one', measured: { addresses } }), { network: undefined, family })
 
 describe('chooseAddress', () => {
-  it("picks the host's source address over floating and secondary ones, and cites the route", () => {
+  it('the address that a host sends from beats floating and secondary ones, citing the route', () => {
     const found = chosen([
       { ...lan, ip: '10.0.0.5', prefix: 32, source: null },
       { ...lan, ip: '10.0.0.6', passing: 'secondary', source: null },

@@ -36,7 +36,7 @@ it.each<[string, Partial<TestHostSpec>, string]>([
   expect(findingsFor([buildHost({ name: 'x', labels: server, ...patch })])[0]).toMatch(`nearest: x (${why})`)
 })
 
-it("explains that a host without a recent inventory, or an agent, doesn't qualify", () => {
+it('the finding says when a host has no recent inventory, is unreachable or is already an agent', () => {
   const host = buildHost({ name: 'x', labels: server })
   expect(findingsFor([unmeasured(host)])[0]).toMatch('x (no recent inventory yet)')
   expect(findingsFor([unmeasured({ ...host, online: { value: false, seenAt: 0 } })])[0]).toMatch(
@@ -47,7 +47,7 @@ it("explains that a host without a recent inventory, or an agent, doesn't qualif
   )
 })
 
-it('lists no candidates without other hosts, and reports nothing when there are enough servers', () => {
+it('the finding says when there are no other hosts, and is absent when there are enough servers', () => {
   expect(findingsFor([])[0]).toMatch('3 of 5 found (selector: role=server), and there are no other hosts')
   expect(findingsFor([], buildSpec({ servers: { count: 3, select: server } }))).toEqual([])
 })
