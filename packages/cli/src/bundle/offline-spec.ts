@@ -74,7 +74,10 @@ export const hasKubeVip = (text: string): boolean => {
 /** Returns the name of an add-on's chart file in a bundle. */
 export const chartFileName = (addon: string): string => `chart-${addon}.tgz`
 
-/** The files that an offline spec refers to: release files, and the contents of the add-ons' manifest files. */
+/**
+ * The files that an air-gapped spec refers to: release files, and the contents of the add-ons' manifest
+ * files.
+ */
 export type BundledFiles = {
   readonly files: readonly ReleaseFile[]
   readonly manifests: Readonly<Record<string, string>>

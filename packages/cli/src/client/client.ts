@@ -55,8 +55,8 @@ export type Client = {
 }
 
 /**
- * Callbacks that the client uses to sleep and to print that it is waiting. `onPinChange` saves the profile
- * after the coordinator's TLS key has changed.
+ * Client callbacks: `sleep` waits before a retry, `err` prints a notice about the wait, and `onPinChange`
+ * saves the profile after the coordinator's TLS key has changed.
  */
 export type ClientHooks = {
   readonly err: (text: string) => void

@@ -38,8 +38,8 @@ const formatHead = ({ seq, digest }: Pick<AuditCheckpoint, 'seq' | 'digest'>): s
   `${String(seq)}:${digest}`
 
 /**
- * Verifies the audit log's hash chain. Returns its first and last entries, and which of the expected
- * `seq:digest` values in `heads` it doesn't contain.
+ * Verifies the audit log's hash chain. Returns its first and last entries, and the expected checkpoints
+ * (`heads`, each as `seq:digest`) that are missing from it.
  */
 const verifyChain = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
   const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, missing: new Set(heads) }

@@ -143,7 +143,6 @@ const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
   })
 }
 
-/** The lists that can be filtered by cluster. */
 const CLUSTER_SCOPED_LISTS: readonly string[] = [
   'runs',
   'snapshots',

@@ -29,8 +29,8 @@ const mergeBackfill = (response: ComponentLogs, backfill: ReadonlyMap<string, Co
 export const RECENT_LOGS_QUERY = querySince(0, 0)
 
 /**
- * The starting point for following logs. `before` (the response to `RECENT_LOGS_QUERY`) and `shown` (the
- * response already printed) hold the lines that count as seen. `show` prints later responses.
+ * The starting point for following logs. Lines in `before` (the response to `RECENT_LOGS_QUERY`) or `shown`
+ * (already printed) are skipped in later responses. `show` prints the new lines.
  */
 type FollowStart = {
   readonly before: ComponentLogs

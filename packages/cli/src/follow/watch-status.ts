@@ -154,9 +154,9 @@ export type WatchOptions = {
 }
 
 /**
- * Shows cluster status every second until interrupted: redrawn in place on a terminal, one line per change in
- * a pipe, or one JSON document per change. Refetches details when the overview changes, or every second if
- * there is no overview. Survives coordinator outages, but fails if the first request does.
+ * Shows cluster status every second until interrupted. A terminal is redrawn in place, and piped or JSON
+ * output gets one line or document per change. Clusters are refetched when the coordinator's live overview
+ * changes, or every second if that is unavailable. Only a failure of the first request is fatal.
  */
 export const watchStatus = async (
   io: Io,

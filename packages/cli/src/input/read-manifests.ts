@@ -19,8 +19,8 @@ const manifestPathsIn = (text: string): readonly string[] => {
 }
 
 /**
- * The largest file that can be within the character limit: UTF-8 needs up to three bytes per UTF-16 code
- * unit.
+ * A file larger than this must exceed `MAX_MANIFEST_CHARS`, because UTF-8 needs at most three bytes per
+ * UTF-16 code unit.
  */
 const MAX_BYTES = 3 * MAX_MANIFEST_CHARS + 3
 

@@ -50,8 +50,8 @@ const readFile = (file: string): string => {
     const stats = statSync(file)
     if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
-    // Read only a file that can be within the character limit. It may be UTF-16, which uses two bytes per
-    // character.
+    // Don't read a file whose size already exceeds the character limit. Allow two bytes per character,
+    // because it may be UTF-16.
     if (stats.size <= 2 * MAX_SPEC_CHARS + 2) {
       const text = decodeText(readFileSync(file))
       if (text.length <= MAX_SPEC_CHARS) return text

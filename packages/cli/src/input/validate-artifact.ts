@@ -26,8 +26,8 @@ const ARCHIVE_MAGIC: readonly (readonly [offset: number, bytes: readonly number[
 ]
 
 /**
- * Returns the reason why a file doesn't match its declared kind or architecture, or null if it matches. An
- * import fixes the hash for every cluster that uses that version, so mistakes are caught before the upload.
+ * Returns why a file doesn't match its declared kind or architecture, or null if it matches. This is checked
+ * before the upload, because an import pins the file's hash for every cluster on that version.
  */
 export const artifactFileError = (file: ArtifactFile): string | null => {
   if (file.size === 0) return 'it is empty'

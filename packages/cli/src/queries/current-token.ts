@@ -25,8 +25,8 @@ export const formatWhoAmI = (access: ApiTokenResponse, now: number): string =>
   `You are ${access.name} (${formatTokenPermissions(access, now)})`
 
 /**
- * Prints a one-line warning with renewal instructions if the profile's token expires within a week. Prints
- * nothing if the token's id was already reported.
+ * Prints a one-line warning with renewal instructions if the profile's token expires within a week. Tokens in
+ * `reportedIds` were already warned about and are skipped.
  */
 export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unknown[] = []): Promise<void> => {
   const access = await fetchCurrentTokenInfo(io.client()).catch(nullOnCliError)

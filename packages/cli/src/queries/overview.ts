@@ -9,7 +9,10 @@ import {
 import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
-/** Fetches the live overview. Returns null if the coordinator is unreachable or too old to have one. */
+/**
+ * Fetches the live overview of all clusters and hosts. Returns null if the coordinator is unreachable or too
+ * old to have one.
+ */
 export const fetchOverview = (io: Io): Promise<Overview | null> =>
   io.client().call('live.read').catch(nullOnCliError)
 

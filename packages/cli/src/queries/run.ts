@@ -1,7 +1,9 @@
 import type { ClusterResponse, RunResponse } from '@drover/protocol'
 import type { Client } from '../client/client.ts'
 
-/** Fetches a cluster's open or most recent run, or null if it has none. */
+/**
+ * Fetches a cluster's current run (plan execution), or else its most recent one. Returns null if it has none.
+ */
 export const fetchClusterRun = async (
   client: Client,
   cluster: ClusterResponse,

@@ -89,9 +89,9 @@ const unionConverter = ({ of }: ShapeOf<'union'>, compile: Compile): LevelConver
 }
 
 /**
- * Converts an object for an older API level, keeping only the fields that it knows. An unconvertible field is
- * omitted if it is optional. A required one gets its default or is sent unchanged, because a client error is
- * better than a list that silently lacks a host or cluster.
+ * Converts an object for an older API level, keeping only the fields that it knows. An unconvertible optional
+ * field is omitted. An unconvertible required field gets its default or is sent unchanged: an error in the
+ * client is better than silently dropping a host or cluster from a list.
  */
 const objectConverter = (
   { fields, optional = [], defaults = {} }: ObjectShape,

@@ -35,8 +35,8 @@ const closedFormat = (level: FrozenApiLevel, shape: ResponseShape): ResponseForm
 
 /**
  * Returns a function that picks a route's response format for an API level. If the route didn't exist at that
- * level, it uses the next level that has the route. This happens when a newer client requests no level and
- * gets the installation's older default.
+ * level, the next level that has it is used. That happens when a new client sends no level and the
+ * coordinator's default level is old.
  */
 const formatsOf = (
   shapeIn: (level: FrozenApiLevel) => ResponseShape | undefined,

@@ -6,7 +6,7 @@ import { isInformational } from '@drover/protocol/summary'
  * one that the client accepts for that field is sent. A test reports any new value that needs an entry.
  */
 const NEAREST: Readonly<Record<string, readonly string[]>> = {
-  // The state of a step sent to a host (order).
+  // A step's state: old clients see an abandoned step as failed.
   abandoned: ['failed'],
   // A paused run is shown to old clients as `asking` (needs attention): both need the operator, and `drover
   // retry` continues both.
@@ -39,9 +39,10 @@ export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>)
   (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
 
 /**
- * Wraps a message with a newer code in an old code that prints its text, because released clients format
- * messages from their own table. That is `near.state` ("{state}"), or at level 1, which lacks it, the least
- * misleading template, "{kind} sent to {host}". Programs find the real code and plain text in the arguments.
+ * Converts a message whose code an old client doesn't know. Old clients format messages from their own
+ * templates, so the text is passed as an argument of a code that they know: `near.state` ("{state}"), or at
+ * level 1 `order.sent` ("{kind} sent to {host}"). The real code and the plain text are in `args.code` and
+ * `args.text`.
  */
 export const toMessageForOldClient = (message: Message, level: number): Message => {
   const next = remedyFor(message)

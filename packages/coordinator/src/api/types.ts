@@ -27,7 +27,10 @@ declare module 'fastify' {
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
     /** Set if the response is a plan, so that the audit log can name it. */
     plan: Pick<PlanResponse, 'id' | 'hash'> | null
-    /** The route-specific rate limit that the request was counted against, so that the count can be undone. */
+    /**
+     * The route's own rate limit and the caller charged for this request, kept so that the charge can be
+     * refunded.
+     */
     spent: { readonly rate: RateLimitClass; readonly who: string } | null
   }
   interface FastifyContextConfig {

@@ -78,7 +78,7 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
   return admitted(host)
 }
 
-/** Returns false, without changing anything, if the token has no uses left. */
+/** Commits an enrolment. Returns false, without changing anything, if the join token has no uses left. */
 const commitEnrolment = async (context: Deps, changes: Changes): Promise<boolean> => {
   try {
     await commit(context, changes)
@@ -89,7 +89,10 @@ const commitEnrolment = async (context: Deps, changes: Changes): Promise<boolean
   }
 }
 
-/** Returns the reinstalled host that a token replaces, or null if that host is connected or in a cluster. */
+/**
+ * Returns the old host that a `--replace` join token replaces. Returns null if there is none, or if it is
+ * connected or in a cluster.
+ */
 const hostToReplace = ({ state }: Deps, token: JoinTokenRow): HostRow | null => {
   const host = token.replaces === null ? null : hostByName(state, token.replaces)
   return host === null || state.live.get(host.id)?.online === true || clusterOfHost(state, host.id) !== null
@@ -187,9 +190,9 @@ const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
 }
 
 /**
- * Readmits a host that is missing from a restored database, because it presents an enrolment record that this
- * coordinator signed. It needs approval again unless the record shows that it was active with no role or
- * cluster limit.
+ * Readmits a host that is missing from a restored database but presents an enrolment record signed by this
+ * coordinator. The host needs approval again, unless the record shows that it was active and not restricted
+ * to a role or cluster.
  */
 const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const others = [...context.state.hosts.values()]
@@ -232,8 +235,8 @@ const admitted = (host: HostRow): AdmissionDecision => ({
 const SERIAL = { needsApproval: 1, unrestricted: 2 } as const
 
 /**
- * Returns the `serial` for a host's enrolment record. It allows readmission without approval only for an
- * active host with no role or cluster limit.
+ * Returns the `serial` for a host's enrolment record: `unrestricted` if the host is active and not restricted
+ * to a role or cluster, otherwise `needsApproval`.
  */
 const recordSerialOf = ({ state, role, clusterLimit }: HostRow): number =>
   state === 'active' && role === 'any' && clusterLimit === null ? SERIAL.unrestricted : SERIAL.needsApproval

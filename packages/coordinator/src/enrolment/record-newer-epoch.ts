@@ -12,9 +12,9 @@ type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publi
 const MAX_EPOCH_LEAD = 1_000_000
 
 /**
- * Records that an active host has seen a higher coordinator start counter (epoch) than ours. That means that
- * this database is an older backup or a second coordinator is running. Our epoch isn't raised here, so that
- * two coordinators never keep outbidding each other.
+ * Records that an active host has seen a higher coordinator start counter (epoch) than ours. Either this
+ * database was restored from a backup, or a second coordinator is running. Our epoch isn't raised here,
+ * because two coordinators would then keep raising theirs in turn.
  */
 export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: number): Promise<void> => {
   const { epoch, log } = context

@@ -15,9 +15,9 @@ import { nextSnapshotAfter } from './overdue-snapshot.ts'
 const UPLOAD_GRACE_MS = 3_600_000
 
 /**
- * Returns when a backup became due, or null if none is. A backup is due once the servers have a good snapshot
- * newer than the newest backup. The first such snapshot may have been pruned since, so the first scheduled
- * snapshot time after the newest backup is used if it is earlier.
+ * Returns when a backup became due, or null if none is due. That is the time of the first good snapshot after
+ * the newest backup. Since that snapshot may have been pruned, the first scheduled snapshot time after the
+ * backup is used if it is earlier.
  */
 const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time | null => {
   const newest = newestBackupAt(state, cluster, now) ?? cluster.createdAt

@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { etcdReportsOf } from '../state/etcd-reports.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-/** The shares of etcd's quota at which the operator is informed, and at which it needs attention. */
+/** The used fractions of etcd's quota that trigger an informational finding and a warning. */
 const [NOTICE_SHARE, URGENT_SHARE] = [0.6, 0.8]
 
 type Space = NonNullable<EtcdFact['space']> & { readonly quotaMb: number }
@@ -12,7 +12,7 @@ const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
 
 /**
  * Reports etcd running out of space, based on its fullest member. It counts the data in use, not the file
- * size, because etcd reuses free space in the file. Once etcd is full, only that is reported.
+ * size, because etcd reuses free space in the file. If any member is already full, it reports that instead.
  */
 export const findFillingEtcd = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const spaces = etcdReportsOf(state, cluster, now).flatMap(({ etcd: { space }, isFresh }): Space[] =>

@@ -8,9 +8,10 @@ import { isHostOnline, memberHostsOf, type FleetState } from '../state/fleet-sta
 const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
 
 /**
- * Reports a cluster with too few servers left for an etcd quorum, unless a plan is being executed. It counts
- * the servers that run k3s instead of asking etcd, because k3s exits without a quorum. An unreachable host
- * may still be running, so it reports only if no online server has a healthy etcd voter.
+ * Reports a cluster with too few running servers for an etcd quorum. It counts the servers that run k3s
+ * instead of asking etcd, because k3s exits without a quorum. Reports nothing while a plan is being executed.
+ * It also reports nothing if an online server has a healthy etcd voter, because the unreachable servers may
+ * then still be running.
  */
 export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {

@@ -7,8 +7,8 @@ import { policyFailure } from '../state/tasks.ts'
 
 /**
  * Reports a cluster with fewer healthy etcd voters than its spec requires, unless a plan is being executed.
- * It reports only if some member has said which peers it reaches, because a server that the coordinator can't
- * reach may still be running.
+ * At least one etcd member must have reported which peers it reaches, because a server that the coordinator
+ * can't reach may still be running.
  */
 export const findMissingServers = (
   { runs, plans }: Pick<FleetState, 'runs' | 'plans'>,

@@ -31,7 +31,8 @@ const listReclaimable = ({
 
 /**
  * Returns the largest kind of obsolete k3s data on a disk, to suggest deleting it. Returns null if the host
- * hasn't reported, or if container images take more space, since only some of those can be removed.
+ * hasn't reported. Also returns null if container images take more space; they aren't suggested, because only
+ * some of them can be removed.
  */
 export const largestReclaimableData = (old: HostTraits['oldData']): ReclaimableData | null => {
   if (old === undefined) return null

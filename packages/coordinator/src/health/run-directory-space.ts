@@ -4,7 +4,7 @@ import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
 type RunFolder = NonNullable<HostTraits['run']>
 
-/** The free shares of `/run` below which the operator is informed, and below which it needs attention. */
+/** The free fractions of `/run` below which an informational finding and a warning are reported. */
 const [NOTICE_SHARE, URGENT_SHARE] = [0.2, 0.1]
 
 /** Returns the free share of space or inodes, whichever is lower. A file system may have no inode limit. */

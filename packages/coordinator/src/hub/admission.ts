@@ -15,8 +15,8 @@ export type HandshakeLimiter = {
 }
 
 /**
- * The maximum number of addresses whose signature check rate is tracked. Addresses with an unused budget are
- * evicted first, then all others.
+ * The maximum number of addresses whose rate of signature checks is tracked. At the limit, addresses with a
+ * full token bucket are evicted first, then all others.
  */
 const MAX_ADDRESSES = 10_000
 

@@ -20,8 +20,8 @@ const MAX_QUEUED_FRAMES = 8
 
 /**
  * Creates a queue for a host's WebSocket frames. Frames of an active host are processed immediately. Those of
- * an idle host wait for a batch shared by all hosts, because waking up to verify and acknowledge a single
- * frame costs more than twice as much.
+ * an idle host wait for a batch shared by all hosts, because verifying and acknowledging a frame on its own
+ * costs more than twice as much as in a batch.
  */
 export const createFrameQueue = (options: FrameQueueOptions): FrameQueue => {
   let waiting: { frame: Buffer; at: number }[] = []

@@ -34,7 +34,7 @@ export type HubLimits = {
   isKnownAddress: (key: string) => boolean
 }
 
-/** The default policy. Each limit may be lowered. */
+/** The default limits. Each may be lowered. */
 export const DEFAULT_HUB_LIMITS: HubLimits = {
   times: {
     hello: SESSION_TIMEOUTS_MS.hello,

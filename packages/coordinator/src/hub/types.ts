@@ -31,7 +31,6 @@ export type MessageArrival = { readonly id: string; readonly waitedMs: number }
 /** Handles a message and resolves once its effect is durable. Only then is the message acknowledged. */
 export type HubHandler<Body> = (session: HubSession, body: Body, arrival: MessageArrival) => Promise<void>
 
-/** One handler for each message type. */
 export type HubHandlers<M extends HubMessageSchemas> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
 
 /**

@@ -35,9 +35,8 @@ const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
 }
 
 /**
- * Returns the hosts that differ from the spec, which are those that the planner wants steps on. Steps for
- * one-off requests, such as snapshots, don't count. Returns null if the planner hasn't run yet or stopped on
- * an error.
+ * Returns the hosts that differ from the spec, i.e. those with planned steps. Steps for one-off requests,
+ * such as snapshots, don't count. Returns null if the planner hasn't run yet or stopped on an error.
  */
 const driftedHostsOf = ({ plans, hosts }: FleetState, cluster: string): ClusterOverview['differs'] => {
   const round = plans.get(cluster)

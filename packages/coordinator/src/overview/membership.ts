@@ -18,8 +18,8 @@ export type ObservedCluster = {
 }
 
 /**
- * Returns true while a plan is being executed on the cluster. Its intended disruptions, such as k3s restarts,
- * aren't shown as problems unless it stops and needs attention.
+ * Returns true while a plan is being executed on the cluster, and false once it stops and needs attention.
+ * While true, expected disruptions such as k3s restarts aren't shown as problems.
  */
 const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
   const run = state.runs.get(row.name)

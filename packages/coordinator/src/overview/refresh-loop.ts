@@ -5,11 +5,11 @@ import type { Context } from '../context/context.ts'
 /** Refreshes everything, or `only` the given hosts. Returns the overview's sequence number. */
 type Refresh = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
 
-/** The pause after a full refresh, and after a refresh that found a change. */
+/** The pause after a full refresh (`whole`), and after a refresh that found a change (`change`). */
 const COOLDOWN_MS = { whole: 25, change: 250 } as const
 /**
- * Periodic full refreshes are spaced so that they use `share` of the elapsed time, but are between `least`
- * and `most` ms apart.
+ * The interval between periodic full refreshes is chosen so that they take 1% (`share`) of the time, within
+ * the bounds `least` and `most` (ms).
  */
 const FULL_REFRESH = { share: 0.01, least: 1_000, most: 5_000 } as const
 

@@ -21,8 +21,8 @@ const observationsOf = (
     }))
 
 /**
- * Returns the most favourable report on this version of a manifest. All servers see the same objects, so one
- * positive report is enough.
+ * Returns the best server report on this version of a manifest: ready, else applied, else any. All servers
+ * see the same objects, so one positive report is enough.
  */
 const bestReportOf = (
   observations: readonly Observation[],

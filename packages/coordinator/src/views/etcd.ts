@@ -19,8 +19,8 @@ import type { FleetState } from '../state/fleet-state.ts'
 type ListedMember = NonNullable<EtcdFact['members']>[number]
 
 /**
- * Returns etcd's member list, preferably from a fresh server report. A stale list is used only if it has more
- * members than there are reports. Otherwise the list is built from each member's report about itself.
+ * Returns etcd's member list from the first available source: a fresh server report, a stale list that has
+ * more members than there are reporting servers, or each member's report about itself.
  */
 const memberListOf = (reports: readonly EtcdReport[]): readonly ListedMember[] =>
   reports.find(({ etcd: { members }, isFresh }) => isFresh && members !== null)?.etcd.members ??
@@ -105,8 +105,8 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
   const voting = members.filter(({ member }) => member === 'voter')
   const voters = voting.length
   const quorum = quorumOf(voters)
-  // If any voter currently knows a leader, a quorum exists. Count at least that many healthy members, even if
-  // the Drover agents are too old to report which ones.
+  // If any voter currently knows a leader, etcd has a quorum. Count at least a quorum of members as healthy,
+  // even if the Drover agents are too old to report which ones.
   const proved = reports.some(isCurrentVoter) ? quorum : 0
   const healthy = Math.max(proved, voting.filter((member) => member.healthy === true).length)
   return {

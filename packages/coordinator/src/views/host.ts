@@ -13,8 +13,8 @@ const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffse
 const LAST_SEEN_STEP_MS = 5_000
 
 /**
- * Returns when a host was last seen (ms). For a connected host, the time advances in 5 s steps counted from
- * when it connected. This spreads out the updates, because a thousand hosts changing at once would slow down
+ * Returns when a host was last seen (ms). For a connected host, the value advances every 5 s, counted from
+ * when it connected. This staggers the hosts' updates, because a thousand changing at once would slow down
  * the host list.
  */
 export const lastSeenOf = (state: FleetState, host: HostRow, now: number): number | null => {

@@ -17,8 +17,8 @@ const requestsOf = async ({ db }: Deps, { requests }: Plan): Promise<readonly Re
   (await Promise.all(requests.map((id) => readRequest(db, id)))).filter((row) => row !== null)
 
 /**
- * Returns the cluster that a plan started from: the current one if the plan isn't approved, otherwise the
- * result of the previously approved plan.
+ * Returns the cluster's state before a plan. For an unapproved plan that is the current cluster, and for an
+ * approved plan it is the result of the plan approved before it.
  */
 const clusterBeforePlan = async (
   context: Deps,

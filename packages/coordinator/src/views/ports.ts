@@ -109,8 +109,8 @@ const openingsIn = (
 }
 
 /**
- * Counts how many host-to-host paths in the last network check tested these ports on these hosts, and how
- * many reached them. Returns no `measured` field if none was tested.
+ * Counts the connections to these ports and hosts that the last network check tried, and those that
+ * succeeded. Omits `measured` if none was tried.
  */
 const measuredOf = (
   paths: readonly NetworkPath[],

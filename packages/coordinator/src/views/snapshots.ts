@@ -30,8 +30,8 @@ const earlierBackups = (state: FleetState): readonly SnapshotResponse[] =>
   }))
 
 /**
- * Detects a snapshot left on a host by a deleted cluster: it predates the current cluster of that name, whose
- * token can't decrypt it.
+ * Returns true for a snapshot left on a host by a deleted cluster: it is older than the current cluster of
+ * that name, and that cluster's token can't decrypt it.
  */
 const isLeftOver = ({ clusters }: FleetState, { cluster, opens, at }: SnapshotFact): boolean =>
   !opens && at < (clusters.get(cluster)?.createdAt ?? 0)

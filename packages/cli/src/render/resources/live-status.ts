@@ -24,7 +24,7 @@ import { wrapLines } from '../text/wrap-line.ts'
 export const NO_CLUSTERS_TEXT =
   'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
 
-/** The data that `status --watch` displays: a cluster and its open or most recent run. */
+/** The data that `status --watch` displays: a cluster and its current or most recent run (plan execution). */
 export type ClusterStatus = { readonly cluster: ClusterResponse; readonly run: RunResponse | null }
 
 /**
@@ -75,8 +75,8 @@ const idleText = (member: Member, age: AgeFormatter): string => {
 }
 
 /**
- * Returns what the cluster is waiting for: the wait conditions of its run while that is active, and the
- * cluster's own otherwise.
+ * Returns what the cluster's active run is waiting for or, without an active run, what the cluster itself is
+ * waiting for.
  */
 const waitsOf = ({ cluster, run }: ClusterStatus): readonly WaitResponse[] =>
   withoutRunningStepWaits(run !== null && isRunActive(run) ? run.waits : cluster.waits)

@@ -4,7 +4,9 @@ import { sanitizeText } from '../../sanitize-text.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderTable } from '../text/table.ts'
 
-/** The matrix fits at most `columns` hosts. Above that, up to `faults` faulty paths are listed instead. */
+/**
+ * With more than `columns` hosts, the matrix is replaced by a list of at most `faults` faulty network paths.
+ */
 const LIMITS = { columns: 12, faults: 40 } as const
 
 const timeOf = ({ rttUs }: NetworkPath): string => (rttUs === null ? '-' : `${(rttUs / 1000).toFixed(1)} ms`)

@@ -9,7 +9,7 @@ const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: nu
   return endedAt === null ? '-' : `${formatDuration(now - endedAt)} ago`
 }
 
-/** Columns of `get jobs`, the list of scheduled jobs. Ages are measured from `now` (ms). */
+/** Columns of `get jobs`. Ages are measured from `now` (ms). */
 export const scheduledJobListing = (now: number): ResourceListing<ScheduledJobResponse> => ({
   name: (job) => `${job.host}/${job.snapshot}`,
   none: 'No scheduled jobs yet: no server has a schedule.',

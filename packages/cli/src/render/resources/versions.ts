@@ -10,7 +10,10 @@ const PROGRAMS: Readonly<Record<VersionResponse['program'], string>> = {
 const hostsOf = ({ hosts }: VersionResponse): string =>
   hosts.length === 0 ? '-' : `${String(hosts.length)}: ${formatNameList(hosts)}`
 
-/** Notes whether a different version is expected or a newer release exists. */
+/**
+ * Returns the note for a version's row: whether a different version is expected, or a newer k3s release
+ * exists.
+ */
 const noteOf = ({ program, version, wanted, newest, later = [] }: VersionResponse): string => {
   if (version === null) return '-'
   if (wanted !== null && wanted !== version)

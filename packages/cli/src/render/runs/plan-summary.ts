@@ -19,7 +19,7 @@ import { wrapLines } from '../text/wrap-line.ts'
 
 type Row = readonly string[]
 
-/** Steps that interrupt something, so the plan points out that hosts run them one at a time. */
+/** Disruptive step kinds. For these, the summary says when hosts run them one at a time. */
 const DISRUPTIVE_STEP_KINDS: readonly string[] = ['k3s.start', 'node.drain', 'k3s.uninstall', 'node.delete']
 
 /**

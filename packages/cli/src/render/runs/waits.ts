@@ -3,7 +3,7 @@ import { formatWaitLimit, formatDuration } from '@drover/protocol/summary'
 
 /**
  * Options for rendering what a run is waiting for. With `now`, each line shows how long the wait has lasted.
- * `listsAllHosts` spells out every host name so that the line can be searched.
+ * `listsAllHosts` prints every host name, so that the output can be searched by host.
  */
 export type WaitRenderOptions = { readonly now?: number; readonly listsAllHosts?: boolean }
 

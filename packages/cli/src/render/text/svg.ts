@@ -26,7 +26,6 @@ export const svgText = ([x, y]: Point, content: string, attributes: Attributes =
 export const svgBox = ([x, y]: Point, [width, height]: Point, attributes: Attributes): string =>
   tag('rect', { x, y, width, height, rx: 6, ...attributes })
 
-/** Draws straight lines through the points. */
 export const svgLine = (points: readonly Point[], stroke: string, width = 1.5): string =>
   tag('polyline', {
     points: points.join(' '),

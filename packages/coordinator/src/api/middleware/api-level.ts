@@ -49,7 +49,10 @@ const rejectLegacyCli = (request: FastifyRequest, tokenId: string): never => {
   )
 }
 
-/** Sets each request's API level: from its header, else its token's default, else the installation's. */
+/**
+ * Sets each request's API level: from its header, else the token's default, else the coordinator-wide
+ * default.
+ */
 export const useApiLevel = (app: Api, { db }: Pick<Context, 'db'>): void => {
   app.decorateRequest('apiLevel', API_LEVEL)
   app.addHook('onRequest', async (request, reply) => {

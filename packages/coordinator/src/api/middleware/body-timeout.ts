@@ -6,10 +6,12 @@ const BODY_TIMEOUT_MS = 15_000
 const UPLOAD_IDLE_TIMEOUT_MS = 60_000
 
 /**
- * Gives a request body 15 s to arrive, and another 15 s if it is still arriving after the response. File
- * uploads may continue as long as they make progress. This replaces Node's single request timeout, which is
- * too short for a k3s binary on a slow link. Register it before other hooks, so that it also covers the
- * requests they reject. `bodyTimeoutMs` is for tests.
+ * Limits how long a request body may take to arrive: 15 s, or for a file upload, as long as it makes
+ * progress. A body that is still arriving after the response gets another 15 s. This replaces Node's single
+ * request timeout, which is too short for a k3s binary on a slow link.
+ *
+ * Register it before other hooks, so that it also covers the requests they reject. `bodyTimeoutMs` is for
+ * tests.
  */
 export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void => {
   app.server.requestTimeout = 0

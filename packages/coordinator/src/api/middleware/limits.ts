@@ -15,7 +15,7 @@ export type ApiLimits = {
   readonly failedTokens: { readonly perMinute: number; readonly refusedMs: number }
 }
 
-/** The default limits. The download budget is sized for a whole fleet behind one address. */
+/** The default limits. The download limit is high enough for a whole fleet behind one IP address. */
 export const API_LIMITS: ApiLimits = {
   budgets: {
     general: { perSecond: 5, burst: 300, description: 'the limit is 300 requests a minute' },

@@ -6,8 +6,8 @@ import { isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'
 
 /**
- * Rejects requests whose Host header doesn't name this coordinator, which prevents DNS rebinding. Also
- * rejects cross-site requests, except links to the web page, and cookies sent along with a bearer token.
+ * Rejects three kinds of request: those whose Host header doesn't name this coordinator (DNS rebinding),
+ * cross-site requests other than links to the web page, and those with both a cookie and a bearer token.
  */
 export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): void => {
   const allowed = new Set([

@@ -4,8 +4,8 @@ import { DroverError, type Route } from '@drover/protocol'
 const MAX_ECHOED_CHARS = 64
 
 /**
- * Rejects unknown or repeated query parameters and lists the valid ones, so that a typo causes an error
- * instead of a misleading response.
+ * Returns a hook that rejects unknown or repeated query parameters and lists the valid ones, so that a typo
+ * causes an error instead of a misleading response.
  */
 export const createQueryCheck = ({ query }: Route): ((request: FastifyRequest) => Promise<void>) => {
   const known = Object.keys(query?.shape ?? {})

@@ -12,9 +12,9 @@ export type ChargeRateLimit = (request: FastifyRequest, reply: FastifyReply, cal
 const STREAM_WAIT_MS = 30_000
 
 /**
- * Applies rate limits. A request counts against the general limit and against the limit that its route
- * declares, if any. The route's limit is refunded if the response is an error, except for sign-ins. Downloads
- * count only against the download limit.
+ * Applies rate limits. A request counts against the general limit and its route's own limit, if any.
+ * Downloads count only against the download limit. A failed request is refunded to its route's limit, unless
+ * it is a sign-in.
  */
 export const useRateLimits = (
   app: Api,

@@ -7,8 +7,8 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 type Serialize = (value: unknown) => string
 
 /**
- * For each list route that grows with the number of hosts, the item fields whose JSON is cached. They stay
- * the same object between responses, such as a host's inventory.
+ * The item fields whose JSON is cached, for each list route that grows with the number of hosts. These
+ * fields, such as a host's inventory, remain the same object between responses.
  */
 const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
   'cluster.list': ['spec', 'why'],
@@ -17,10 +17,12 @@ const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
 }
 
 /**
- * Returns a function that validates and serialises one list item, or null if the route returns no list.
- * Validation is by far the slowest part, so long lists validate only the fields in `CACHED_ITEM_FIELDS`, and
- * only once. The other fields come from the same code as the single-item route, which is fully validated. For
+ * Returns a function that validates and serialises one list item, or null if the route returns no list. For
  * an older API level, items are converted instead of validated.
+ *
+ * Validation is by far the slowest part, so routes in `CACHED_ITEM_FIELDS` validate only those fields, once
+ * per object. Their other fields are built by the same code as in the single-item route, which is fully
+ * validated.
  */
 export const createListItemSerializer = (
   name: RouteName,

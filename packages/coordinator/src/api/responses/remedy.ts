@@ -61,8 +61,8 @@ export const rewriteRemedyForApi = (advice: string, calledRoute?: RouteName): st
   })
 
 /**
- * Returns true for the CLI, which unlike other HTTP clients sends no User-Agent, and for the web page, whose
- * users also have the CLI.
+ * Returns true if the caller can run `drover` commands: it is the CLI (the only client that sends no
+ * User-Agent) or a user of the web page.
  */
 const hasDroverCli = ({ headers }: FastifyRequest): boolean =>
   headers['user-agent'] === undefined || headers['x-drover-key'] !== undefined

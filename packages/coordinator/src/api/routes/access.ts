@@ -84,8 +84,9 @@ const storeApiToken = async (context: Deps, row: ApiTokenRow, principal: Princip
 }
 
 /**
- * Rejects a token name that someone else has already issued, unless the caller is an admin of all clusters.
- * Events identify users by that name, so reusing it would allow impersonation.
+ * Rejects an owner name for a new token if someone other than the caller has created a token with that name.
+ * Events identify users by that name, so reusing it would allow impersonation. Admins of all clusters are
+ * exempt.
  */
 const requireUnusedName = async ({ db }: Deps, name: string, principal: Principal): Promise<void> => {
   if (principal.role === 'admin' && principal.cluster === null) return

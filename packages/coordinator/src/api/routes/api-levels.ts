@@ -16,7 +16,7 @@ const readLevels = async ({ db, wallTime }: Deps): Promise<ApiLevels> => ({
 })
 
 /**
- * Handlers for the default API level, which applies to requests that specify none. It is set per installation
+ * Handlers for the default API level, which applies to requests that specify none. It is set coordinator-wide
  * or per token.
  */
 export const apiLevelHandlers: Handlers<'level'> = {

@@ -44,8 +44,8 @@ const eventsFor = async ({ db, state }: Deps, filter: AuditFilter): Promise<Line
 }
 
 /**
- * Merges two lists into one page, keeping each list's own order even if the clock jumped. Also returns the
- * cursor for the next page.
+ * Merges audit entries and events by time into one page, keeping each list's own order even if the clock
+ * jumped. Also returns the cursor for the next page.
  */
 const mergePage = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
   const [entries, reached] = [[] as ActivityLogEntry[], [...from]]

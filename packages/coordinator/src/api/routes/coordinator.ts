@@ -22,8 +22,8 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
     reply.type('application/json').send(`${JSON.stringify(server.swagger(), null, 2)}\n`),
 
   /**
-   * The health check. It is ok if the database works and no host has seen a newer coordinator start (a higher
-   * epoch) than this one. It needs no token and reveals no names.
+   * The health check. It needs no token and reveals no names. The status is degraded if the database fails,
+   * or if a host has seen a higher coordinator start counter (epoch) than ours.
    */
   'health.read': async ({ db, epoch, version, state }) => {
     const { database, isLatest } = await readSetting<number>(db, EPOCH_SEEN_SETTING).then(

@@ -16,8 +16,8 @@ const unknownToken = (id: string): DroverError =>
   new DroverError('resource.unknown', `there is no valid token ${id} that you could remove`)
 
 /**
- * Returns the tokens derived from a token by rotation, directly or indirectly, excluding the branch of
- * `except`.
+ * Returns the tokens derived from a token by rotation, directly or indirectly. Skips the token `except` and
+ * its descendants.
  */
 const rotationDescendantsOf = (
   all: readonly ApiTokenRow[],
@@ -93,8 +93,8 @@ const revokeApiToken = async (context: Deps, id: string, principal: Principal): 
 }
 
 /**
- * Revokes a join token, or an API token and all tokens rotated from it. If the caller's own token is one of
- * those rotated tokens, it stays valid.
+ * Revokes a join token, or an API token and its replacements (the tokens created by rotating it). A
+ * replacement that the caller is using stays valid.
  */
 export const revokeToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const join = await readJoinToken(context.db, id)
