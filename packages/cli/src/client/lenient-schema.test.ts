@@ -41,7 +41,7 @@ it("a lenient schema drops the coordinator's text from a message whose code the 
   expect(toLenientSchema(FindingResponseSchema).parse(finding).said).toEqual(message)
 })
 
-it("messages with a code that the CLI doesn't know aren't merged, so no text is lost", () => {
+it('messages with an unknown code are printed separately, each with its own text', () => {
   const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Message[]
   expect(groupSimilar(both, (message) => ({ said: message, on: [] })).map(formatMessageGroup)).toEqual([
     'a comet is near one',

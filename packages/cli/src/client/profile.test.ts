@@ -49,7 +49,7 @@ describe('profile', () => {
   })
 
   it.each([{ epoch: 9 }, { key: 'drvk1_other' }])(
-    'readProfile prefers %j written by an older CLI over the separate epoch file',
+    'readProfile ignores the epoch file when an older CLI has written %j to the profile',
     (change) => {
       writeProfile({ ...PROFILE, epoch: 7 }, fixture.path)
       writeFileSync(fixture.path, JSON.stringify({ ...PROFILE, ...change }))

@@ -24,7 +24,7 @@ const CONFIRMED: CoordinatorRecovery = {
 }
 const answers = { [READ]: UNCONFIRMED, [CONFIRM]: CONFIRMED }
 
-it('`drover recovery` prints how hosts differ from the backup, the paused runs and how to confirm', async () => {
+it('`drover recovery` shows hosts that differ from the database backup, paused runs and the next step', async () => {
   const { code, said: message, sent } = await runCliCommand(['recovery'], { answers })
   expect([code, sent]).toEqual([0, [READ]])
   expect(message.out).toMatch(/node-1 +k3s version +v1\.35\.1\+k3s1 +v1\.36\.2\+k3s1/)

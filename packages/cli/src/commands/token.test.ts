@@ -78,7 +78,7 @@ describe('token identity', () => {
     expect(message.out).toMatch(/^ID +KIND +NAME +ROLE +CLUSTER .*\nb{10} +api +anna +viewer +home .* admin /)
   })
 
-  it('drover login prints the current user on a terminal, and keeps the profile when nothing is pasted', async () => {
+  it('`drover login` keeps the profile and prints the current user when nothing is pasted', async () => {
     const { code, said: message } = await runCliCommand(['login'], { isTerminal: true, typed: '' })
     expect([code, message.out]).toEqual([
       0,

@@ -75,7 +75,7 @@ it('an informational message converted for an older client gets no "next:" advic
   )
 })
 
-it("withMessageTexts adds the text to each message and doesn't copy parts that have no messages", () => {
+it('withMessageTexts adds the text to each message and returns objects without messages unchanged', () => {
   const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
   const open = withMessageTexts(answer) as typeof answer
   expect(open.findings[0]?.said).toEqual({

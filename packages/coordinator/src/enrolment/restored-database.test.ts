@@ -75,7 +75,7 @@ it('after a database restore, only active hosts with no role limit are readmitte
   })
 })
 
-it('removed hosts and revoked tokens stay invalid after restoring a database that still has them', async () => {
+it('removed hosts and revoked tokens stay invalid after restoring an earlier database backup', async () => {
   const host = createTestHost({ hostname: 'one' })
   const last = await enrol(host)
   const join = await makeToken({ count: 5 })

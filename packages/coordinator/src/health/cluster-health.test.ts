@@ -164,7 +164,7 @@ describe('missing servers', () => {
     expect(findingsFor({ etcd: { ...etcd, healthy: 3 } })).toEqual([])
   })
 
-  it("missing etcd voters aren't reported while a plan executes, or when no member reports its peers", () => {
+  it('the warning about too few etcd voters is suppressed during a run, or without reports on peers', () => {
     expect(findingsFor({ etcd, run: { state: { kind: 'running' }, startedAt: NOON } as never })).toEqual([])
     expect(findingsFor({ etcd: { ...etcd, members: [{ ...known, apart: null }] } })).toEqual([])
     expect(findingsFor({ etcd: { ...etcd, healthy: 0 } })).toEqual([])

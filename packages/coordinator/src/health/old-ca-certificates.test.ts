@@ -24,7 +24,7 @@ const findingsFor = ({ isOfOtherCa, run }: Scenario): unknown => {
 const done = (endedAt: number): Run => ({ state: { kind: 'done' }, endedAt }) as Run
 const running = { state: { kind: 'running' }, endedAt: null } as Run
 
-it('a server with a certificate from an old CA is reported, but only once the last run has ended', () => {
+it('a server with a certificate from an old CA is reported only if seen after the last run ended', () => {
   const named = [{ cluster: 'home', hosts: 'one' }]
   expect(findingsFor({ isOfOtherCa: true })).toEqual(named)
   expect(findingsFor({ isOfOtherCa: true, run: done(99) })).toEqual(named)

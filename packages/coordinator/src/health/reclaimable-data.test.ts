@@ -23,6 +23,6 @@ it.each([
     { ...OLD, certificatesMb: 1 },
     "sudo sh -c 'rm -rf /var/lib/rancher/k3s/server/tls-* /var/lib/rancher/k3s/agent/tls-*'",
   ],
-])('the command that frees the most disk space, or none, is suggested when %s', (_what, old, command) =>
+])('largestReclaimableData picks the cleanup command that frees the most space, if any, when %s', (_what, old, command) =>
   expect(largestReclaimableData(old)?.command).toBe(command),
 )

@@ -32,7 +32,7 @@ it("GET /forecasts lists each plan's state and its changes relative to the clust
 })
 
 it.each([0, -3_600_000])(
-  'the last created plan is the pending one, even when the clock moved %i ms since the previous one',
+  'the most recently created plan is the pending one, even if the clock moves by %i ms between plans',
   async (ms) => {
     for (let round = 0; round < 4; round += 1) {
       fixture.coordinator.clock.advance(ms)
@@ -56,7 +56,7 @@ it("a discarded cluster deletion plan is no longer pending, can't be approved an
   expect(fixture.coordinator.context.state.requests.size).toBe(0)
 })
 
-it('GET /clusters/:name/spec returns the approved text, or an equivalent when none is stored', async () => {
+it('GET /clusters/:name/spec returns the approved spec text, or generates it when none is stored', async () => {
   await later(LARGE_SPEC)
   expect((await request('GET /api/v1/clusters/home/spec')).json).toEqual({
     text: FIRST,

@@ -38,7 +38,7 @@ const hintFor = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: 
   return message === null ? null : formatMessage(message)
 }
 
-it('the rollback hint says to edit the spec within a minor version, and to restore a snapshot otherwise', () => {
+it('the rollback hint suggests editing the spec after a patch upgrade, and a restore after a minor one', () => {
   expect(hintFor({ have: 'v1.36.1+k3s1' })).toBe(
     'to roll back to k3s v1.36.1+k3s1, set k3s.version to v1.36.1+k3s1 in the spec and apply it',
   )

@@ -28,7 +28,7 @@ describe('API endpoint line', () => {
     expect(apiEndpointLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
   })
 
-  it("the status shows the kubeconfig's address while k3s works there, even if the Drover agent doesn't", () => {
+  it("the status keeps the kubeconfig's API address when only that server's Drover agent is offline", () => {
     expect(apiEndpointLines(withFirst({}))).toEqual([WORKS])
     expect(apiEndpointLines(withFirst({ online: false }))).toEqual([WORKS])
     expect(apiEndpointLines(withFirst(LOST, { apiEndpoint: 'https://k3s.example.org:6443' }))).toHaveLength(1)

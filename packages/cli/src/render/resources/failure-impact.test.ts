@@ -38,7 +38,7 @@ const lines = (cluster: ClusterResponse): readonly string[] =>
     .slice(2)
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))
 
-it('any one of three etcd voters may fail, but losing the one in the kubeconfig breaks kubeconfigs', () => {
+it('losing one of three etcd voters keeps quorum, but breaks kubeconfigs that point to that server', () => {
   expect(lines(clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 }))).toEqual([
     'node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)',
     'node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',

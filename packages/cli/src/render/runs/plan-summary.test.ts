@@ -51,7 +51,7 @@ describe('plan summary', () => {
     { agents: 97, more: { servers: { count: 3 } }, most: 24 },
     { agents: 97, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
   ])(
-    'the summary for 3 servers and $agents agents, with $more, fits $most lines of 80 columns',
+    'a plan summary of 3 servers, $agents agents and spec $more fits in $most lines of 80 columns',
     (options) => {
       const spec = buildSpec({ servers, ...options.more })
       const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, options.agents), spec), 80)

@@ -48,7 +48,7 @@ it("renderRun shows the last output lines of a failed step's final attempt only"
   )
 })
 
-it("renderRun shows only a step's last attempt, and none once the step has succeeded", () => {
+it("renderRun shows only a step's last failed attempt, and hides it once the step succeeds", () => {
   const refused = ['a', 'b', 'c'].map((id, index) => order(id, { attempt: index + 1, state: 'refused' }))
   const other = order('z', { host: 'two', state: 'refused', detail: 'the port is in use' })
   expect(runText(run([...refused, other]), 2000).match(/refused.*/g)).toEqual([

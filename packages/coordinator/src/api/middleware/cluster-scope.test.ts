@@ -127,7 +127,7 @@ describe('a cluster-scoped token', () => {
     ]).toEqual([['node-1'], ['home'], ['home'], [fixture.home['token'], expect.any(String)]])
   })
 
-  it("a cluster-scoped token plans only with its cluster's hosts and can't approve adding others", async () => {
+  it('a cluster-scoped token can neither plan nor approve adding hosts from outside its cluster', async () => {
     const token = await fixture.coordinator.token('operator', { cluster: 'home' })
     const grown = { spec: `${specOf('home', 'node-1')}agents: { select: { role: worker } }\n` }
     const plan = 'POST /api/v1/clusters/home/forecast'

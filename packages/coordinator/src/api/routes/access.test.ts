@@ -75,7 +75,7 @@ describe('creating an API token', () => {
     )
   })
 
-  it("a token can only be scoped to an existing cluster, and can't create one for another cluster", async () => {
+  it("a token's cluster must exist, and a cluster-scoped token creates tokens only for its own cluster", async () => {
     expect((await postToken({ role: 'viewer', cluster: 'home' })).status).toBe(404)
     await beginCluster()
     const { token } = await createToken({ role: 'admin', cluster: 'home' })

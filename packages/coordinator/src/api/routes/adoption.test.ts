@@ -65,7 +65,7 @@ describe("adopting a k3s that Drover didn't install", () => {
     }),
   )
 
-  it('an existing k3s cluster is taken over with the generated spec and released, without a restart', async () => {
+  it('an existing k3s cluster is adopted with the generated spec and released again, without a restart', async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     expect(json['spec']).toMatchInlineSnapshot(`
@@ -102,7 +102,7 @@ describe("adopting a k3s that Drover didn't install", () => {
     expect(fixture.coordinator.context.state.clusters.size).toBe(0)
   })
 
-  it('taking over a k3s cluster is refused if the Drover agent is too old to read its settings', async () => {
+  it('adopting a k3s cluster is refused if the Drover agent is too old to read the k3s settings', async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     const { context } = fixture.coordinator
@@ -116,13 +116,13 @@ describe("adopting a k3s that Drover didn't install", () => {
     expect(fixture.ledger()).toEqual([])
   })
 
-  it("a plan without adopt=yes reports a k3s on the host that Drover didn't install", async () => {
+  it("a plan without adopt=yes reports a k3s installation that Drover doesn't manage", async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     expect((await planOf(json['spec'], '')).text).toContain('finding.foreign-k3s')
   })
 
-  it('taking over a k3s cluster is refused if a host is unknown or has no k3s, or none is a server', async () => {
+  it('adopting a k3s cluster is refused with an unknown host, a host without k3s, or no server', async () => {
     await report(1, { ...EXISTING, role: 'agent', node: 'node-2' })
     expect(await specOf('node-1', 'node-2')).toMatchObject({ status: 409, json: { code: 'k3s.adopt' } })
     expect((await specOf('node-2')).text).toContain('none of these hosts is a server')

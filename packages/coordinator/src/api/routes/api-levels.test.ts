@@ -17,7 +17,7 @@ const levelOf = async (token: string, named?: string, path = 'hosts'): Promise<u
   return answer.status === 200 ? answer.headers['drover-api-level'] : answer.json['code']
 }
 
-it("a response uses the requested API level, else the token's default, else the installation's", async () => {
+it("a response uses the requested API level, else the token's default, else the coordinator's default", async () => {
   const [admin, other] = [fixture.admin, await fixture.coordinator.token('viewer')]
   expect(await levelOf(other)).toBe('3')
   await put('api-level', 2)
@@ -35,7 +35,7 @@ it("a response uses the requested API level, else the token's default, else the 
   expect(await levelOf(other)).toBe('2')
 })
 
-it('a too high API level header gets the newest level, and an invalid one is rejected', async () => {
+it('a request for an API level above the newest gets the newest, and an invalid level is rejected', async () => {
   expect(await levelOf(fixture.admin, '99')).toBe('3')
   for (const named of ['0', '', 'two', '2, 3', '-1'])
     expect(await levelOf(fixture.admin, named)).toBe('request.invalid')

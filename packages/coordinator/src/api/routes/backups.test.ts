@@ -189,7 +189,7 @@ describe('backup upload', () => {
     expect((await put({ from: total() - 1 })).json).toEqual(completeStatus())
   })
 
-  it('a backup upload can resume from an offset before the bytes already received', async () => {
+  it('a resumed backup upload may resend bytes that the coordinator already has', async () => {
     await uploadPartially(700_000)
     expect((await put({ from: 300_000 })).json).toEqual(completeStatus())
   })

@@ -32,7 +32,7 @@ const stubLogSearch = (
 const line = (at: number): LogLine => ({ at, text: `line ${String(at)}`, kind: 'sure' })
 const end = { more: false, begins: null }
 
-it("a cluster's log query returns the hosts' lines and lists outdated or unreachable hosts at once", async () => {
+it("a cluster's log query returns lines without waiting for outdated or offline hosts, and lists those", async () => {
   await fixture.startRun()
   await fixture.until('done')
   const [one, two] = fixture.site.hosts

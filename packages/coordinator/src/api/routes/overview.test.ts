@@ -96,7 +96,7 @@ it('the overview stream rejects resuming from an unknown sequence number', async
   ).toBe('live.gone')
 })
 
-it("the overview doesn't say that a cluster matches its spec when planning is missing or has failed", async () => {
+it("the overview reports drift from the spec as unknown when the planner hasn't run or has failed", async () => {
   await bringUp()
   await advanceOneSecond(fixture.coordinator, fixture.site)
   const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs

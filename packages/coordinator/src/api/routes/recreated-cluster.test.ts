@@ -164,7 +164,7 @@ describe('a new cluster with the name of a deleted one', () => {
 })
 
 describe('an admin of all clusters', () => {
-  it("an admin can download and delete a deleted cluster's backup, even if a newer one has its name", async () => {
+  it("an admin can download and delete a deleted cluster's backup when a newer backup has the same name", async () => {
     await create()
     const old = await backUp('before-etcd-1')
     await recreate()

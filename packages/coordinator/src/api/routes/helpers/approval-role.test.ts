@@ -25,7 +25,7 @@ it('the operator role can approve and resume a certificate rotation', async () =
 it.each([
   ['cancel', 'retry', 'cancelled'],
   ['pause', 'resume', 'paused'],
-])('only an admin can continue a cluster deletion: %s, then %s', async (stop, goOn, state) => {
+])('after a cluster deletion is stopped with %s, only an admin can %s it', async (stop, goOn, state) => {
   const plan = await post('clusters/home/deletion', fixture.admin, { confirm: 'home', without: [] })
   const run = `runs/${String((await fixture.approve(plan)).json['id'])}`
   await post(`${run}/${stop}`, fixture.admin)

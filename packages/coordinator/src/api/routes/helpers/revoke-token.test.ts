@@ -68,7 +68,7 @@ describe('revoking a token', () => {
     expect([await areValid(rotated), (await remove(idOf(leaked))).status]).toEqual([[false], 404])
   })
 
-  it('revoking a rotated token lists the original token as related', async () => {
+  it('revoking a token that was created by rotation lists the original token as related', async () => {
     const first = await create({ role: 'operator', name: 'anna' })
     expect((await remove(idOf(await rotate(first)))).json).toMatchObject({ related: [idOf(first)] })
   })
