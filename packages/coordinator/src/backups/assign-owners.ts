@@ -34,9 +34,10 @@ const deletedOwner = ({ name, deleted }: SameNameClusters, at: Time): string =>
   (deleted.find(({ deletedAt }) => at <= (deletedAt ?? 0)) ?? deleted.at(-1))?.uid ?? `${name}.deleted`
 
 /**
- * Returns a function that finds which cluster owns a backup without a cluster UID. A server token of the
- * current cluster decides first, because snapshot dates come from a host's clock. For any other token, the
- * owner is the cluster that existed when the token's oldest snapshot was taken.
+ * Returns a function that finds the owner of a backup that has no cluster UID. The current cluster owns all
+ * backups made with one of its server tokens; this is checked first, because snapshot dates depend on a
+ * host's clock. Other backups belong to the cluster that existed when their token was first used in a
+ * snapshot.
  */
 const ownerAmong = (
   all: SameNameClusters,
@@ -71,9 +72,9 @@ const assignUnowned = async (
 }
 
 /**
- * Reassigns backups that an older Drover release stored during a rollback. That release picks the folder by
- * cluster name, so if it recreated the cluster, the new backups are in the previous cluster's folder. They
- * are recognised by their server token.
+ * Moves backups to the right cluster after Drover was rolled back to an older release. That release picks the
+ * folder by cluster name, so if it recreated a cluster, it stored the new backups with the previous
+ * cluster's. They are recognised by their server token.
  */
 const assignAfterRollback = async (
   context: AssignContext,

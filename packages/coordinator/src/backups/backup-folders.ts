@@ -28,7 +28,6 @@ const isFolder = async (path: string): Promise<boolean> =>
 export const backupFolderByName = (root: string, cluster: string): string =>
   join(root, NameSchema.parse(cluster))
 
-/** Returns the folder named after a cluster's UID. */
 export const backupFolderByUid = (root: string, uid: string): string => {
   if (!UID.test(uid)) throw new Error(`${uid} isn't the UID of a cluster`)
   return join(root, uid)

@@ -40,8 +40,8 @@ export type BackupStore = {
   /** Removes partial uploads that haven't grown for a week, and returns how many. */
   readonly removeStaleUploads: (now: Time) => Promise<number>
   /**
-   * Assigns each of `copies`, backups that were stored by cluster name only, to its cluster UID. All other
-   * backups under that name go to `owner`. It is safe to interrupt and repeat.
+   * Moves backups that were stored by cluster name only to their clusters: each of `copies` to its `uid`, and
+   * the rest to `owner`. It is safe to interrupt and repeat.
    */
   readonly assign: (
     owner: { readonly cluster: string; readonly uid: string },

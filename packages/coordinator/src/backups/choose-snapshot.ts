@@ -23,8 +23,8 @@ export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly 
 const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
 
 /**
- * Whether more than one server has the data of the cluster's latest restore (the highest incarnation).
- * Servers with older data take no snapshots, so they can't confirm another server's.
+ * Whether more than one server has the highest restore counter (incarnation). Servers that missed a restore
+ * take no snapshots, so they can't confirm another server's.
  */
 const hasSeveralServers = ({ state }: Deps, cluster: ClusterRow): boolean => {
   const incarnations = serverIdsOf(cluster).map(
@@ -45,10 +45,12 @@ const newestGood = async (
 }
 
 /**
- * Returns the snapshot that `--latest` restores and that the status, web page and metrics show: the newest
- * usable one, or a future-dated one as a last resort. With several servers, it prefers a snapshot that an
- * operator requested or that two servers reported, so that one compromised server can't plant it. While no
- * server is reachable, it returns the backup that `--latest --onto` would use.
+ * Returns the restore point: the snapshot that `--latest` restores and that the status, web page and metrics
+ * show. It is the newest usable one, or a future-dated one as a last resort.
+ *
+ * With several servers, a snapshot that an operator requested or two servers reported is preferred, so that
+ * one compromised server can't plant a fake. While no server is reachable, it is the backup that `--latest
+ * --onto` would use.
  */
 export const restorePointOf = async (
   context: Deps,

@@ -11,7 +11,7 @@ type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 export const DELETE_BACKUPS_TASK = 'delete-backups'
 const QUEUE_SETTING_KEY = 'copies-to-delete'
 
-/** The checksum keeps a later snapshot of the same name from being deleted. */
+/** A backup to delete. The checksum protects a later backup with the same name. */
 type Queued = { readonly key: string; readonly sha256: string }
 
 const readQueue = async ({ db }: Deps): Promise<readonly Queued[]> =>

@@ -115,8 +115,8 @@ const clear = async (root: string, now: number): Promise<number> => {
 const exists = async (path: string): Promise<boolean> => (await orIfMissing(stat(path), null)) !== null
 
 /**
- * Moves the backups of other clusters into their UID folders, and leaves the owner's where older releases
- * look for them. Folder ownership is recorded last, after all the moves.
+ * Moves other clusters' backups into their UID folders. The owner's backups stay where older releases look
+ * for them. The folder's owner is recorded last, after all the moves.
  */
 const assign = async (root: string, ...[owner, copies]: Parameters<BackupStore['assign']>): Promise<void> => {
   const ownFolder = await backupFolderOf(root, owner.cluster, owner.uid)

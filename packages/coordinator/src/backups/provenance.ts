@@ -25,8 +25,8 @@ export const filterRequestedSnapshots = async (
 }
 
 /**
- * Returns the evidence that a snapshot is real: an operator requested it (`asked`), several servers reported
- * it (`shared`), or only one did (`alone`).
+ * Returns why a snapshot can be trusted: an operator requested it (`asked`) or several servers reported it
+ * (`shared`). It is `alone` if only one server reported it.
  */
 export const snapshotProvenanceOf = async (
   context: Pick<Context, 'db' | 'state'>,

@@ -17,8 +17,8 @@ import { snapshotsOnHost } from '../state/reported-snapshots.ts'
 type Deps = Pick<Context, 'state' | 'now'>
 
 /**
- * Why `--latest` skips a snapshot. A `refused` one can't be restored at all, an `unavailable` one only once
- * its server is back, and the others only by name. `reason` continues a sentence that starts with the
+ * Why `--latest` skips a snapshot. A `refused` snapshot can never be restored, and an `unavailable` one not
+ * until its server is back. The other kinds can be restored by name. `reason` is displayed after the
  * snapshot's name.
  */
 export type SnapshotFlaw =
@@ -124,8 +124,9 @@ const candidatesOnHost = (
 }
 
 /**
- * Pairs a backup with a server that could restore it: one that has the same snapshot, or else none with that
- * name. Unless that server has already checked the snapshot, its token is assumed to decrypt it.
+ * Picks a server to restore a backup: preferably one that has the same snapshot, otherwise one that has no
+ * snapshot with that name. The server's token is assumed to decrypt the snapshot, unless the server has
+ * checked that itself.
  */
 export const candidatesFromBackup = (
   context: Deps,
@@ -153,7 +154,7 @@ const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
 
 /**
  * Lists each snapshot of a cluster once, newest first. The file on a server is preferred to the coordinator's
- * backup, unless it has a worse problem. `seeds` are the hosts that may restore.
+ * backup, unless it has a worse flaw. `seeds` are the servers that may run the restore.
  */
 export const listRestoreCandidates = (
   context: Deps,

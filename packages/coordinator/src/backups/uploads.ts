@@ -4,7 +4,7 @@ import { backupKey } from '../store/backups.ts'
 
 /** Coordinates the backup uploads in progress. */
 export type BackupUploads = {
-  /** Runs the code that consumes an upload's body, as the only upload of that snapshot. */
+  /** Calls `run` to receive an upload, after aborting any earlier upload of the same snapshot. */
   readonly runExclusive: <T>(snapshot: Snapshot, body: Readable, run: () => Promise<T>) => Promise<T>
   /**
    * Serializes changes to a backup's file and its entry in the state, per backup name. Take this lock before

@@ -11,8 +11,8 @@ export const installService = (folder: string, args: readonly string[]): number 
   const installer = join(folder, 'install-coordinator.sh')
   if (!existsSync(installer))
     throw new DroverError('request.invalid', `there is no installer in ${folder}: build a release first`)
-  // A missing `node` binary means that this isn't root: after a global npm install, the binary is only added
-  // to the folder when root first runs the program.
+  // After a global npm install, the `node` binary is added to the folder when root first runs the program. If
+  // it is missing, this process isn't root.
   if (!existsSync(join(folder, 'node')))
     throw new DroverError('request.invalid', 'this needs root: sudo drover-coordinator install')
   return spawnSync('sh', [installer, ...args], { stdio: 'inherit' }).status ?? 1

@@ -44,8 +44,8 @@ export type Context = {
   readonly specThread: SpecThread
   readonly log: Log
   /**
-   * The coordinator's addresses and port. They keep generated firewall rules from blocking it, and let it
-   * test a host's firewall from outside.
+   * The coordinator's addresses and port. They are used to allow the coordinator in generated firewall rules,
+   * and to test a host's firewall from outside.
    */
   readonly location: CoordinatorAddress
   readonly dial: Dial

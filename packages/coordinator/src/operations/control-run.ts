@@ -81,7 +81,7 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     return updated
   })
 
-/** Returns the cluster with a host added to those whose drain is forced. Throws if the host isn't a member. */
+/** Returns the cluster with a forced drain set for the named host. Throws if the host isn't a member. */
 const withForcedDrain = ({ state }: Deps, cluster: ClusterRow, name: string): ClusterRow => {
   const { roles, forced = [] } = cluster.settled
   const id = hostByName(state, name)?.id

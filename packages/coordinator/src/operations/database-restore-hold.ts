@@ -27,9 +27,9 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
   isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
 
 /**
- * Pauses every open run and cancels the steps that would be sent when their host connects, because work that
- * is open in the backup may have ended long ago. A disruptive step that was sent and has expired stays open:
- * no host will start it now, and it must block other changes until its host reports.
+ * Pauses every open run and cancels the open steps of offline hosts, because work that is open in the backup
+ * may have ended long ago. The exception is a disruptive step that was sent and is past its deadline. No host
+ * will start it now, and it must block other changes until its host reports the result.
  */
 const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
   const [at, message] = [now(), createMessage('run.paused.restore')]

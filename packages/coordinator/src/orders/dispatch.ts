@@ -135,8 +135,8 @@ const commitOrderState = (
 }
 
 /**
- * Finds a newer open etcd membership change that has superseded this order, which its host hadn't started
- * yet.
+ * Finds a newer open etcd membership change that supersedes this one. An order that has started is never
+ * superseded.
  */
 const overtakenBy = ({ state }: Deps, order: OrderRow): OrderRow | undefined =>
   order.class !== 'membership' || isOrderStarted(order.state) || order.state.kind === 'abandoned'

@@ -42,9 +42,9 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
 }
 
 /**
- * Returns the step order marked as abandoned, or an empty list if it is still awaited. A disruptive step that
- * only missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in
- * the cluster until the host reports the result, is removed or is declared lost.
+ * Returns the order marked as abandoned, or an empty list to keep waiting for it. A disruptive step that only
+ * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
+ * cluster until the host reports the result, is removed or is declared lost.
  */
 const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()

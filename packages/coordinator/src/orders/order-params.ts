@@ -19,9 +19,11 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
 
 /**
  * Builds the params sent to a host for a step, leaving out optional ones that its Drover agent is too old
- * for. Firewall steps get the member list in addition to its digest; this throws if the list isn't the
- * approved one. Joining hosts get the cluster's CA hash, which the plan can't contain because the CA doesn't
- * exist until the first server starts.
+ * for.
+ *
+ * A plan has only the digest of a firewall's member list, so the list is added here; this throws if the two
+ * don't match. Joining hosts also get the cluster's CA hash, which doesn't exist until the first server
+ * starts.
  */
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)

@@ -8,9 +8,9 @@ import { waitUntil } from '../context/wait-until.ts'
 type Deps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
 
 /**
- * Waits a few seconds at most until the steps that a finished run left running on connected hosts have ended
- * and those hosts have reported again, because a plan made earlier would be wrong. Returns false on timeout,
- * and true immediately if the run is still active.
+ * Waits for the steps that a finished run left running on connected hosts, and for those hosts' next reports,
+ * because a plan made earlier would be wrong. Returns false after a few seconds, and true immediately if the
+ * run is still active.
  */
 export const waitForLeftoverOrders = async (context: Deps, cluster: string): Promise<boolean> => {
   const run = context.state.runs.get(cluster)

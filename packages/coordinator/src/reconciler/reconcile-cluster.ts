@@ -52,9 +52,8 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
 }
 
 /**
- * Whether the servers should report at the faster rate: the plan changes etcd members, and the run isn't just
- * waiting for its upgrade window, which can take days. As soon as it has other work, this is true again, so
- * that work is planned on fresh reports.
+ * Whether the servers should report at the faster rate, which they do while a plan changes etcd members. It
+ * is false while the run has nothing to do but wait for its upgrade window, which can take days.
  */
 const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   if (!changesEtcdMembers(plan)) return false
@@ -64,8 +63,8 @@ const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boo
 }
 
 /**
- * Requests faster reports and returns whether any server's is still awaited. If the planner hasn't run for
- * this cluster since startup, it also records that wait so that the status shows it.
+ * Asks the servers to report faster, and returns whether a report is still awaited. If the planner hasn't run
+ * for this cluster since startup, it also records the wait so that the status shows it.
  */
 const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   const awaited = requestFastReporting(context, cluster.settled.roles, plan)

@@ -17,8 +17,8 @@ const revisions = ({ held }: TokenHolder): number =>
   Object.values(held).reduce((sum, count) => sum + count, 0)
 
 /**
- * Requests the tokens from a running server: the one with the most rotations first, then the others if that
- * fails.
+ * Requests the tokens from a running server, starting with the one that has the newest tokens. After a
+ * failure, the next server is tried.
  */
 const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state, now } = context

@@ -27,9 +27,9 @@ export type FoundArtifacts = {
 }
 
 /**
- * Finds the hashes that a spec's hosts will install, per architecture: from the spec, the cache or, for
- * origin `release` only, the release's checksum list. An architecture is left out if its hash is unknown or
- * if origin is `cache` and the file isn't cached. The preflight checks report that.
+ * Finds the hashes of the k3s files that a spec's hosts will install, per architecture. They come from the
+ * spec, the cache or, with `origin: release`, the release's checksum list. An architecture is left out if its
+ * hash is unknown or, with `origin: cache`, its file isn't cached; the preflight checks report that.
  */
 export const findArtifacts = async (
   context: Deps,

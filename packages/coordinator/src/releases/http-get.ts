@@ -5,10 +5,7 @@ import { followRedirects } from '@drover/protocol/node'
 const MAX_BODY_BYTES = 65_536
 const HEADERS = { 'accept-encoding': 'identity', 'user-agent': 'drover-coordinator' }
 
-/**
- * The timeout, the proxies, and an optional test for a redirect target that is itself the result and needn't
- * be fetched.
- */
+/** `limitMs` is the timeout. A redirect isn't followed if `endsAt` returns true for its target. */
 type GetOptions = {
   readonly limitMs: number
   readonly proxies: ProxySettings

@@ -33,7 +33,10 @@ export type ProbeResult = {
 type Probe = PathProbeOptions & { readonly key: string }
 type ListeningByHost = ProbeResult['listening']
 
-/** Time for a host to report what is listening, and to finish a probe that started within the window. */
+/**
+ * How long a host may take to report its listening ports, and how long a probe may run past the end of the
+ * probing period.
+ */
 const TIMEOUTS_S = { listen: 3, path: 9 } as const
 
 /** Turns a host's offline or timeout error into an empty result, so that the check continues without it. */
@@ -57,8 +60,8 @@ const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number):
 }
 
 /**
- * Has one host probe its peers. Returns a function that builds the results once it is known which ports
- * listened throughout.
+ * Has one host probe its peers. Returns a function that builds the results, given the ports that were still
+ * listening afterwards.
  */
 const probeFrom = async (
   context: Deps,

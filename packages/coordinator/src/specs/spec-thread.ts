@@ -15,9 +15,9 @@ declare const BUNDLED_SPEC_WORKER: string | undefined
  * caches, where the synchronous planner finds them.
  */
 export type SpecThread = {
-  /** Like `parseSpec`, and also caches the manifests' summaries. */
+  /** Like `parseSpec`, and also caches a summary of each add-on manifest in the spec. */
   readonly parse: (...input: Parameters<typeof parseSpec>) => Promise<ParsedSpec>
-  /** Renders and caches the files of add-ons that have many values. */
+  /** Renders and caches the HelmChart YAML of the spec's add-ons, if their Helm values are large. */
   readonly renderCharts: (approved: ApprovedConfig) => Promise<void>
 }
 

@@ -10,9 +10,9 @@ import type { HostRow } from '../store/hosts.ts'
 import { isCloned, isHostOnline, type FleetState } from './fleet-state.ts'
 
 /**
- * The hash of a cluster's CA, or null while it is unknown. `other` is a server that reports a conflicting CA.
- * `awaited` is a server expected to report the CA, which is unknown until k3s has written it and a healthy,
- * connected server has reported it.
+ * The hash of a cluster's CA. It is null until k3s has written the CA and a healthy, connected server has
+ * reported it. `awaited` is a server that has yet to report it, and `other` is one that reports a conflicting
+ * CA.
  */
 export type ClusterCa = {
   readonly hash: string | null
@@ -21,9 +21,8 @@ export type ClusterCa = {
 }
 
 /**
- * Whether a server is up, so that the CA it reports can be trusted. On etcd it only has to be a voter, the
- * same condition that lets the next server join, because its systemd unit may take a few more seconds to
- * become active.
+ * Whether a server is up, so that the CA it reports can be trusted. On etcd, being a voter is enough, as it
+ * is for the next server to join: the systemd unit may take a few more seconds to become active.
  */
 const isServing = ({ k3s, etcd }: ReportedFacts): boolean => {
   if (k3s?.role !== 'server') return false
@@ -39,8 +38,8 @@ type CaReport = {
 }
 
 /**
- * Returns the CA that a server reports, whether its Drover agent can report one, and whether the server is up
- * and so trusted. Empty unless the server's restore counter (incarnation) is the cluster's.
+ * Returns a server's report of the cluster CA. Empty if the server's restore counter (incarnation) differs
+ * from the cluster's.
  */
 const caReportOf = (state: FleetState, id: HostId, incarnation: number): readonly CaReport[] => {
   const host = state.hosts.get(id)

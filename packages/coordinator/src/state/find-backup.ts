@@ -14,7 +14,7 @@ const CHECKSUM_DIGITS = 8
 const longName = ({ name, sha256 }: Snapshot): string =>
   `${name.slice(0, MAX_NAME_LENGTH - CHECKSUM_DIGITS - 1)}.${sha256.slice(0, CHECKSUM_DIGITS)}`
 
-/** Whether the name of an earlier cluster's backup would also mean another backup or snapshot. */
+/** Whether a backup of an earlier cluster shares its name with a different backup or snapshot. */
 const isAmbiguous = (state: FleetState, backup: EarlierClusterBackup): boolean => {
   const { cluster, name, sha256 } = backup.snapshot
   const hasSameName = (other: Snapshot): boolean => other.cluster === cluster && other.name === name

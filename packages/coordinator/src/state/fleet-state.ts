@@ -32,10 +32,7 @@ import type { FirewallTrials } from './firewall-trial.ts'
 import { stepParamsOf } from './order-step-params.ts'
 import { hasCondition } from './host-conditions.ts'
 
-/**
- * A host's unstored connection state: whether it is connected, since when that has been so, and its clock
- * offset.
- */
+/** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
   readonly online: boolean
   readonly onlineAt: Time
@@ -67,7 +64,7 @@ export type FleetState = {
   readonly clusters: ReadonlyMap<string, ClusterRow>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
-  /** Steps ordered on hosts that haven't ended, and ended ones until their host has reported newer facts. */
+  /** Open step orders. An ended one stays until its host has reported newer facts. */
   readonly orders: ReadonlyMap<string, OrderRow>
   /** Open requests. Closed ones are only in the database. */
   readonly requests: ReadonlyMap<string, RequestRow>
@@ -131,8 +128,8 @@ export type StateCaches = {
   /** The parsed plan that each cluster's run is executing. */
   readonly approved: Map<string, { readonly id: string; readonly content: Plan }>
   /**
-   * The planner's measurements, by the inventory that they were derived from. Most hosts report the same
-   * inventory for days.
+   * Host measurements for the planner, by the inventory that they were derived from. Most hosts report the
+   * same inventory for days.
    */
   readonly measured: WeakMap<StoredInventory, Fact<HostMeasurements> | null>
   /** The last API view of each cluster, with its sources and validity period. */

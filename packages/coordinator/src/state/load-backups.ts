@@ -7,9 +7,9 @@ import type { MutableFleetState } from './fleet-state.ts'
 export type BackupLister = { readonly list: () => Promise<readonly BackupFile[]> }
 
 /**
- * Loads the stored backups into the state, separating those of the latest cluster with each name from all
- * others. If a restored database knows no cluster with a name, the one with the newest backup counts as the
- * latest.
+ * Loads the stored backups into the state. When several clusters have had the same name, only the latest
+ * one's go into `backups`, and the rest into `earlierBackups`. If a restored database doesn't know the name,
+ * the cluster with the newest backup counts as the latest.
  */
 export const loadBackups = async (db: Db, state: MutableFleetState, store: BackupLister): Promise<void> => {
   const files = await store.list()

@@ -32,7 +32,7 @@ const clampReportTimes = (host: HostRow, now: Time): HostRow => {
 
 /**
  * Clamps a step's end time to now, in case the clock was set back. If its host reported after the step ended,
- * that sequence is preserved, so the step doesn't count as open again.
+ * the end time stays before that report, so the step doesn't count as open again.
  */
 const clampEndTime = (
   { endedAt, host }: OrderRow,

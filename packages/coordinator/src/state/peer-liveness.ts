@@ -5,8 +5,8 @@ import { observedClusterOf } from './planner-view.ts'
 import type { FleetState } from './fleet-state.ts'
 
 /**
- * Returns the evidence that a host is alive even if its Drover agent is unreachable: its Node is Ready
- * (`node`), or other members reach its etcd (`member`). Null if there is none.
+ * Returns how its cluster can tell that a host is alive, even if its Drover agent is unreachable: its Node is
+ * Ready (`node`), or other members reach its etcd (`member`). Null if neither is true.
  */
 export const livenessSeenByCluster = (
   state: FleetState,

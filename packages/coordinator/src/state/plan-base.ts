@@ -9,8 +9,8 @@ import type { FleetState } from './fleet-state.ts'
 export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): boolean => {
   const cluster = clusters.get(plan.cluster)
   if (plan.base !== null && plan.base !== planBaseVersionOf(cluster)) return true
-  // Fall back to timestamps only without a base revision: for plans of 0.1.0, or if the cluster was created
-  // and deleted meanwhile.
+  // Compare timestamps only if revisions can't be compared: Drover 0.1.0 stored the plan without one, or the
+  // cluster was created and deleted meanwhile.
   return (
     (plan.base === null || cluster === undefined) &&
     (runs.get(plan.cluster)?.startedAt ?? 0) > plan.created_at

@@ -139,9 +139,9 @@ const mayJoin = (host: HostRow, cluster: string): boolean =>
   host.clusterLimit === null || host.clusterLimit === cluster
 
 /**
- * Combines the servers' reports. The API is ready if any connected server said so shortly before the newest
- * report, and the Nodes come from the newest report that has them. A server that is still starting reports
- * neither.
+ * Combines the servers' reports, ignoring those much older than the newest. The API is ready if any connected
+ * server says so, and the Nodes come from the newest report that has them. A server that is still starting
+ * reports neither.
  */
 const observeCluster = (
   state: FleetState,
@@ -306,7 +306,10 @@ const nodeOf = (
   }
 }
 
-/** Returns the names of a host's inventory sections, and `facts`, that are too old to plan on. */
+/**
+ * Returns the names of a host's inventory sections that are too old to plan on, plus `facts` if its facts are
+ * too old.
+ */
 export const staleSectionsOf = (host: HostRow, now: Time): string[] => {
   const sections = Object.entries(host.inventory.seenAt).filter(
     ([, at]) => now - at > STALE_AFTER_MS.inventory,

@@ -1,6 +1,6 @@
 import { type Finding, type HostId, createMessage, type Time } from '@drover/protocol'
 
-/** The key of {@link RestoreRecord} in the `setting` table. */
+/** The key of {@link DatabaseRestoreRecord} in the `setting` table. */
 export const DB_RESTORE_SETTING_KEY = 'restore'
 
 /**

@@ -48,8 +48,8 @@ const holderOf = (
 }
 
 /**
- * The members whose reports show which tokens a cluster uses: its servers. Agents count only while no server
- * is connected, because one may be left over from an earlier cluster of the same name.
+ * Returns the hosts whose reports show which tokens a cluster uses: normally its servers. Agent nodes count
+ * only while no server is connected, because one may be left over from an earlier cluster of the same name.
  */
 export const hostsWithClusterTokens = (
   state: FleetState,

@@ -87,7 +87,9 @@ export const readAuditedActions = (
     .limit(limit)
     .execute()
 
-/** Deletes up to `max` of the oldest audit entries, but always keeps the last one from before the cutoff. */
+/**
+ * Deletes up to `max` audit entries older than `before`, oldest first. The newest such entry is always kept.
+ */
 export const pruneAuditLog = async (db: Db, before: Time, max: number): Promise<number> => {
   const oldest = await db
     .selectFrom('audit')

@@ -14,12 +14,11 @@ export type EarlierClusterBackup = CachedBackup & { readonly uid: string }
 /** Returns a backup's key in the in-memory maps. */
 export const backupKey = (cluster: string, name: string): string => `${cluster}/${name}`
 
-/** Identifies a backup by its cluster and snapshot name. */
 export type BackupName = { readonly cluster: string; readonly name: string }
 
 /**
- * Stores which host uploaded a backup, and the evidence that its snapshot is genuine (`word`). The file
- * itself is already in the backup store.
+ * Stores which host uploaded a backup, and its snapshot's provenance (`word`). The file itself is already in
+ * the backup store.
  */
 export const writeBackupRow = async (db: Db, { snapshot, from, word }: CachedBackup): Promise<void> => {
   const { cluster, name, sha256 } = snapshot

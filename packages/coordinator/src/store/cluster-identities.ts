@@ -34,7 +34,7 @@ export const firstLogSeqOf = (name: string, column: 'first_event' | 'first_audit
 /** The tables whose rows belong to one cluster by its UID. */
 export type ClusterOwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
 
-/** A SQL condition that is true unless the row belongs to a deleted cluster whose name has since been reused. */
+/** A SQL condition that excludes the rows of deleted clusters whose names have since been reused. */
 export const belongsToLatestCluster = (table: ClusterOwnedTable): RawBuilder<boolean> =>
   sql<boolean>`coalesce(${sql.ref(`${table}.cluster_uid`)} = ${ofLatest('uid', sql.ref(`${table}.cluster`))}, TRUE)`
 
@@ -58,8 +58,8 @@ const nextSeq = (table: 'event' | 'audit'): RawBuilder<number> =>
   sql<number>`(SELECT coalesce(max(seq), 0) + 1 FROM ${sql.table(table)})`
 
 /**
- * Records a cluster the first time that it is stored. It takes over the plans and tokens created for its name
- * in advance, and any API tokens of a predecessor are revoked.
+ * Records a cluster the first time that it is stored. Plans and tokens created in advance for its name get
+ * its UID, and the API tokens of earlier clusters with that name are revoked.
  */
 export const recordClusterCreation = async (
   db: Db,

@@ -15,7 +15,6 @@ export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec):
     .values({ id, spec: JSON.stringify(written), json_version: JSON_VERSION })
     .execute())
 
-/** The id of a plan to discard, and who discards it. */
 export type PlanDiscard = { readonly id: string; readonly by: string }
 
 /** Marks a plan as discarded, so that it is no longer pending and can't be approved. */

@@ -123,7 +123,6 @@ export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyM
 export const readRunIdOfPlan = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('run').select('id').where('forecast_id', '=', id).executeTakeFirst())?.id ?? null
 
-/** A plan's id, who approved it and when. */
 export type PlanApproval = { readonly id: string; readonly by: string; readonly at: number }
 
 /** Marks a plan as approved. Throws `resource.conflict` if it already is. */

@@ -9,9 +9,8 @@ import { transact } from './transact.ts'
 const DAY_MS = 86_400_000
 
 /**
- * How many days one kind of history is kept, and which rows are exempt (`stays`). `forget` deletes up to
- * `max` rows older than a time in milliseconds and returns the count, which is below `max` once none are
- * left.
+ * How many days one kind of history is kept. `stays` describes the exempt rows. `forget` deletes up to `max`
+ * rows older than `before` (in milliseconds) and returns the count, which is below `max` once none are left.
  */
 export type RetentionRule = {
   readonly what: string

@@ -2,7 +2,6 @@ import type { Time } from '@drover/protocol'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored session of the web page. */
 export type WebSessionRow = Schema['session']
 
 /** The least recently used sessions of a token are evicted beyond this limit. */

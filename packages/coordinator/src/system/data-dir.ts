@@ -66,7 +66,6 @@ export const dataDirAt = (root: string) => ({
   tlsCertificate: join(root, 'keys', 'tls.crt'),
 })
 
-/** The contents of the coordinator's keys folder. */
 export type Keys = {
   readonly signing: SigningKey
   readonly kek: Uint8Array

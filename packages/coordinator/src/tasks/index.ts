@@ -20,7 +20,6 @@ type Deps = ChangeDeps &
 
 const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 
-/** Every background task of a coordinator. */
 export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,

@@ -5,7 +5,10 @@ import type { TaskFailure, TaskStatus } from '../state/tasks.ts'
 import type { Task } from './task.ts'
 
 const TICK_MS = 1_000
-/** Each retry delay equals the time that the task has been failing, so it doubles, within these bounds. */
+/**
+ * Bounds for the retry delay. Each delay equals the time that the task has been failing, so it doubles with
+ * each retry.
+ */
 const BACKOFF = { minMs: 15_000, maxMs: 600_000 } as const
 
 /** A task's work for one cluster, or for the coordinator (cluster: null). */

@@ -5,7 +5,6 @@ import type { Task } from './task.ts'
 
 const TEN_MINUTES_MS = 600_000
 
-/** The tasks that work on the files of snapshot backups. */
 export const BACKUP_TASKS: readonly Task[] = [
   {
     name: 'check-backups',

@@ -57,7 +57,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     return run
   })
 
-/** Discards a plan and withdraws the requests that it was made for. */
+/** Discards a plan and withdraws the requests that it would have executed. */
 export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<void> =>
   context.withLock(async () => {
     await assertUndecided(context, row.id)

@@ -30,8 +30,8 @@ const membersOfUnknownCluster = ({ state }: Deps, plan: NamedClusterConfig): rea
   state.clusters.has(plan.name) ? [] : hostsWithClusterTokens(state, plan)
 
 /**
- * If the database doesn't know the cluster, adds the restores and rotations that its hosts report to the
- * resolved config.
+ * If the database doesn't know the cluster, raises the config's restore and rotation counters to those that
+ * its hosts report.
  */
 export const withHostHistory = (context: Deps, name: string, chosen: ResolvedConfig): ResolvedConfig => {
   if (context.state.clusters.has(name)) return chosen
@@ -66,9 +66,9 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
 }
 
 /**
- * Returns a fatal finding if a server has been through a later snapshot restore (a higher incarnation) than
- * the plan assumes, because it would refuse every step. A restore plan is compared by its starting
- * incarnation, because a server that already has the next one would wrongly count as restored.
+ * Returns a fatal finding if a server's restore counter (incarnation) is higher than the plan's, because the
+ * server would refuse every step. For a restore plan, the counter from before the restore is used: a server
+ * that already has the new value would wrongly count as restored.
  */
 const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   const { cluster, settled: resolved, requests } = plan
@@ -114,8 +114,9 @@ const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): 
 }
 
 /**
- * The tokens to generate when a plan is approved: none for a cluster that already runs with its own. Throws
- * forecast.stale if the plan would give a host an older or invented token.
+ * Returns the names of the tokens to generate when a plan is approved, or none if the cluster already runs
+ * with its own. Throws forecast.stale if the plan would replace a host's token with an older or a newly
+ * generated one.
  */
 export const tokensToGenerate = async (context: Deps, plan: Plan): Promise<readonly string[]> => {
   const found = await tokenFinding(context, plan)

@@ -52,7 +52,10 @@ export type PlanRequest = {
   readonly among?: HostScope
   /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
-  /** Lets a member host that has lost its IP address use another one. Set when the operator applies the spec. */
+  /**
+   * Lets a member switch to another IP address if it no longer has its old one. Set when the operator applies
+   * the spec.
+   */
   readonly followsAddresses?: true
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]

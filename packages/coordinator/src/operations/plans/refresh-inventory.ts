@@ -37,8 +37,8 @@ export const refreshHostsForSpec = async (
   ]))
 
 /**
- * Returns the servers if a host would leave a cluster that runs Longhorn, because they report where the
- * replicas are.
+ * Returns the servers to ask where Longhorn's replicas are. Empty unless the cluster runs Longhorn and a host
+ * would leave it.
  */
 const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
   const { clusters, hosts } = context.state

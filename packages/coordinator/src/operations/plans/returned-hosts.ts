@@ -3,8 +3,8 @@ import type { FleetState } from '../../state/fleet-state.ts'
 
 /**
  * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
- * such cluster. It clears `unasked` (replaced automatically) on lost hosts that are back online, so that the
- * plan wipes them and lists the data that this deletes.
+ * such cluster. An automatically replaced host that is back online loses its `unasked` flag, so that the plan
+ * wipes it and lists the data that will be deleted.
  */
 export const configWithReturnedHosts = (
   { clusters, live }: FleetState,

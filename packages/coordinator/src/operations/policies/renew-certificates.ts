@@ -29,8 +29,8 @@ const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | nul
 }
 
 /**
- * Whether the cluster's last run, if any, completed. Certificates aren't renewed over a run that is
- * unfinished, failed or cancelled.
+ * Whether the cluster's last run, if any, completed. Certificates aren't renewed while it is unfinished,
+ * failed or cancelled.
  */
 const isIdle = ({ state }: Deps, { name }: ClusterRow): boolean => {
   const run = state.runs.get(name)

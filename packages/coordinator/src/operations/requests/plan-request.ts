@@ -17,7 +17,7 @@ type Deps = CommitDeps & PlanningDeps
 
 /**
  * A one-time operation to plan, who requested it, and the findings to add to its plan. Set `hosts` to `all`
- * if a host joins the cluster through it.
+ * if the operation adds a host to the cluster.
  */
 export type RequestToPlan<K extends RequestKind> = {
   readonly kind: K

@@ -49,7 +49,10 @@ const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: { name } 
     throw new DroverError('snapshot.last', `${name} is the last good snapshot of ${row.name}`)
 }
 
-/** Deletes a backup at the operator's request, unless it is intact and its cluster still needs it. */
+/**
+ * Deletes a backup at the operator's request. Throws for an intact backup that is still on a server, is being
+ * restored or is its cluster's last good one.
+ */
 export const deleteBackup = (context: Deps, copy: CachedBackup, by: string): Promise<void> =>
   removeBackup(context, copy, {
     why: `${by} deleted it`,

@@ -52,9 +52,9 @@ const hasServerToken = async (context: Deps, cluster: string, fingerprint: strin
 }
 
 /**
- * Whether the coordinator has the server token of a host's newest snapshot, judged by the fingerprint that
- * Drover agents of every version report. Comparing revision numbers isn't enough after a database restore,
- * because the backup may be of an earlier cluster with this name.
+ * Whether the coordinator has the server token of a host's newest snapshot. It compares token fingerprints,
+ * which Drover agents of every version report. Revision numbers aren't enough, because a restored database
+ * may describe an earlier cluster with this name.
  */
 const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: TokenHolder): Promise<boolean> => {
   const { restore, tokenReads } = context.state.recovery
@@ -66,7 +66,10 @@ const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: Token
   )
 }
 
-/** A host whose Drover agent has refused the coordinator's token since the tokens were last read. */
+/**
+ * Returns the name of a host that has rejected the coordinator's token since the tokens were last read from a
+ * server.
+ */
 const refusingHost = ({ state: fleet }: Deps, cluster: string): string | undefined => {
   const read = fleet.recovery.tokenReads.get(cluster)
   const since = read?.result === 'taken' ? read.at : -1
@@ -101,8 +104,8 @@ export const findHostWithUnknownToken = async (
 }
 
 /**
- * Builds the message for a host that uses a token that the coordinator lacks, with the reason why it can't be
- * read yet.
+ * Builds the message for a host whose token the coordinator lacks, including why that token can't be fetched
+ * from a server yet.
  */
 export const explainUnknownToken = ({ state }: Deps, named: NamedClusterConfig, host: string): Message => {
   const args = { host, cluster: named.name }

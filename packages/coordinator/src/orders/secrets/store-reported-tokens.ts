@@ -58,8 +58,8 @@ const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | nul
 }
 
 /**
- * Stores the tokens from a finished `tokens.read` order, or records why there are none. Other orders are
- * ignored, as are those that this coordinator process isn't waiting for.
+ * Stores the tokens from a finished `tokens.read` order, or records why there are none. Only the cluster's
+ * latest such order since startup counts; all others are ignored.
  */
 export const storeReportedTokens = async (context: Deps, order: OrderRow): Promise<void> => {
   const { tokenReads } = context.state.recovery

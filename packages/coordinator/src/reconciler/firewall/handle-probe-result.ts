@@ -13,7 +13,7 @@ const isReached = (result: ProbeReport['results'][number]): boolean =>
 
 /**
  * Records the result of a connection test through a host's new firewall rules. It is ignored unless it
- * answers the open request that was sent to this tester (prober) for the rules now being tested.
+ * answers this prober's open request for the rules now being tested.
  */
 export const handleFirewallProbeResult = async (
   context: Deps,

@@ -19,8 +19,8 @@ type Deps = ChangeDeps & Pick<Context, 'log' | 'location' | 'dial' | 'hub' | 'em
 
 /**
  * Has other machines (probers) connect to each host whose new firewall rules are being tested. Up to three
- * probe at a time, chosen to cover every required port, and one that doesn't respond is replaced. The record
- * of a finished test is dropped, unless a prober missed a port.
+ * probers work at a time, chosen to cover every required port, and one that doesn't respond is replaced. The
+ * results are dropped after the test, unless a prober couldn't reach a port.
  */
 export const requestFirewallProbes = async (context: Deps, input: PlannerInput): Promise<void> => {
   if (input.spec.firewall === undefined) return
@@ -61,10 +61,7 @@ type TrialContext = {
   readonly trial: FirewallTrial
 }
 
-/**
- * A machine that tests the firewall (`witness`), its source address, and the ports that the new rules let
- * that address reach.
- */
+/** A prober (`witness`), its source address, and the ports that the new rules let that address reach. */
 type ProbeRoute = {
   readonly witness: FirewallProber
   readonly from: string | null

@@ -1,8 +1,8 @@
 /**
- * Every cluster that has existed, oldest first. The UID of a migrated cluster is its name and the time of its
- * creation, so migrating an older backup of the database gives the same UID again. Deleted clusters are known
- * by the requests that deleted them. A deletion is never dated after the creation of the present cluster,
- * whatever the clock did.
+ * Creates the table of all clusters that have existed, oldest first. An existing cluster's UID is its name
+ * and creation time, so migrating an older database backup gives the same UID again. Deleted clusters are
+ * found through their deletion requests. Even if the clock was set back, a deletion is dated before the
+ * creation of the current cluster with that name.
  */
 const IDENTITIES = `
 CREATE TABLE cluster_identity (
@@ -50,8 +50,8 @@ const OWNERS = [
 ].join('')
 
 /**
- * Assigns valid API tokens to the existing cluster, because a deleted cluster's were already revoked. Join
- * tokens weren't, so this revokes those of deleted clusters.
+ * Assigns valid API tokens to the existing cluster, because deleting a cluster revoked its API tokens. It
+ * didn't revoke its join tokens, so that is done here.
  */
 const TOKENS = `
 UPDATE api_token SET cluster_uid = (SELECT uid FROM cluster WHERE name = api_token.cluster)

@@ -1,11 +1,13 @@
 import { API_LEVEL } from '@drover/protocol'
 
 /**
- * Adds the default API level, each host's Drover agent capability, each API token's level and predecessor,
- * and the role of each join token's creator. The default level depends on the schema that migrations started
- * from (`first-schema`): the newest for a new installation, 1 before schema 6, otherwise 2. Until a host
- * reconnects, its capability is taken as 2 if its inventory has traits, which came with that capability. A
- * join token's creator counts as admin if an admin API token has that owner.
+ * Adds these values and fills them in for existing data:
+ * - The default API level. It is the newest for a new installation, 1 if migrations started before schema 6
+ * (`first-schema`), and otherwise 2.
+ * - Each Drover agent's capability level. Until its host reconnects, it is taken as 2 if the inventory has
+ * `traits`, which level 2 introduced.
+ * - Each API token's level, and the token that it was rotated from.
+ * - The role of each join token's creator. It is admin if the creator owns an admin API token.
  */
 export const COMPATIBILITY_MIGRATION = `
 INSERT INTO setting (key, value)
