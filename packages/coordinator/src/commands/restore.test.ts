@@ -99,7 +99,7 @@ describe('restore', () => {
     expect(readdirSync(fixture.dataDir.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
-  it("restore keeps a killed coordinator's WAL with the previous database, not the restored one", async () => {
+  it("restore moves a killed coordinator's WAL along with the previous database", async () => {
     await killWriter(fixture.dataDir.database)
     expect(readdirSync(fixture.dataDir.root)).toContain('drover.db-wal')
     expect(await run([fixture.copy, '--yes'])).toBe(0)

@@ -100,7 +100,7 @@ describe('an older data directory that was copied back by hand', () => {
     expect([runStateOf(fixture.coordinator), fixture.ledger()]).toEqual(['paused', before])
   })
 
-  it("a plain restart, a reconnect or a recounted host journal isn't mistaken for a database restore", async () => {
+  it("a restart, a reconnect or an implausible journal count isn't mistaken for a database restore", async () => {
     await create()
     await restartCoordinatorWith(fixture)
     await greet({ maxEpochSeen: 1, ...journal(fixture.site.hosts[0].ledger.length) })

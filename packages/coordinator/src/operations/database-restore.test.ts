@@ -203,7 +203,7 @@ describe('false alarms of a restored database', () => {
     },
   )
 
-  it("a handshake that a full disk kept from being stored isn't later mistaken for a database restore", async () => {
+  it("a handshake that wasn't stored because the disk was full doesn't look like a database restore", async () => {
     await restartCoordinatorWith(fixture)
     const [{ context }, [host]] = [fixture.coordinator, fixture.site.hosts]
     const transaction = vi.spyOn(context.db, 'transaction').mockImplementation(() => {

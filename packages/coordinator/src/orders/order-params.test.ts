@@ -53,7 +53,7 @@ it('sends the CA to adopted hosts, except the server that reports the tokens', (
   expect(adopted(true)).not.toHaveProperty('ca')
 })
 
-it('k3s.start on an agent node includes the `shared` param, unless its Drover agent is too old', () => {
+it('k3s.start tells an agent node the revision of the server settings, if its Drover agent supports it', () => {
   const changed = { ...resolved, settled: { ...resolved.settled, shared: 2 } }
   const { k3s } = resolved.view.hosts[hostIdOf('two')]?.own ?? {}
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed

@@ -88,7 +88,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     return { before, afterwards, others: blocking.filter((name) => name !== rogue.host.name) }
   }
 
-  it.each(OWN_FACT_NAMES)("a compromised host's false %s fact doesn't affect other hosts", async (name) => {
+  it.each(OWN_FACT_NAMES)("a forged %s fact from a compromised host doesn't affect other hosts", async (name) => {
     const { coordinator, rogue } = at()
     const {
       before,
@@ -100,7 +100,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
   })
 
   it.each(Object.keys(TO_COORDINATOR_SCHEMAS) as ToCoordinatorName[])(
-    "a compromised host's false %s message doesn't affect other hosts",
+    "a forged %s message from a compromised host doesn't affect other hosts",
     async (name) => {
       const { coordinator, rogue, token } = at()
       await callApi(coordinator, 'POST /api/v1/clusters/home/snapshots', { token, body: {} })
@@ -127,7 +127,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     },
   )
 
-  it("a cluster still takes a requested snapshot after a compromised host's false reports", async () => {
+  it('a cluster still takes a requested snapshot after a compromised host sends forged reports', async () => {
     const { coordinator, site } = at()
     const taken = (): readonly string[] => Object.keys(site.hosts[0].facts.snapshots)
     expect(taken()).toEqual([])

@@ -159,7 +159,7 @@ describe('automatic repair of a dead server', () => {
     expect(lastApprover()).toBe('repair in the spec')
   })
 
-  it('auto-repair replaces a server while an upgrade waits for its window, without starting it', async () => {
+  it('auto-repair replaces a server and leaves a pending upgrade waiting for its window', async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const { clock, context } = fixture.coordinator

@@ -102,7 +102,7 @@ describe('restore --latest with three servers', () => {
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
   })
 
-  it('an unconfirmed snapshot becomes the restore point once its server is the only one left', async () => {
+  it('a snapshot that only one server reports becomes the restore point once no other server is left', async () => {
     await lose('node-3', 'node-4')
     await fixture.approve(await restore({ without: ['node-3', 'node-4'] }))
     await fixture.until('done')
@@ -113,7 +113,7 @@ describe('restore --latest with three servers', () => {
   })
 })
 
-it('a restore deletes the Nodes of former and removed members, but no Node that Drover never knew', async () => {
+it('a restore deletes the Nodes of hosts that are no longer members, and keeps Nodes added by hand', async () => {
   const { coordinator, site } = fixture
   for (const [index, name] of ['left', 'removed'].entries())
     await enrolHost(coordinator, makeScriptedHost({ name, ip: `10.0.0.2${String(index)}` }))
