@@ -59,9 +59,9 @@ const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null
 }
 
 /**
- * Returns why the host's policy denies a step, or null if it may run. A class of steps set to anything but
- * `allow` is denied. While the policy file is broken or /etc/drover/VETO exists, only read-only (`observe`)
- * steps may run.
+ * Returns why the host's policy denies a step, or null if it may run. If the policy has a setting for the
+ * step's class, it must be `allow`. While the policy file is broken or /etc/drover/VETO exists, only
+ * read-only (`observe`) steps may run.
  */
 export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
   const changes = request.class !== 'observe'

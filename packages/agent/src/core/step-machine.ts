@@ -1,7 +1,6 @@
 import type { ErrorCode, Json } from '@drover/protocol'
 import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-record.ts'
 
-/** The reason that a step failed. */
 export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
 /** How far a step has got on this host, derived from its on-disk journal. */
@@ -80,7 +79,6 @@ const endedState = (_state: StepState, end: FinalRecord): StepState => ({
   acknowledged: false,
 })
 
-/** Appends the rollback error, if there is one, to the failure message. */
 const withUndoError = (failure: StepFailure, why: string): StepFailure =>
   why === '' ? failure : { ...failure, message: `${failure.message}; the rollback failed: ${why}` }
 
@@ -151,10 +149,7 @@ type InProgressState = Extract<StepState, { at: 'checked' | 'applying' | 'applie
 const isInProgress = (state: StepState): state is InProgressState =>
   ['checked', 'applying', 'applied'].includes(state.at)
 
-/**
- * Returns the next phase of a step that has not been interrupted, so its last journal record still matches
- * the host.
- */
+/** Returns the next phase of a step that is in progress and wasn't interrupted. */
 const followingPhase = (state: InProgressState): StepPhase => {
   if (state.at === 'checked') return afterCheck(state)
   return state.at === 'applying'
@@ -163,8 +158,8 @@ const followingPhase = (state: InProgressState): StepPhase => {
 }
 
 /**
- * Returns the next phase of a step. `resumed` means that the state was just loaded from disk and may no
- * longer match the host, so a step that is neither finishing nor rolling back is checked again.
+ * Returns the next phase of a step. `resumed` means that the state was just loaded from disk. A step that was
+ * in progress is then checked again, because the host may have changed.
  */
 export const nextStepPhase = (state: StepState, resumed: boolean): StepPhase => {
   if (isInProgress(state)) return resumed ? { verb: 'check' } : followingPhase(state)

@@ -21,8 +21,8 @@ export type ReadFactsOptions = {
 export type ReadFacts = (refresh: boolean) => Promise<HostReading>
 
 /**
- * How long each reading of host state is cached, because most readings spawn a process. The etcd member and
- * the cluster CA are never cached, because joining servers depend on them.
+ * How long each host fact is cached, because reading most of them spawns a process. The etcd member and the
+ * cluster CA are never cached, because joining servers depend on them.
  */
 const DEFAULT_CACHE_MS = 1_000
 const CACHE_MS_BY_FACT: Partial<Record<OwnFactName, number>> = {

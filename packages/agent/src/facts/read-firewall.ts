@@ -5,7 +5,6 @@ import type { OtherFirewallInfo } from '../host/firewall/detect-other-firewall.t
 import { readSshPorts, readSshSessions } from '../host/read/ssh-sessions.ts'
 import type { HostReader } from '../host/host.ts'
 
-/** Reads the state of this host's firewall. */
 export type ReadFirewall = () => Promise<FirewallFact>
 
 /** The firewall report of a host that has no Drover rules. */
@@ -15,8 +14,9 @@ const EMPTY_FACT: FirewallFact = { ...NO_FIREWALL, outside: true }
 export type FirewallObservation = { readonly backend: string; readonly state: FirewallState }
 
 /**
- * Dependencies for reading the firewall: the host, a count of rule repairs, a monotonic clock in ms, and an
- * optional observer that returns null if there is no backend.
+ * Dependencies for reading the firewall. `repairs` returns how often the agent has repaired the rules, and
+ * `monotonic` is a clock in ms. `observe` replaces the default way to read the rules, and returns null if the
+ * host has no firewall backend.
  */
 export type ReadFirewallOptions = {
   readonly host: HostReader
@@ -45,16 +45,17 @@ const createSshSessionReader = ({
 }
 
 /**
- * How long to cache which other firewall is active, because detection runs several programs. The time is
- * short while one blocks Drover's rules, because the operator may be about to disable it.
+ * How long to cache the detection of other firewalls, which runs several programs. `inTheWay` applies while
+ * another firewall blocks Drover's rules. It is short, because the operator may be about to disable that
+ * firewall.
  */
 const OTHER_FIREWALL_CACHE_MS = { settled: 300_000, inTheWay: 15_000 } as const
 
 type OtherFirewall = Pick<FirewallFact, 'inCharge' | 'frontEnd' | 'replaced'>
 
 /**
- * Returns how long the cached result of detecting other firewalls stays valid. It is 0 while a step is
- * disabling ufw or firewalld, because the step records it as `replaced` before it is really off.
+ * Returns how long to cache the detection of other firewalls. Returns 0 while a step is disabling ufw or
+ * firewalld, because that firewall is recorded as `replaced` before it is really off.
  */
 const cacheDurationMs = (
   cached: OtherFirewall,

@@ -6,7 +6,7 @@ import { parseManagedLabelsPage } from '../core/k3s/nodes/managed-labels-page.ts
  * and they are paged because each is several kB.
  */
 const MANAGED_NODES_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(MANAGED_LABELS_KEY)}&limit=50`
-/** How long the result is cached, per page fetched. */
+/** The labels are cached this long for each page of Nodes, so that larger clusters are queried less often. */
 const CACHE_MS_PER_PAGE = 15_000
 /** How long to wait after a failed query. */
 const RETRY_DELAY_MS = 2_000
@@ -15,8 +15,8 @@ const RETRY_DELAY_MS = 2_000
 export type FetchKubeApiBody = (path: string) => Promise<string | null>
 
 /**
- * Adds each Node's Drover-managed labels and taints. Leaves the Nodes unchanged if those have never been read
- * successfully.
+ * Adds the Drover-managed labels and taints to each Node in a list. Returns the list unchanged until the
+ * first label query succeeds.
  */
 export type AddManagedLabels = (
   get: FetchKubeApiBody,

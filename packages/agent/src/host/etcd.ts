@@ -31,7 +31,7 @@ export type EtcdReader = {
   readonly createRevision: (key: string) => Promise<number | null>
   /**
    * Counts Kubernetes objects, waiting up to 5 s. A `linearizable` read succeeds only once this member has
-   * caught up with the leader, which proves that it isn't lagging. Otherwise local data is used.
+   * caught up with the leader. Any other read uses the member's local data.
    */
   readonly countObjects: (linearizable: boolean) => Promise<EtcdCount | null>
   /** Returns true if another member responds at its peer URL within one second. */

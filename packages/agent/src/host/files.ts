@@ -10,7 +10,6 @@ export type FileStat = {
   readonly modifiedMs: number
 }
 
-/** Read-only access to a host's files and folders. */
 export type FilesReader = {
   /**
    * Reads a regular file, or returns null if it doesn't exist. Throws if it exceeds `maxBytes` (default 1

@@ -96,8 +96,9 @@ const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
 }
 
 /**
- * Builds a host's firewall API on top of its file, unit and program access. Traffic is allowed in ufw or
- * firewalld before Drover's rules need it, and unneeded rules are removed from there only afterwards.
+ * Builds a host's firewall API on top of its files, systemd units and programs. Each change first allows the
+ * new traffic in ufw or firewalld, then updates Drover's rules, and only then removes unneeded ufw or
+ * firewalld rules.
  */
 export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
   const align = async (): Promise<void> => syncFrontEnds(host, await currentRulesets(host))

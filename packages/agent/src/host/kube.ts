@@ -23,7 +23,6 @@ export const kubeletIdentity = (role: Role): KubeIdentity => ({
 /** The kubelet's client certificate, which contains the Node name. */
 export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.crt`)
 
-/** Read-only access to Kubernetes from this host. */
 export type KubeReader = {
   /**
    * Sends a GET request to the API, asking for a Table if `isTable`. Returns null if there is no response
@@ -45,8 +44,8 @@ export type KubeReader = {
 }
 
 /**
- * A k3s supervisor request that changes the cluster-wide token or encryption config, or reads its status if
- * there is no body. `token` is the current server token.
+ * A request to k3s's supervisor API. With a body, it changes the cluster-wide token or encryption config.
+ * Without one, it reads the encryption status. `token` is the current server token.
  */
 export type K3sSupervisorCall = {
   readonly path: '/v1-k3s/token' | '/v1-k3s/encrypt/config' | '/v1-k3s/encrypt/status'
@@ -54,7 +53,6 @@ export type K3sSupervisorCall = {
   readonly token: string
 }
 
-/** Read and write access to Kubernetes from this host. */
 export type KubeWriter = KubeReader & {
   /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
   readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>

@@ -3,8 +3,8 @@ import type { AbsolutePath } from './path.ts'
 import type { ReadOnlyTool, ToolsReader } from './tools.ts'
 
 /**
- * How reading a program's output ended: `whole` at its end, `enough` when the caller stopped, or `late` on
- * timeout.
+ * Why reading a program's output stopped: the output ended (`whole`), the caller had read enough (`enough`),
+ * or it timed out (`late`).
  */
 export type LineStreamOutcome = { readonly end: 'whole' | 'enough' | 'late'; readonly stderr: string }
 

@@ -3,9 +3,9 @@ declare const interfaces: unique symbol
 type Args<Call> = Call extends (...args: infer A) => unknown ? A : never
 
 /**
- * Describes one subsystem of a host, such as files or systemd units. The type parameters are its read-only
- * interface, which returns null for missing things, and its read-write interface. The value maps each
- * mutating method to a function that returns what a call changes, such as a path.
+ * Describes one subsystem of a host, such as files or systemd units. `Reader` is its read-only interface,
+ * which returns null for anything missing, and `Writer` is its read-write interface. For each mutating
+ * method, the object has a function that names a call's target, such as a path.
  */
 export type HostSubsystem<Reader, Writer extends Reader> = {
   readonly [Change in Exclude<keyof Writer, keyof Reader>]: (...args: Args<Writer[Change]>) => string
@@ -13,10 +13,8 @@ export type HostSubsystem<Reader, Writer extends Reader> = {
 
 type InterfacesOf<P> = P extends { readonly [interfaces]?: infer H } ? NonNullable<H> : never
 
-/** The read-only interface of a host subsystem. */
 export type SubsystemReader<P> = InterfacesOf<P> extends { readonly reader: infer R } ? R : never
 
-/** The read-write interface of a host subsystem. */
 export type SubsystemWriter<P> = InterfacesOf<P> extends { readonly writer: infer W } ? W : never
 
 /** Names a mutation's target by its first argument, such as a path, unit or program. */

@@ -50,7 +50,7 @@ export type ToolsReader = {
   readonly read: (tool: ReadOnlyTool, args: readonly string[]) => Promise<RunResult>
   /** Finds a program on a typical shell's search path, including /usr/local. Returns null if it isn't there. */
   readonly which: (name: string) => Promise<AbsolutePath | null>
-  /** Runs the file with `--version`, at most 60 s. */
+  /** Runs a program with `--version`, with a timeout of 60 s. */
   readonly runVersion: (path: AbsolutePath) => Promise<RunResult>
 }
 

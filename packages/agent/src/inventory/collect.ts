@@ -3,7 +3,6 @@ import { INVENTORY_COLLECTORS } from './collectors/index.ts'
 import type { CollectorContext } from './collector.ts'
 import { type InventoryOutput, InventoryOutputSchema } from './inventory-output.ts'
 
-/** Returns true if the name is that of an inventory section. */
 export const isSectionName = (name: string): name is InventorySectionName =>
   Object.hasOwn(INVENTORY_SECTIONS, name)
 

@@ -18,8 +18,9 @@ type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides
 const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
 
 /**
- * Reports what would change if Drover took over an existing k3s: configured settings that it isn't running
- * with yet, settings that Drover's unit would lose, and those that would override Drover's config.
+ * Reports what would change if Drover adopted an existing k3s. `pending` lists settings that are configured
+ * but not in effect yet, `serviceLosses` those that Drover's unit would drop, and `serviceOverrides` those
+ * that would override Drover's config.
  */
 export const readStartupDifferences = async (
   files: FileSource,

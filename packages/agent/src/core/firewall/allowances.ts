@@ -10,8 +10,8 @@ export type FirewallAllowance = { readonly from: string } & (
 )
 
 /**
- * ufw and firewalld take about 250 ms to add each rule. With more source addresses than this, they are given
- * a few covering networks instead, and only Drover's nftables table lists each address.
+ * The maximum number of source addresses given to ufw or firewalld, which take about 250 ms per rule. Longer
+ * lists are aggregated into networks for them, while Drover's nftables table still lists each address.
  */
 const MAX_SOURCES = 12
 

@@ -27,8 +27,8 @@ import {
 const armedSet = nftSet(TRIAL_TIMER_SET, { type: 'nf_proto', flags: ['timeout'] })
 
 /**
- * Returns the nft expression that sends packets to the firewall rules on trial. It stops matching when the
- * elements of the `armed` set time out, which ends the trial.
+ * Returns the nft expression that sends packets to new firewall rules during their trial period. The trial
+ * ends when the elements of the `armed` set time out, because the expression then stops matching.
  */
 export const gotoTrialRulesExpr = (id: string) => [
   nftMatch(nftMeta('nfproto'), `@${TRIAL_TIMER_SET}`),

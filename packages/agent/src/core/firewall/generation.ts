@@ -70,7 +70,10 @@ const portsOf = (all: readonly PortOrRange[]) =>
 const networksOf = (cidrs: readonly string[], family: 4 | 6): readonly string[] =>
   cidrs.filter((cidr) => familyOf(cidr) === family)
 
-/** Excludes the `outside` interfaces, where anyone could spoof a cluster member's address. */
+/**
+ * Matches only traffic that didn't arrive on a public (`outside`) interface, where anyone could spoof a
+ * cluster member's address.
+ */
 const notOnPublicInterface = ({ outside }: FirewallRules): NftExpr =>
   outside === undefined ? [] : [nftMatch(nftMeta('iifname'), nftValueOrSet(outside), '!=')]
 

@@ -7,7 +7,6 @@ export type NftCommand = Json
 
 /** The fields that identify Drover's table in every command. */
 const IN_TABLE = { family: 'inet', table: 'drover' } as const
-/** Drover's table as an nftables JSON object. */
 export const NFT_TABLE = { table: { family: 'inet', name: 'drover' } } as const
 
 /**

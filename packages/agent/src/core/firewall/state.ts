@@ -12,12 +12,10 @@ import type { NftTable } from './table.ts'
  */
 export type LoadedGeneration = { readonly digests: RulesetDigests; readonly ruleset: Ruleset | null }
 
-/** The current state of Drover's nftables table. */
 export type FirewallState = {
   readonly active: LoadedGeneration | null
   /**
-   * The new rules that are being tested before they are kept. Null once the trial's kernel timer has expired,
-   * although the rules may still be in the table.
+   * The new rules that are on trial. Null once the trial has timed out, even if they are still in the table.
    */
   readonly staged: LoadedGeneration | null
   /** True if a firewall trial has timed out and its unused rules are still in the table. */

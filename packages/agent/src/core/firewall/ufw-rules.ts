@@ -43,8 +43,9 @@ export const ufwArguments = (action: 'add' | 'delete', rule: string): readonly s
 }
 
 /**
- * Parses user.rules or user6.rules. `ours` lists Drover's rules, and `taken` lists all others with their
- * action rewritten to `allow`. Adding a rule from `taken` would make ufw replace the administrator's rule.
+ * Parses ufw's user.rules or user6.rules into Drover's rules (`ours`) and the administrator's (`taken`).
+ * Every action is rewritten to `allow`, so that Drover can spot a rule that it must not add: ufw would
+ * replace the administrator's matching rule.
  */
 export const parseUfwRules = (
   text: string,

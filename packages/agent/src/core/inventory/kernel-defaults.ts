@@ -7,5 +7,4 @@ export const PROTECTED_KERNEL_SYSCTLS = {
   'kernel.keys.root_maxbytes': 25_000_000,
 } as const
 
-/** Returns the /proc/sys path of a sysctl. */
 export const sysctlPath = (name: string): string => `/proc/sys/${name.replaceAll('.', '/')}`

@@ -20,8 +20,9 @@ export const K3S_KERNEL_MODULES: Readonly<Record<string, string>> = {
 }
 
 /**
- * The contents of /proc/modules, modules.builtin and modules.dep (null if unreadable), and which of the /sys
- * and /proc paths that reveal a module exist.
+ * The input for detecting kernel modules. `loaded`, `builtin` and `available` are the contents of
+ * /proc/modules, modules.builtin and modules.dep, or null if unreadable. `existingPaths` lists the paths in
+ * {@link K3S_KERNEL_MODULES} that exist.
  */
 export type KernelModuleSources = {
   readonly loaded: string | null

@@ -20,8 +20,8 @@ export const socketsOnK3sPorts = (sockets: readonly ListeningSocket[]): readonly
 export type SocketOwner = { readonly name: string; readonly ours: boolean }
 
 /**
- * Lists the k3s ports that other processes use, such as `tcp/6443 (nginx)`. A socket with an unknown owner
- * only counts while Drover's k3s isn't running.
+ * Lists the k3s ports that other processes use, such as `tcp/6443 (nginx)`. While Drover's k3s is running, a
+ * socket with an unknown owner is assumed to be its own.
  */
 export const findPortConflicts = (
   sockets: readonly ListeningSocket[],

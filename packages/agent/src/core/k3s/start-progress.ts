@@ -5,8 +5,8 @@ import { lastLogMessage } from './start-faults.ts'
  * and the hundreds of other startup lines are ignored.
  */
 const STAGES: readonly (readonly [RegExp, string])[] = [
-  // A joining server logs the following while it waits for etcd. The waits end without help: within five
-  // minutes, even if another etcd learner is stuck.
+  // A joining k3s server logs these while it waits for etcd. Each wait ends by itself within five minutes,
+  // even if another etcd learner is stuck.
   [/too many learner members/, 'another server is joining, and etcd takes only one learner at a time'],
   [/unhealthy cluster/, 'etcd accepts no new member until all voters have been connected for a while'],
   [/^Waiting for other members to finish joining/, 'other servers have to finish joining first'],

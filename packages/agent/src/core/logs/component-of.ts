@@ -3,8 +3,8 @@ import type { JournalEntry } from './journal-entry.ts'
 import { componentOfFile } from './source-file.ts'
 
 /**
- * Returns the component that wrote a log line, or all that may have. Info lines from shared libraries are
- * attributed to k3s as a whole. Returns null for a continuation of the previous line.
+ * Returns the components that may have written a log line, which is just one if the source is known. Info
+ * lines from shared libraries count as `k3s`. Returns null for a continuation of the previous line.
  */
 export const logComponentsOf = ({ writer, text }: JournalEntry): readonly LogComponent[] | null => {
   if (writer === 'systemd' || GO_RUNTIME_LINE.test(text)) return ['k3s']

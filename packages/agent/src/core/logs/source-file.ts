@@ -54,6 +54,9 @@ const PATTERNS = FILES.map(
     [component, new RegExp(`^(?:${names.trim().split(/\s+/).join('|').replaceAll('*', '.*')})$`)] as const,
 )
 
-/** The component that a source file (without `.go`) belongs to, or null where it could be several. */
+/**
+ * Returns the Kubernetes component that a Go source file (named without `.go`) belongs to, or null if it
+ * could be several.
+ */
 export const componentOfFile = (file: string): LogComponent | null =>
   PATTERNS.find(([, pattern]) => pattern.test(file))?.[0] ?? null

@@ -2,7 +2,10 @@ import type { ProcRoute } from '../parse/linux/proc-route.ts'
 import { routeCidr, isDummyDefaultRoute, isDroverServiceRoute, defaultRouteState } from './state.ts'
 import type { DesiredServiceRoute } from './unit.ts'
 
-/** How Drover's dummy routes can be wrong. They should exist exactly when the host has no other default route. */
+/**
+ * What can be wrong with Drover's dummy default route and its route to the service CIDR. Both should exist
+ * only while the host has no real default route.
+ */
 export type DummyRouteFault = 'not-needed' | 'gone' | 'service-route-gone'
 
 /**

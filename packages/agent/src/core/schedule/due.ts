@@ -29,8 +29,8 @@ export type DueJobsInput = {
 }
 
 /**
- * The jobs to run now, the planned times to record as done without running them, and when to check again
- * (null for never).
+ * `fire` lists the jobs to run now. `pass` gives, by schedule, a time to record as its last run without
+ * running a job. `nextAt` is when to check again, or null for never.
  */
 export type DueJobs = {
   readonly fire: readonly { readonly name: string; readonly at: Time }[]
@@ -65,13 +65,16 @@ const timetableOf = (schedule: Schedule, input: DueJobsInput): Timetable | null 
   }
 }
 
-/** Returns the first planned time after `at`, including its offset and jitter. */
+/** Returns when a schedule's next job after `at` starts: its cron time plus the host's offset and jitter. */
 const nextRunTime = (timetable: Timetable, at: Time): Time | null => {
   const planned = timetable.after(at)
   return planned === null ? null : timetable.delayed(planned)
 }
 
-/** Finds the latest planned time whose delay has elapsed. That one run also covers any earlier missed times. */
+/**
+ * Finds the latest cron time whose job is due, allowing for offset and jitter. That one run also covers any
+ * earlier missed runs.
+ */
 const latestDueTime = (
   timetable: Timetable,
   base: Time,

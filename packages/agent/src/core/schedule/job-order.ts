@@ -28,8 +28,8 @@ const JOB_STEP_KINDS = {
 } as const satisfies Record<ScheduledJob['what'], StepKind>
 
 /**
- * Retention for the snapshots and rollback copies made around changes: keep the newest `keep` of each type,
- * and anything younger than `days`.
+ * Retention for rollback copies and for the snapshots taken automatically before and after a change: keep the
+ * newest `keep` of each type, and anything younger than `days`.
  */
 export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const
 

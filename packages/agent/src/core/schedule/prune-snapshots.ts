@@ -15,7 +15,10 @@ const plannedTimeOf = (name: string, schedule: string): Time | null => {
 
 type ScheduledSnapshot = { readonly at: Time; readonly good: boolean }
 
-/** Returns the snapshots older than the `keep` newest good ones, or none if there are fewer good ones. */
+/**
+ * Returns the snapshots older than the newest `keep` restorable ones, or none if fewer than `keep` are
+ * restorable.
+ */
 const beyondRetention = (
   oldestFirst: readonly ScheduledSnapshot[],
   keep: number,
@@ -26,8 +29,10 @@ const beyondRetention = (
 
 /**
  * Returns the jobs that delete a schedule's surplus snapshots after it has taken a new one. Other snapshots
- * are neither counted nor deleted. Snapshots dated in the future (the clock was set back since) never
- * displace others; instead, one of them is deleted each time while there is a surplus.
+ * are neither counted nor deleted.
+ *
+ * If the clock was set back, some snapshots are dated in the future. They never push out other snapshots.
+ * While there are too many, one of them is deleted per run.
  */
 export const selectPruneJobs = (
   snapshots: readonly SnapshotFact[],

@@ -10,7 +10,6 @@ export const KINE_OBJECT_KEYS_SQL = `SELECT k.name FROM ${KINE_OBJECTS} ORDER BY
 /** Parses a snapshot's meta.json. Returns null if it is corrupt. */
 export const parseSnapshotMeta = (text: string): Snapshot | null => parseJsonAs(SnapshotSchema, text)
 
-/** Serializes a snapshot's meta.json. */
 export const renderSnapshotMeta = (snapshot: Snapshot): string => `${JSON.stringify(snapshot)}\n`
 
 /** Sorts snapshots newest first, breaking ties by descending name. */

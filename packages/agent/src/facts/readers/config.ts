@@ -22,8 +22,8 @@ const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
 }
 
 /**
- * Reads Drover's k3s config drop-in and whatever overrides it. Also reports errors in the settings taken over
- * from a pre-existing k3s, and which versions of the cluster's tokens and keys the host has.
+ * Reads Drover's k3s config drop-in and the settings that override it. Also reports any damage to an adopted
+ * k3s's config, and which versions of the cluster's tokens and keys the host has.
  */
 export const readK3sConfigFact: FactReader<'config'> = async (host) => {
   const text = await host.files.text(HOST_PATHS.dropIn)

@@ -34,8 +34,8 @@ const readState = async (host: HostReader, role: Role, unit: UnitState): Promise
   (await isK3sUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
 
 /**
- * Returns a server's datastore type. It counts as SQLite until a migration to etcd is complete, even if an
- * interrupted migration left only the rollback copy of the SQLite file.
+ * Returns a server's datastore type. A migration to etcd counts as SQLite until it is complete, even if only
+ * the rollback copy of the SQLite file is left.
  */
 const readDatastoreKind = async (
   host: HostReader,
@@ -84,8 +84,8 @@ export const readK3s: FactReader<'k3s'> = async (host) => {
   const lastFatal = hasExited(observed, unit) ? await readFatal(host, role) : null
   return {
     role,
-    // Report k3s as failed if it has files newer than the datastore, because it restarts forever until a step
-    // fixes them.
+    // After a "newer than datastore" error, report k3s as failed, because it restarts forever until a step
+    // fixes the files.
     state: isNewerThanDatastoreError(lastFatal) ? 'failed' : observed,
     wasActive: await host.files.has(HOST_PATHS.wasActive),
     current: isRunningK3sUpToDate(started, { binary, ...settings, invocation: unit.invocation }),

@@ -26,7 +26,7 @@ const MAX_MESSAGE_LENGTH = 400
 /** Helm errors by job. They are cached because a job's pods are deleted after its last attempt. */
 type HelmErrorCache = Map<string, string>
 
-/** A client for this server's API that fetches each table once per poll. */
+/** A client for this server's Kubernetes API. It sends each list request only once per poll. */
 type Api = {
   readonly helmErrors: HelmErrorCache
   readonly rows: (path: `/${string}`) => Promise<readonly KubeTableRow[]>
@@ -88,9 +88,8 @@ const failedReleaseMessage = (name: string): string =>
   `helm has failed half-way (helm history says why); first run kubectl delete secrets -A -l owner=helm,name=${name},status=failed and then apply a corrected spec`
 
 /**
- * Returns an error message if the chart's latest Helm release failed, or null. The install job can't show
- * this, because its retry succeeds after a partial failure, so this lists the names of Helm's release
- * Secrets.
+ * Returns an error message if a chart's latest Helm release failed, or null. It checks Helm's release
+ * Secrets, because the install job can succeed on a retry even though the release partly failed.
  */
 const releaseFailureReason = async (api: Api, name: string): Promise<string | null> => {
   const newest = async (status: string): Promise<number> => {

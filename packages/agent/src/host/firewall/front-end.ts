@@ -12,8 +12,8 @@ export type FrontEndDiff = { readonly lacking: readonly string[]; readonly surpl
 export type FirewallFrontEnd = {
   readonly name: DistroFirewall
   /**
-   * Returns the evidence that the front end is enabled, or null if it is off. Runs no program if it isn't
-   * installed.
+   * Returns a phrase that shows the firewall is enabled, such as "its service is active", or null if it is
+   * off. Runs no program if the firewall isn't installed.
    */
   readonly enabledEvidence: (host: BaseHostReader) => Promise<string | null>
   /** Matches an nftables table or iptables-save output that belongs to this front end. */

@@ -5,7 +5,7 @@ import { FIREWALL_PATHS } from './paths.ts'
 import type { FrontEndDiff, FirewallFrontEnd } from './front-end.ts'
 import { FIREWALL_FRONT_ENDS } from './front-ends/index.ts'
 
-/** Returns the enabled firewall front ends, each with the evidence that it is on. */
+/** Returns those of ufw and firewalld that are enabled. `why` says how that was detected. */
 export const enabledFrontEnds = async (
   host: BaseHostReader,
 ): Promise<readonly (FirewallFrontEnd & { readonly why: string })[]> => {
@@ -54,8 +54,8 @@ export const readReplacedFrontEnd = async (host: BaseHostReader): Promise<Distro
 }
 
 /**
- * Enables or disables ufw or firewalld. A file records its name from before Drover disables it until after
- * Drover has enabled it again, so that a crash can't lose that fact.
+ * Enables or disables ufw or firewalld. A file records which one Drover disabled. It is written before
+ * disabling and removed after re-enabling, so that a crash can't lose that record.
  */
 export const setFrontEndState = async (
   host: BaseHostWriter,

@@ -35,8 +35,8 @@ const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>)
 }
 
 /**
- * Reads Longhorn's objects on a server. The lists are empty without Longhorn; null where the API doesn't
- * answer.
+ * Reads Longhorn's objects on a server. The lists are empty if Longhorn isn't installed. Returns null if the
+ * API doesn't respond.
  */
 export const readLonghorn = async (kube: KubeReader): Promise<LonghornLists | null> => {
   const replicas = await list(kube, `${LONGHORN_API}/replicas`, LonghornReplicaSchema)

@@ -15,11 +15,13 @@ export const readPackageManager = async ({ files }: HostReader): Promise<Package
   return null
 }
 
-/** True where the host has all programs that an add-on needs. */
 export const hasAddonPrograms = async ({ tools }: HostReader, set: PackageSet): Promise<boolean> =>
   !(await Promise.all(ADDON_OS_PACKAGES[set].programs.map((name) => tools.which(name)))).includes(null)
 
-/** True where the host has been prepared for an add-on, and still has its programs. */
+/**
+ * Returns true if Drover's package install step for an add-on has completed on the host, and the add-on's
+ * programs still exist.
+ */
 export const isPreparedForAddon = async (host: HostReader, set: PackageSet): Promise<boolean> =>
   (await host.files.has(absolutePath(packagesMarkerPath(set)))) && hasAddonPrograms(host, set)
 

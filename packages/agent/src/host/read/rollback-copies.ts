@@ -13,7 +13,7 @@ const WAL = ['etcd', 'member', 'wal'] as const
 export const rollbackCopyPath = (incarnation: number): AbsolutePath =>
   joinPath(K3S_SERVER_FOLDER, `db.before-${String(incarnation)}`)
 
-/** Returns the files that k3s writes to, for both SQLite and etcd. */
+/** Returns the paths of the SQLite and etcd files that k3s writes to in a datastore folder. */
 const filesOf = async (host: HostReader, folder: AbsolutePath): Promise<readonly AbsolutePath[]> => {
   const wal = (await host.files.list(joinPath(folder, ...WAL))) ?? []
   return [
@@ -39,9 +39,9 @@ const readRollbackCopy = async (
 }
 
 /**
- * Lists the old datastore folders that restores kept for rollback. Those numbered above `incarnation`, the
- * cluster's restore counter, belong to a restore in progress and are skipped. Each is dated by k3s's last
- * write to it, because a rename leaves no timestamp.
+ * Lists the old datastore folders that restores kept for rollback. `incarnation` is the cluster's restore
+ * counter: a folder with a higher number belongs to a restore in progress and is skipped. Each folder is
+ * dated by k3s's last write to it, because a rename leaves no timestamp.
  */
 export const readRollbackCopies = async (
   host: HostReader,

@@ -16,7 +16,6 @@ export const snapshotFolder = (name: string): AbsolutePath =>
 
 const FILES: Readonly<Record<Datastore, string>> = { sqlite: 'state.db', etcd: 'etcd.db' }
 
-/** Returns the path of a snapshot's data file. */
 export const snapshotFile = ({ name, datastore }: Pick<Snapshot, 'name' | 'datastore'>): AbsolutePath =>
   joinPath(snapshotFolder(name), FILES[datastore])
 
@@ -74,7 +73,7 @@ const hasData = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =
 export const isSnapshotIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
   (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
 
-/** Like {@link readSnapshot}, but also null where the data file is missing or damaged. */
+/** Like {@link readSnapshot}, but also returns null if the data file is missing or damaged. */
 export const readCompleteSnapshot = async (host: HostReader, name: string): Promise<Snapshot | null> => {
   const snapshot = await readSnapshot(host, name)
   return snapshot !== null && (await hasData(host, snapshot)) ? snapshot : null
@@ -95,8 +94,8 @@ const readFacts = async (
 }
 
 /**
- * Lists all snapshots on this host, newest first, to decide which to delete. One without valid data is graded
- * as degraded, so that it doesn't count toward the number to keep but still expires.
+ * Lists all snapshots on this host for pruning, newest first. A snapshot with missing or damaged data is
+ * graded as degraded, so that it expires but doesn't count toward the number to keep.
  */
 export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFact[]> =>
   readFacts(host, async (name) => {

@@ -23,7 +23,7 @@ export const tokenHash = async (host: HostReader, path: AbsolutePath): Promise<s
   return text === null ? null : createHash('sha256').update(toShortToken(text)).digest('hex')
 }
 
-/** Returns the CA hash that all of a role's token files pin, or null if any pins none or a different one. */
+/** Returns the CA hash in a role's token files, or null unless they all have the same one. */
 export const readPinnedCaHash = async (host: HostReader, role: Role): Promise<string | null> => {
   const texts = await Promise.all(tokenFiles(role).map(({ path }) => host.files.text(path)))
   const [first = null, ...others] = texts.map((text) => tokenCaHash(text ?? ''))
@@ -42,8 +42,8 @@ const K3S_AGENT_TOKEN = absolutePath(`${K3S_LAYOUT.data}/server/agent-token`)
 export type ClusterTokens = { readonly server: string; readonly agent: string; readonly ca: string | null }
 
 /**
- * Reads the tokens that this host's k3s server uses, or returns null. k3s writes them at each start. Without
- * a separate agent token, that file is a symlink to the server token.
+ * Reads the tokens that this host's k3s server uses, or returns null. k3s writes them at each start. If the
+ * cluster has no separate agent token, the agent token file is a symlink to the server token file.
  */
 export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens | null> => {
   const server = (await host.files.text(K3S_SERVER_TOKEN))?.trim() ?? ''
@@ -58,8 +58,8 @@ export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens
 }
 
 /**
- * Reads which CA this host's k3s serves and which it pins. Returns null if the host has no Drover-written
- * tokens.
+ * Reads two CA hashes: that of this host's k3s server (`ca`), and the one in the token files that Drover
+ * wrote (`pinned`). Returns null if there are no such files.
  */
 export const readClusterCaHashes = async (host: HostReader): Promise<ReportedFacts['trust']> => {
   if (!(await host.files.has(AGENT.path))) return null

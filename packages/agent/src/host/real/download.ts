@@ -23,7 +23,7 @@ const MIN_BYTES_PER_STALL_WINDOW = 1024 * 60
 
 const originError = (message: string): DroverError => new DroverError('binary.origin', message)
 
-/** A download to the host whose file system is under `root`. */
+/** A download request with the `root` folder that is prefixed to the host's paths. */
 type RootedDownload = DownloadRequest & { readonly root: string }
 type Server = Pick<RootedDownload, 'pin' | 'authorization' | 'root'>
 

@@ -65,7 +65,6 @@ export const runUnitVerb = async (verb: UnitVerb, unit: string): Promise<void> =
   await systemctl([...args, '--', fullName(unit)])
 }
 
-/** Runs `systemctl daemon-reload`. */
 export const reloadUnits = async (): Promise<void> => {
   await systemctl(['daemon-reload'])
 }

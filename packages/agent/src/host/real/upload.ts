@@ -177,8 +177,8 @@ const written = (sent: ClientRequest, bytes: Uint8Array, over: AbortSignal): Pro
   })
 
 /**
- * Returns true for errors that a retry may fix: a dropped connection, or an offset that the coordinator
- * hadn't reached yet.
+ * Returns true for upload errors that a retry may fix: a dropped connection, or a resume offset beyond what
+ * the coordinator has received.
  */
 const isTransient = (error: unknown): boolean =>
   error instanceof DroverError &&

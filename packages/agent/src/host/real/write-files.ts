@@ -143,7 +143,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
         await nullIfMissing(unlink(name))
         await make(name)
         await rename(name, at(path))
-        await nullIfMissing(unlink(name)) // Renaming one hard link over another to the same file does nothing and leaves both.
+        await nullIfMissing(unlink(name)) // rename leaves the temporary name in place if both names are hard links to one file.
       }),
     )
   return {

@@ -86,9 +86,9 @@ const readPorts = (tools: CollectorContext, isManaged: boolean): Promise<readonl
 const FLANNEL = '/sys/class/net/flannel.1'
 
 /**
- * Returns true if Drover's k3s may still hold ports. Containers outlive a stop, so a unit that was ever
- * started counts. flannel's interface counts too, because it keeps its UDP port bound even after systemd has
- * forgotten a stopped and disabled unit.
+ * Returns true if Drover's k3s may still hold ports: its unit has run since boot, or flannel's interface
+ * exists. Containers keep running after the unit stops, and flannel's interface keeps its UDP port even after
+ * systemd has forgotten the unit.
  */
 const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
   if ((await existingPaths([FLANNEL])).size > 0) return true

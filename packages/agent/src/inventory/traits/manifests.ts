@@ -20,8 +20,8 @@ const PACKAGED = [
 ]
 
 /**
- * k3s writes all its bundled manifests within this time, even on a slow disk. One whose modification time is
- * further from the rest counts as edited.
+ * k3s writes all its bundled manifests within this time, even on a slow disk. A manifest modified more than
+ * this before or after the others counts as edited.
  */
 const WRITE_WINDOW_MS = 10_000
 

@@ -45,7 +45,7 @@ const readLargestRuncLog = async (run: string): Promise<RunFolder['log'] | null>
   return pod === null ? null : { pod: pod.slice(0, 320), mb: largest.mb }
 }
 
-/** Reads the free space of a /run file system and the largest pod log in it. */
+/** Reads the free space and the largest runc log of the file system at `run`, which is normally /run. */
 export const readRunFolderUsageAt = async (run: string): Promise<RunFolder> => {
   const { bsize, blocks, bavail, files, ffree } = await statfs(run)
   const log = await readLargestRuncLog(run)

@@ -2,8 +2,8 @@ import { quorumOf } from '@drover/protocol'
 import type { EtcdListMember } from '../../parse/etcd/members.ts'
 
 /**
- * A request to remove etcd member `id`, executed on member `self`. `only` says whether a voter may be
- * removed.
+ * A request to remove the etcd member `id`, run on the member `self`. If `only` is `learner`, a voter must
+ * not be removed.
  */
 export type MemberRemoval = { readonly id: string; readonly self: string; readonly only: 'learner' | 'any' }
 

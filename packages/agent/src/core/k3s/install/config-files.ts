@@ -30,7 +30,7 @@ export type K3sConfigInput = {
   readonly ca?: string | undefined
   /** Which version of each rotatable cluster token and key the host gets. Defaults to the first version. */
   readonly held?: CredentialGenerations | undefined
-  /** Hashes of previous server tokens; see `CredentialsMarker`. */
+  /** Hashes of the cluster's previous server tokens, which older snapshots need; see `CredentialsMarker`. */
   readonly earlier?: readonly string[]
   readonly secrets: Readonly<Record<string, string>>
 }

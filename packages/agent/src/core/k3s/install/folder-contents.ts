@@ -15,7 +15,7 @@ export const K3S_FOLDER_CONTENTS: Readonly<Record<string, string>> = {
   [`${K3S_LAYOUT.data}/server`]:
     'agent-token before-etcd-* cred db db.* etc kine.sock* manifests node-token static tls tls-* token',
   [`${K3S_LAYOUT.data}/server/db`]: DB_ENTRIES,
-  // A restore renames the db folder (or the symlink to it) to `db.*`, so that has the same entries.
+  // A restore keeps the old db folder (or symlink) under the name `db.*`, with the same entries.
   [`${K3S_LAYOUT.data}/server/db.*`]: DB_ENTRIES,
   [`${K3S_LAYOUT.data}/server/db/etcd`]: 'config member name',
   [`${K3S_LAYOUT.data}/storage`]: 'pvc-*',

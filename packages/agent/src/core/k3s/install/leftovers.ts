@@ -113,7 +113,6 @@ export const k3sMounts = (mounts: readonly string[], realPaths: RealFolderPaths 
     .filter((point) => K3S_MOUNT_PREFIXES.some((own) => toLogicalPath(realPaths, point).startsWith(own)))
     .toReversed()
 
-/** The process details needed to find k3s's processes. */
 export type ProcessEntry = {
   readonly pid: number
   readonly parent: number

@@ -52,8 +52,8 @@ const CredentialsMarkerSchema = z.strictObject({
 })
 /**
  * Records which version of each rotatable cluster token and key this host has
- * (/var/lib/drover/k3s-held.json). `earlier` identifies previous server tokens, which older snapshots need,
- * by the first 12 hex digits of their SHA-256.
+ * (/var/lib/drover/k3s-held.json). `earlier` lists the previous server tokens, which older snapshots need.
+ * Each is given as the first 12 hex digits of its SHA-256.
  */
 export type CredentialsMarker = Readonly<z.infer<typeof CredentialsMarkerSchema>>
 
@@ -87,8 +87,9 @@ export const renderMarker = (marker: ClusterClaim | K3sInstallRecord | K3sStartR
   `${JSON.stringify(marker)}\n`
 
 /**
- * The current SHA-256 of the k3s binary and of all settings that need a restart, plus the unit's current
- * invocation ID. `earlier` holds the settings digests as older Drover agents computed them.
+ * What is installed now: the SHA-256 of the k3s binary, the SHA-256 of the settings that only apply after a
+ * restart, and the unit's systemd invocation ID. `earlier` is the same settings digest in the formats of
+ * older Drover agents.
  */
 export type InstalledK3sState = {
   readonly binary: string | null
@@ -98,8 +99,8 @@ export type InstalledK3sState = {
 }
 
 /**
- * The minimum revisions of server-provided settings and of certificates that k3s must run with. An omitted
- * value accepts any revision.
+ * The minimum revisions that k3s must run with: `shared` for the settings that a k3s agent inherits from the
+ * servers, and `certificates` for the number of certificate rotations. An omitted value accepts any revision.
  */
 export type RequiredK3sRevisions = {
   readonly shared?: number | undefined

@@ -12,13 +12,12 @@ export const toOriginalUnitFormat = (unit: string): string =>
 /** The header line that identifies a unit file or script as written by Drover. */
 export const DROVER_FILE_HEADER = '# Written by Drover; changes here are overwritten.'
 
-/** Returns true if a unit file or script was written by Drover. */
 export const hasDroverHeader = (text: string): boolean => text.includes(DROVER_FILE_HEADER)
 
 /**
  * Renders the systemd unit for a k3s role, with the same settings as the upstream installer. The command has
- * no flags, because settings live in config.yaml. A marker file created after the first READY records that
- * this host was once a working member.
+ * no flags, because settings live in config.yaml. Once k3s is ready, the unit creates a marker file to record
+ * that k3s has run successfully on this host.
  */
 export const renderK3sUnit = (role: Role): string => `${DROVER_FILE_HEADER}
 [Unit]

@@ -145,7 +145,6 @@ export const budgetSelectsPod = ({ name, selector }: ExhaustedBudget, pod: Evict
   Object.entries(selector.matchLabels).every(([key, value]) => pod.labels[key] === value) &&
   selector.matchExpressions.every((rule) => matchesExpression(pod.labels, rule))
 
-/** The maximum number of names listed in a message. */
 const MAX_LISTED_NAMES = 10
 
 /** Joins names for a message, ending in "and N more" if there are too many. */

@@ -24,7 +24,10 @@ export const LonghornVolumeSchema = z.object({
     .optional(),
 })
 
-/** The fields of a Kubernetes Node that say whether Longhorn can rely on its replicas. */
+/**
+ * The fields of a Kubernetes Node that say whether it is Ready and schedulable, so that its Longhorn replicas
+ * count as available.
+ */
 export const KubeNodeSchema = z.object({
   metadata: z.object({ name: z.string() }),
   spec: z.object({ unschedulable: z.boolean().optional() }).optional(),

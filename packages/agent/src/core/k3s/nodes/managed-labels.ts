@@ -20,8 +20,8 @@ export type LabelledNode = z.infer<typeof LabelledNodeSchema>
 type Taint = LabelledNode['spec']['taints'][number]
 
 /**
- * `given` lists the labels and taints that Drover should set on a Node. `gone` lists those it set earlier,
- * even if the Node's annotation doesn't record them.
+ * `given` lists the labels and taints that a Node should have. `gone` lists earlier ones to remove, even if
+ * Drover's annotation on the Node doesn't record them.
  */
 export type DesiredLabels = {
   readonly given: readonly string[]

@@ -32,7 +32,10 @@ const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
   !has(entries, 'node-ip') &&
   entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
 
-/** Returns true if {@link findAdoptedConfigDamage} needs the original flags to check the file. */
+/**
+ * A quick first check of 60-adopted.yaml. Returns true if it looks damaged, so that {@link
+ * findAdoptedConfigDamage} should compare it with k3s's original flags.
+ */
 export const mayBeDamagedConfig = (adopted: string): boolean =>
   parseK3sConfigFile(adopted).some((entry) => isSplitArg(entry) || !FLAG_KINDS.has(entry.key))
 
@@ -53,9 +56,9 @@ const restoredArgs = (values: readonly string[], original: readonly string[]): r
 }
 
 /**
- * Returns fixes for top-level keys that were wrongly split off a flag such as `kubelet-arg`. Such a key may
- * also be a real k3s flag, such as `bind-address`, so it is reset to its original value, or removed if it had
- * none.
+ * Returns fixes for stray top-level keys, such as a `max-pods` that was split off `kubelet-arg`. A stray key
+ * is removed, unless k3s originally had its own flag of that name (such as `bind-address`), whose value is
+ * then restored.
  */
 const strayFixes = (
   entries: readonly ConfigEntry[],

@@ -57,9 +57,9 @@ const addressesOf = ({
 }
 
 /**
- * Strips the trailing arguments that k3s ignores, which the node-args annotation alone can't reveal. For
- * example, `--debug true --x` and `--debug=true --x` look the same there, but k3s ignores `--x` in the
- * first.
+ * Strips the trailing arguments that k3s ignores from the node-args annotation. The caller must supply them:
+ * `--debug true --x` and `--debug=true --x` look the same in the annotation, but k3s ignores `--x` only in
+ * the first.
  */
 const withoutIgnoredArgs = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
   const tail = toNodeArgsAnnotation(ignored)

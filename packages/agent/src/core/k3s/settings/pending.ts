@@ -2,8 +2,9 @@ import type { ConfigFileFlags } from './config-file.ts'
 import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
 
 /**
- * Returns the names of configured settings that the running k3s doesn't use. They were edited since it
- * started, are unknown to it, or are among the trailing command-line arguments that it skips (`ignored`).
+ * Returns the names of settings that are configured but not in effect in the running k3s. Such a setting was
+ * edited since k3s started, is unknown to k3s, or is in `ignored`, the trailing arguments that k3s doesn't
+ * parse.
  */
 export const unappliedSettings = (
   running: K3sSettings,

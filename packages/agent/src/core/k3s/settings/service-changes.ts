@@ -28,10 +28,16 @@ export const serviceOverrides = ({ role, command, env, envFiles }: K3sService): 
   }
 }
 
-/** Directives that are compared by their result, or that don't affect how k3s runs. */
+/**
+ * Unit directives to skip when comparing two services. They either don't affect how k3s runs, or are compared
+ * separately as the resulting command and environment.
+ */
 const UNCOMPARED = /^(?:Description|Documentation|Type|Environment|EnvironmentFile|ExecStart)$/
 
-/** Older installers add a check for NetworkManager's cloud setup, and load the modules by other paths. */
+/**
+ * Matches commands that older k3s installers put in the unit: a check for NetworkManager's cloud setup, and
+ * modprobe under other paths.
+ */
 const INSTALLER_COMMAND = /nm-cloud-setup|^-?\S*modprobe (?:br_netfilter|overlay)$/
 
 const lostDirectives = (current: K3sService, next: K3sService): readonly string[] => {
@@ -43,8 +49,9 @@ const lostDirectives = (current: K3sService, next: K3sService): readonly string[
 }
 
 /**
- * Lists what the k3s service would lose under Drover's unit, other than flags: directives, variables
- * (`$NAME`) and a wrapper command. Only names are returned, because values may be secret.
+ * Lists what an existing k3s service would lose if Drover's unit replaced it: directives, environment
+ * variables (`$NAME`) and a wrapper command. k3s flags aren't included. Only names are returned, because
+ * values may be secret.
  */
 export const lostServiceSettings = (current: K3sService, next: K3sService): readonly string[] => {
   const variables = Object.entries(current.env)

@@ -10,8 +10,8 @@ import { type ConfigFileFlags, mergeK3sConfigFiles } from './config-file.ts'
 import { type Environment, parseK3sCommand, withEnvironmentFlags } from './flags.ts'
 
 /**
- * Read access to a set of files: those now on the host, its originals, or those that Drover would write. A
- * missing file or folder reads as empty.
+ * Read access to a host's files, either as they are now or as they would be before or after Drover adopts its
+ * k3s. A missing file or folder reads as empty.
  */
 export type FileSource = {
   readonly text: (path: string) => Promise<string>

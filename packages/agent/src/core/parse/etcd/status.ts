@@ -4,8 +4,8 @@ import { parseJsonAs } from '../json.ts'
 
 /**
  * An etcd member's database size in bytes: in use, on disk, and its quota (null if etcd is too old to report
- * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. `full` is empty if etcd
- * also reports any other error.
+ * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. It is only filled in if
+ * etcd reports no other error.
  */
 export type EtcdDatabaseSpace = {
   readonly used: number

@@ -165,7 +165,7 @@ const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promi
         current.nodes.filter((one) => !wanted.nodes.includes(one)),
       )
     } catch (error) {
-      if (tries >= MAX_ATTEMPTS) throw error // Retry, because the resident agent may have applied the new list in the meantime.
+      if (tries >= MAX_ATTEMPTS) throw error // Retry, because the agent service may have updated the member addresses in the meantime.
     }
   }
 }
