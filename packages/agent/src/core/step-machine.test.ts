@@ -106,7 +106,7 @@ describe('nextStepPhase', () => {
     },
   )
 
-  it('a step stops once its journal has a final record, whether or not that was acknowledged', () => {
+  it('a step stops once its journal records an outcome, even before the coordinator acknowledges it', () => {
     const end: JournalRecord = { type: 'REFUSED', code: 'order.veto', message: 'm' }
     expect(nextStepPhase(stepStateOf([RECEIVED, end]), true)).toEqual({ verb: 'stop', end })
     expect(stepStateOf([RECEIVED, end, { type: 'ACKED' }])).toEqual({ at: 'ended', end, acknowledged: true })
@@ -122,7 +122,7 @@ describe('nextStepPhase', () => {
     })
   })
 
-  it('a blocked step fails with step.tool if its journal record has no error code', () => {
+  it('a step that its check blocked fails with the error step.tool if no error code was recorded', () => {
     const old: JournalRecord = { type: 'CHECKED', outcome: 'blocked', said: 'no' }
     expect(nextStepPhase(stepStateOf([RECEIVED, old]), false)).toMatchObject({
       verb: 'give-up',

@@ -144,7 +144,7 @@ describe('createReadCluster', () => {
     expect(await given(true)).toEqual([['tier=api'], [], []])
   })
 
-  it('the Node list omits the labels that Drover set until they have been read successfully once', async () => {
+  it('Nodes are reported without Drover-managed labels until the first label query succeeds', async () => {
     handlers[GIVEN_PATH] = ok('no list')
     expect((await read())?.nodes?.[0]).not.toHaveProperty('given')
   })

@@ -233,7 +233,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s?.lastFatal).toBeNull()
   })
 
-  it('reports a server as failed when its files are newer than the datastore', async () => {
+  it('a k3s server is reported as failed when it exits with a "newer than datastore" error', async () => {
     configure('server')
     unit = { ...stopped, active: 'activating', restarts: 2 }
     log = [

@@ -126,13 +126,13 @@ describe('findSocketOwners', () => {
     expect([...owners]).toEqual([[inode, { name: basename(process.execPath), ours: false }]])
   })
 
-  it('returns no owners for an empty set of sockets', async () => {
+  it('findSocketOwners returns no owners for an empty set of sockets', async () => {
     expect((await findSocketOwners(new Set(), true)).size).toBe(0)
   })
 })
 
 describe('readText', () => {
-  it('reads /proc files up to the size limit, and returns null for a missing file', async () => {
+  it('readText reads a /proc file up to the size limit, and returns null for a missing file', async () => {
     expect(await readText('/proc/self/mountinfo')).toContain(' / ')
     expect(await readText('/proc/self/mountinfo', 10)).toHaveLength(10)
     expect(await readText('/proc/nothing')).toBeNull()
@@ -141,7 +141,7 @@ describe('readText', () => {
 })
 
 describe('withTimeoutOrNull', () => {
-  it('returns null when the call times out or throws', async () => {
+  it('withTimeoutOrNull returns null when the call times out or throws', async () => {
     expect(await withTimeoutOrNull(() => new Promise(() => undefined), 5)).toBeNull()
     expect(await withTimeoutOrNull(() => Promise.reject(new Error('x')))).toBeNull()
     expect(await withTimeoutOrNull(async () => 1)).toBe(1)

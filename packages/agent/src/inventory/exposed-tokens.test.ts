@@ -35,7 +35,7 @@ it.each([
   },
 )
 
-it("a token in a k3s config file is reported as exposed unless other users can't enter its folder", async () => {
+it('a token in a k3s config file is reported as exposed only if other users can enter its folder', async () => {
   write('settings/config.yaml', 0o644, 'token-file: /etc/k3s-token\ntls-san: [k3s.example]\n')
   write('settings/config.yaml.d/10-join.yaml', 0o644, 'token: secret\n')
   expect(await found()).toEqual([at('settings/config.yaml.d/10-join.yaml')])

@@ -73,7 +73,7 @@ describe('readK3sCertificates', () => {
   })
 
   it.each([[['k3s-agent']], [['k3s-agent', 'k3s']]])(
-    'ignores stale server certificates on a k3s agent with the units %j',
+    'stale server certificates are ignored on a k3s agent whose systemd units are %j',
     async (units) => {
       expect(await readK3sCertificates(toolsOf(units), portOf())).toEqual({
         leaves: { 'agent/client-kubelet.crt': expiryOf(leaf) },

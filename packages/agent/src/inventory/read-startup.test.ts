@@ -77,7 +77,7 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     { pending: ['config'], serviceOverrides: { K3S_CONFIG_FILE: '/etc/default/k3s' } },
   ],
 ])(
-  "the check of an existing k3s's unit and config before Drover takes it over reports %s",
+  'before Drover adopts an existing k3s, checking its unit and config reports %s',
   async (_what, files, expected) => {
     expect(await readStartupDifferences(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
       expected,

@@ -34,7 +34,7 @@ test.each([
   ['-A INPUT -s 10.0.0.0/8 -j DROP', false],
   ['-A KUBE-FIREWALL -j DROP', false],
   [':FORWARD DROP [0:0]', false],
-])('the iptables line %s is detected as dropping all inbound traffic: %s', (line, wanted) => {
+])('for the iptables rule %s, "drops all inbound traffic" is %s', (line, wanted) => {
   expect(findIptablesDropAll(`*filter\n${line}\nCOMMIT\n`)).toBe(wanted ? line : null)
 })
 

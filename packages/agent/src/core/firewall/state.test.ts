@@ -95,14 +95,14 @@ describe('reading the nftables table', () => {
     },
   )
 
-  it("removing a node address from the nftables set changes the ruleset's digests to match", () => {
+  it("the ruleset's digests reflect a node address that was removed from the nftables set", () => {
     const less = read(
       changed(/"node4_/, (text) => text.replace('"10.0.0.77",', '').replace(',"10.0.0.77"', '')),
     )
     expect(less.active?.digests).toEqual(rulesetDigests({ ...RULES, nodes: ['10.0.0.11'] }))
   })
 
-  it('no rules are active when the nftables table is missing or its new chain gets no traffic yet', () => {
+  it('no firewall rules count as active if the table is missing or no traffic is sent to their chain', () => {
     expect(read('{"nftables":[]}')).toEqual(EMPTY_FIREWALL_STATE)
     expect(read(renderNftTransaction(prepareGenerationCommands(RULES)))).toMatchObject({
       active: null,

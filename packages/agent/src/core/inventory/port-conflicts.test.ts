@@ -23,7 +23,7 @@ describe('findPortConflicts', () => {
     expect(findPortConflicts(sockets, owners, false)).toEqual(['tcp/10250', 'tcp/6443 (nginx)', 'udp/8472'])
   })
 
-  it("a port held by Drover's k3s, or by an unknown process while that k3s runs, is no conflict", () => {
+  it("while Drover's k3s runs, its ports and ports with an unknown owner aren't conflicts", () => {
     const owners = new Map([
       ['1', { name: 'k3s-server', ours: true }],
       ['3', { name: 'haproxy', ours: false }],

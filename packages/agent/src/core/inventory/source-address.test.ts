@@ -43,7 +43,7 @@ const addressesWith = (routes: string): readonly unknown[] =>
     nic.addresses.map(({ ip, passing = '-', source = 'not told' }) => [ip, passing, source]),
   )
 
-it('the inventory marks the route source address, and secondary, temporary and deprecated ones', () => {
+it("the inventory marks each address that is a route's source, secondary, temporary or deprecated", () => {
   expect(addressesWith(ROUTES)).toEqual([
     ['10.0.0.5', '-', null],
     ['10.0.0.30', '-', 'default via 10.0.0.1 dev eth0 proto dhcp src 10.0.0.30'],
@@ -54,7 +54,7 @@ it('the inventory marks the route source address, and secondary, temporary and d
   ])
 })
 
-it("a route without `src` uses the interface's first address, and no routes means no source", () => {
+it('the source of a route without `src` is the first address, and is omitted if there are no routes', () => {
   const bare = JSON.stringify([{ dst: 'default', gateway: '10.0.0.1', dev: 'eth0', flags: ['onlink'] }])
   expect(addressesWith(bare)[0]).toEqual(['10.0.0.5', '-', 'default via 10.0.0.1 dev eth0'])
   expect(addressesWith('[]')[0]).toEqual(['10.0.0.5', '-', 'not told'])

@@ -21,7 +21,7 @@ it.each<{ host: string; present: readonly string[]; marked?: true; found: readon
   },
   { host: 'a k3s that Drover installed', present: K3S_INSTALL_INDICATORS, marked: true, found: [] },
 ])(
-  "findUnmanagedK3sFiles lists only files of a k3s that Drover didn't install, given $host",
+  "only files of a k3s that Drover didn't install count as unmanaged: $host",
   ({ present, marked, found }) => {
     expect(findUnmanagedK3sFiles(new Set(present), marked ?? false)).toEqual(found)
   },

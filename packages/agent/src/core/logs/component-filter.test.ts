@@ -20,7 +20,7 @@ const filtered = (component: LogComponent) =>
     .toSorted((a, b) => a.at - b.at)
     .map(({ at, kind }) => `${String(at)} ${kind}`)
 
-it('filtering by component keeps its lines, lines that may be its, and dropped-message notices', () => {
+it("a component's log has its definite and possible lines, and journald's dropped-message notices", () => {
   expect(filtered('kubelet')).toEqual(['0 sure', '1 sure', '2 sure', '4 maybe', '9 gap'])
   expect(filtered('k3s')).toEqual(['3 sure', '9 gap'])
   expect(filtered('etcd')).toEqual(['5 sure', '9 gap'])

@@ -46,7 +46,7 @@ describe('decideJobRetry', () => {
     ['another try', { at: AT, attempts: 1, since: AT - 90 * MINUTE }],
     ['another planned time', { at: AT - 1, attempts: 2, since: AT - 90 * MINUTE }],
     ['a clock that was ahead', { at: AT, attempts: 2, since: AT + 1 }],
-  ])("a failed job's retry delay starts anew if the stored timer belongs to %s", (_name, waiting) => {
+  ])("a failed job's retry delay restarts if its start time was recorded for %s", (_name, waiting) => {
     expect(decide(2, waiting, AT)).toEqual({ is: 'wait', waiting: { at: AT, attempts: 2, since: AT } })
   })
 

@@ -46,7 +46,7 @@ describe('selectCleanup', () => {
     ])
   })
 
-  it('cleanup expires data folders kept by restores like snapshots, but counts them separately', () => {
+  it('rollback copies from restores have the same retention as snapshots, but are counted separately', () => {
     const asides = [
       rollbackCopy(2, 90),
       rollbackCopy(3, 60),
@@ -61,7 +61,7 @@ describe('selectCleanup', () => {
     expect(select({ rollbackCopies: [2, 3, 4, 5, 6].map((one) => rollbackCopy(one, 0)) }).folders).toEqual([])
   })
 
-  it('cleanup deletes only snapshots that Drover took around changes to this cluster', () => {
+  it("cleanup deletes only this cluster's automatic snapshots, taken before or after a change", () => {
     const others = [
       'manual-aaaaaaaaaaaaaaaa',
       'snapshot-20261101t0000z',

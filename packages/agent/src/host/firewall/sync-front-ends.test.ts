@@ -37,7 +37,7 @@ beforeEach(() => {
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 
-it("ufw's rules follow the cluster's members, and are as before once Drover's firewall is removed", async () => {
+it("ufw's rules track cluster membership, and are restored when Drover's firewall is removed", async () => {
   const before = files()
   expect(await fakeHostAt(fixture.root).firewall.inCharge()).toMatchObject({ frontEnd: 'ufw' })
   await stageAndCommit()
@@ -52,7 +52,7 @@ it("ufw's rules follow the cluster's members, and are as before once Drover's fi
   expect(files()).toBe(before)
 })
 
-it('the ufw rules added for new firewall rules are removed once those are rolled back', async () => {
+it('rolling back a firewall trial also removes the ufw rules that were added for it', async () => {
   const before = files()
   await fakeHostAt(fixture.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
   expect([sources().length, await repairDrift()]).toEqual([2, null])

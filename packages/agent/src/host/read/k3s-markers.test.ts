@@ -17,7 +17,7 @@ const digestWith = async (unit: string): Promise<string> => {
   return k3sSettingsDigest(createFakeHost({ root }), 'agent')
 }
 
-it("a k3s unit written by Drover's first release has today's digest, so k3s isn't restarted", async () => {
+it("a k3s unit from Drover's first release gives the current settings digest, so k3s isn't restarted", async () => {
   const now = renderK3sUnit('agent')
   const released = now.replace(
     /^ExecStartPost=.*$/m,

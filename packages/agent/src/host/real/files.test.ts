@@ -87,7 +87,7 @@ describe('copies and temporary files', () => {
     expect({ uid, nlink, mode: mode & 0o777 }).toEqual({ uid: process.getuid?.(), nlink: 1, mode: 0o600 })
   })
 
-  it('a failed write leaves no temporary file, and removing a file removes its leftover one too', async () => {
+  it('a failed write leaves no temporary file, and removing a file also removes its stale temp file', async () => {
     mkdirSync(`${fixture.root}/folder`)
     await expect(writer().write(at('/folder'), bytes('x'), 0o600)).rejects.toThrow('EISDIR')
     await expect(writer().duplicate(at('/missing'), at('/copy'))).rejects.toThrow('ENOENT')

@@ -29,7 +29,7 @@ it.each([
   ],
   ['nobody', THREE, { id: '9', self: '1', only: 'any' }, null],
 ] as const)(
-  "an etcd member's removal is allowed only if it is safe, or refused with the reason: %s",
+  'checkMemberRemoval allows a safe etcd member removal and explains an unsafe one: %s',
   (...[, members, removal, message]) => {
     expect(checkMemberRemoval(members, removal)).toBe(message)
   },

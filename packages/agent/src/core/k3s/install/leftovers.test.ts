@@ -57,7 +57,7 @@ describe('k3sProcessTree', () => {
     expect(k3sProcessTree([elsewhere])).toEqual([])
   })
 
-  it('the k3s process list omits a k3s in a container (k3d), but has the processes in its own pods', () => {
+  it("the k3s process list omits a containerized k3s (k3d), unless it runs in a pod of the host's k3s", () => {
     const k3d = { pid: 8, parent: 1, exe: shim.exe, contained: true } as const
     const inPod = { pid: 9, parent: 11, exe: '/usr/local/bin/k3s', contained: true } as const
     expect(k3sProcessTree([k3d, { pid: 12, parent: 8, exe: '/pause', contained: true }])).toEqual([])

@@ -66,7 +66,7 @@ describe('wipe', () => {
     expect(lstatSync(`${fixture.root}/k3s`).isSymbolicLink()).toBe(true)
   })
 
-  it("the uninstall script follows only symlinks at k3s's own folders, even if a restore renamed one", () => {
+  it('the uninstall script follows a symlinked k3s folder, even a renamed one, but no other symlink', () => {
     put('ssd/etcd/member/wal', 'ssd/mine', 'old/state.db', 'home/server/db/state.db', 'k3s/server/token')
     link('k3s/server/db', 'ssd')
     link('k3s/server/db.before-2', 'old')

@@ -66,7 +66,7 @@ describe('managed Node labels and taints', () => {
     expect(applyLabels(changed, []).metadata.labels).toMatchObject({ tier: 'mine' })
   })
 
-  it("labels and taints listed in `gone` are removed, even if Drover's annotation lacks them", () => {
+  it("labels and taints explicitly listed for removal are removed, even if Drover didn't record them", () => {
     const old = node({ tier: 'web', mine: '1' }, [{ key: 'dedicated', value: 'web', effect: 'NoSchedule' }])
     const gone = ['tier=web', 'dedicated=web:NoSchedule', 'mine=2']
     expect([hasDesiredLabels(old, { given: [] }), hasDesiredLabels(old, { given: [], gone })]).toEqual([
