@@ -3,8 +3,8 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 
 /**
- * What a fact reader is given: `observe` checks the host and repairs any drift, and `repairs` counts the
- * repairs since startup.
+ * Passed to the code that reports a host fact. `observe` checks the host and repairs any drift; `repairs`
+ * counts the repairs since startup.
  */
 export type DriftChecker<Observation> = {
   readonly observe: () => Promise<Observation>
@@ -41,17 +41,14 @@ export type DriftRepair<F extends OwnFactName, Observation, Fault extends string
   readonly isForbidden: (host: HostReader) => Promise<boolean>
   /** True if drift is repaired even while steps are running on this host. */
   readonly repairsDuringOrders: boolean
-  /**
-   * Faults that aren't repaired while a step is running, even with `repairsDuringOrders`, because steps cause
-   * them temporarily.
-   */
+  /** Faults that steps cause temporarily. They are never repaired while a step is running. */
   readonly onlyWhenIdle?: readonly Fault[]
   /**
    * Faults that a step may be about to resolve. They are only repaired if a second check soon afterwards
    * finds them too.
    */
   readonly transientFaults?: readonly Fault[]
-  /** A program that reports changes immediately. It runs while there is state to maintain. */
+  /** A program whose output triggers an immediate drift check. It runs while `isManaged` is true. */
   readonly monitor?: {
     readonly tool: ReadOnlyTool
     readonly args: readonly string[]

@@ -15,7 +15,10 @@ type ObservedFirewall =
   | null
 
 type TableFault = 'gone' | 'differs' | 'expired'
-/** A fault in ufw or firewalld, or in k3s's own rules. */
+/**
+ * A fault outside Drover's table: ufw or firewalld blocks cluster ports (`lacking`) or has rules that are no
+ * longer needed (`surplus`), or pods have lost their hostPort rules (`unmapped`).
+ */
 type ExternalFault = 'lacking' | 'surplus' | 'unmapped'
 type Fault = TableFault | ExternalFault
 
@@ -63,8 +66,8 @@ const isSame = (a: RulesetDigests, b: RulesetDigests): boolean =>
   a.rules === b.rules && a.members === b.members
 
 /**
- * Returns how the active firewall rules differ from the committed ones, or null. Nothing is reported while
- * new rules are staged for a trial, because their rollback timer handles them.
+ * Returns how the active firewall rules differ from the committed ones, or null. Always null while new rules
+ * are staged, because a rollback timer already guards those.
  */
 export const detectFirewallDrift = (
   state: FirewallState,

@@ -28,8 +28,8 @@ const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> =
 }
 
 /**
- * Uses the host's iptables or else the bundled one, as k3s does. Null if the chain can't be read; exit code 1
- * means that it doesn't exist.
+ * Lists the CNI-HOSTPORT-DNAT chain with the host's iptables, or else k3s's bundled one. Null if that fails.
+ * A missing chain (exit code 1) counts as empty.
  */
 const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null> => {
   const name = family === 4 ? 'iptables' : 'ip6tables'

@@ -16,8 +16,8 @@ type RouteObservation = {
 }
 
 /**
- * How often to poll for the route after starting its unit, so that the next report to the coordinator
- * includes the route.
+ * The max number of polls for the route after starting its unit. Waiting lets the next report to the
+ * coordinator include the route.
  */
 const MAX_POLLS = 20
 

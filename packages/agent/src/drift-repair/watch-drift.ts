@@ -3,7 +3,6 @@ import type { HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 import type { DriftRepair } from './drift-repair.ts'
 
-/** Dependencies of a drift watcher. */
 export type DriftWatchOptions = {
   readonly host: HostWriter
   /** True while no step is queued or running on this host. */

@@ -18,10 +18,9 @@ const UnconnectedWebSocket = WebSocket as unknown as new (
 ) => WebSocketInternals
 
 /**
- * Wraps an already upgraded connection in a client WebSocket; `head` holds the bytes received after the HTTP
- * response. `ws` only creates clients with its own HTTP request and treats a socket without an address as a
- * server, so the side is set by hand. If that flag were ignored, the peer would reject the first frame as
- * unmasked.
+ * Wraps an already upgraded connection in a client WebSocket. `head` holds the bytes received after the HTTP
+ * response. `ws` has no API for this and would act as a server, so its private `_isServer` flag is cleared.
+ * If `ws` ever ignored that flag, the coordinator would reject the first frame as unmasked.
  */
 export const createClientSocket = (tls: TLSSocket, head: Buffer): WebSocket => {
   const socket = new UnconnectedWebSocket(null, undefined, {

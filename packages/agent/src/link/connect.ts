@@ -33,9 +33,9 @@ type ConnectionLoop<M extends LinkMessageSchemas> = {
 }
 
 /**
- * Maintains a session with the coordinator for the life of the process, reconnecting as needed. A reconnect
- * makes all the same checks and never reuses the join token. It trusts only the TLS pin and key from the join
- * command, or replacements signed by that key.
+ * Stays connected to the coordinator for the life of the process. Every reconnect verifies the coordinator
+ * again and never reuses the join token. Only the TLS pin and key from the join command are trusted, or
+ * replacements signed by that key.
  */
 export const connectToCoordinator = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
   const times: LinkTimeouts = { ...DEFAULT_LINK_TIMEOUTS, ...options.times }

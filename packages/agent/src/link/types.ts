@@ -41,7 +41,7 @@ export type LinkStore = {
    * join token, otherwise null. A failed session doesn't change them.
    */
   entry: () => Promise<HandshakeCredentials | null>
-  /** The last good list of the coordinator's URLs from an ACCEPT; empty before the first. */
+  /** The coordinator's URLs, from the last ACCEPT message that listed any. Empty before the first. */
   endpoints: () => Promise<readonly string[]>
   /**
    * Persists an ACCEPT. The write must be durable on resolve, because the coordinator then counts the session
@@ -64,7 +64,7 @@ export type LinkMessage<M extends LinkMessageSchemas> = {
   [T in keyof M & string]: { t: T; id: string; re: string | undefined; body: z.infer<M[T]> }
 }[keyof M & string]
 
-/** Why there is no session. Only `refused` is signed by the coordinator. */
+/** Why the agent isn't connected. Only `refused` comes from a message signed by the coordinator. */
 export type DisconnectCause =
   | { code: 'not-enrolled' }
   | { code: 'refused'; refuse: RefuseCode }
@@ -90,7 +90,7 @@ export type LinkTimeouts = {
   dead: number
   /** A session that lasts this long resets the backoff. */
   stable: number
-  /** Delay before the next attempt; replaces the backoff in tests. */
+  /** Overrides the delay before a reconnect. For tests. */
   retry: ((usualMs: number) => number) | null
 }
 
@@ -100,7 +100,10 @@ export type LinkOptions<M extends LinkMessageSchemas> = {
   store: LinkStore
   reports: LinkReports
   messages: M
-  /** Must resolve only once the message is safely handled (journaled), because its id is acknowledged then. */
+  /**
+   * Handles a message. Must resolve only once the message is safely handled (journaled), because it is then
+   * acknowledged.
+   */
   onMessage: (message: LinkMessage<M>) => Promise<void>
   onState: (state: LinkState) => void
   times?: Partial<LinkTimeouts>
@@ -115,8 +118,8 @@ export type SendOptions = { id?: string; re?: string; ack?: boolean }
 /** A connection to the coordinator that reconnects automatically until it is closed. */
 export type Link = {
   /**
-   * Resolves when written, or with `ack` when the coordinator has stored it; rejects with `LinkClosed`
-   * otherwise.
+   * Sends a message. Resolves once it is written or, with `ack`, once the coordinator has stored it. Rejects
+   * with `LinkClosed` otherwise.
    */
   send: (t: string, body: unknown, options?: SendOptions) => Promise<void>
   /**

@@ -3,7 +3,9 @@ import { createTokenBucket, type Rate } from '@drover/protocol/wire'
 /** Runs writes in order, within the coordinator's per-host rate limit. */
 export type WriteLimiter = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
 
-/** A little below the coordinator's limit, so that a full outbox does not end the session. */
+/**
+ * A little below the coordinator's rate limit, so that sending a backlog doesn't get the agent disconnected.
+ */
 const WRITE_RATE: Rate = { perSecond: 40, burst: 120 }
 
 /**

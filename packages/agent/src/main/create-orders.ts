@@ -51,8 +51,8 @@ const schedulerOf = (
 const isFinalReport = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
 
 /**
- * Connects the step executor and the scheduler. Steps come from the coordinator and from the host's own
- * schedules. Each gets its own journal file and runs in a transient systemd unit.
+ * Creates the step executor and the job scheduler, and connects them. Every step, whether from the
+ * coordinator or a schedule, gets its own journal file and runs in a transient systemd unit.
  */
 export const createOrderService = (options: OrderServiceOptions): OrderService => {
   const onReport = (report: OrderReport): void => {

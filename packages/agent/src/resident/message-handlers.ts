@@ -35,8 +35,8 @@ export const createMessageHandlers = ({
   onError,
 }: HandlerDependencies): MessageHandlers => {
   /**
-   * Responds in the background, because queries are slow and need no persistence. If the connection drops,
-   * the caller asks again.
+   * Answers a query in the background, because it may be slow. Nothing is persisted: if the connection drops,
+   * the coordinator asks again.
    */
   const respond = async <T extends ToCoordinatorName>(
     t: T,

@@ -31,7 +31,6 @@ import { createReportOutbox } from './reporting/report-outbox.ts'
 type Messages = typeof TO_AGENT_SCHEMAS
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
 
-/** Dependencies of the long-running agent process. */
 export type AgentDaemonOptions = {
   readonly link: AgentLink
   /** Returns the host details for the handshake's HELLO message. Called for each connection. */
@@ -39,8 +38,8 @@ export type AgentDaemonOptions = {
   /** The sources used to answer the coordinator's queries. */
   readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHashStore }
   /**
-   * Builds the step executor. It gets a callback that sends its reports to the coordinator, and the
-   * coordinator's clock (ms, null until known) for checking whether a step has expired.
+   * Creates the step executor, given a callback that sends its reports and the coordinator's clock (ms, null
+   * until known). The clock decides whether a step has expired.
    */
   readonly orders: (parts: ExecutorCallbacks) => OrderService
   /**
@@ -60,7 +59,6 @@ export type ExecutorCallbacks = {
   readonly serverNow: () => number | null
 }
 
-/** A running agent. */
 export type AgentDaemon = {
   /** Closes the session. Running steps continue in their own units. */
   readonly stop: () => Promise<void>

@@ -78,8 +78,8 @@ export type Executor = {
 }
 
 /**
- * The executor without its methods for scheduled jobs: what the coordinator connection needs to submit steps
- * and collect results. Submitted steps survive disconnects and agent restarts.
+ * The part of the executor that the coordinator connection uses to submit steps and collect results.
+ * Submitted steps survive disconnects and agent restarts.
  */
 export type OrderService = Omit<Executor, 'fire' | 'tried'>
 

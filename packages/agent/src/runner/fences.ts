@@ -10,8 +10,8 @@ const FencesSchema = z.strictObject({
 })
 
 /**
- * The counters that let this host refuse outdated step orders: the highest coordinator start counter seen
- * (epoch) and, within it, the highest order sequence number (fence) of each resource.
+ * The counters that let this host refuse outdated step orders. The epoch is the highest coordinator start
+ * counter seen. A fence is the highest order sequence number seen for one resource in that epoch.
  */
 export type OrderFences = z.infer<typeof FencesSchema>
 

@@ -40,7 +40,10 @@ const SETTINGS_FILE = absolutePath('/etc/drover/agent.json')
 const ENROLMENT_FILE = absolutePath('/var/lib/drover/enrolment.json')
 const SUCCESSION_FILE = absolutePath('/var/lib/drover/succession.json')
 
-/** The addresses most recently announced by the coordinator come before those from the installation. */
+/**
+ * Loads the agent's settings. Coordinator addresses announced at the last connection come before those set at
+ * install time.
+ */
 const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
   const announced = parseCoordinatorEndpoints((await host.files.text(ENROLMENT_FILE)) ?? '')
   const configured = parseAgentSettings((await host.files.text(SETTINGS_FILE)) ?? '') ?? {

@@ -18,14 +18,12 @@ import { interceptMutations } from '../host/intercept-mutations.ts'
 import type { StepContext, StepModule } from '../steps/shared/step.ts'
 import type { Journal } from './journal.ts'
 
-/** A progress report from a running step. */
 export type StepProgress = {
   readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'
   readonly detail: string
   readonly elapsedMs: number
 }
 
-/** A step module of any kind. */
 export type AnyStepModule = StepModule<StepKind>
 
 /** A step's time source: a monotonic clock in ms, and a factory for timeout signals. */

@@ -24,10 +24,7 @@ export type ScheduledJobOptions = {
   readonly onReport: (report: OrderReport) => void
 }
 
-/**
- * The max attempts for each kind of scheduled job. A failed job is retried. A job that succeeded or has an
- * unreadable journal isn't, nor is a snapshot that the host's policy refused.
- */
+/** The max attempts for each kind of scheduled job. Only failed jobs and refused prune jobs are retried. */
 const MAX_ATTEMPTS: Readonly<Record<ScheduledJob['what'], number>> = {
   sched: MAX_JOB_ATTEMPTS,
   prune: 99,

@@ -14,8 +14,8 @@ export type SupervisorOptions = {
   readonly launcher: Launcher
   readonly coordinatorKey: () => CoordinatorSigningKeys
   /**
-   * Called for each state change of an order. Final states also stay in `pending` until they are
-   * acknowledged.
+   * Called for each state change of an order. Final results are also kept by the executor until the
+   * coordinator acknowledges them.
    */
   readonly onReport: (report: OrderReport) => void
   /** Called with a line for the log, for example about an order with an invalid signature. */
@@ -37,8 +37,8 @@ export type Supervisor = {
 
 const MAX_LAUNCHES = 5
 /**
- * The limit on starts that systemd refuses or doesn't answer. With the backoff, this takes about eight
- * minutes.
+ * Give up after systemd has failed to start a step this many times, which takes about eight minutes with
+ * backoff.
  */
 const MAX_FAILED_STARTS = 20
 const POLL_INTERVAL_MS = 250
@@ -69,9 +69,9 @@ export const reportAndBackOff = async (
 }
 
 /**
- * Launches an attempt's child process until its journal has a result, and relays its progress. A child that
- * exits without a result counts against the launch limit. One that couldn't be started doesn't, because
- * nothing ran on the host.
+ * Launches an attempt's child process, again if needed, until its journal has a result. Relays its progress.
+ * Exits without a result count against MAX_LAUNCHES. Failed starts ran nothing on the host, so they count
+ * against MAX_FAILED_STARTS instead.
  */
 export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
   let [launches, refused, lastError] = [0, 0, '']

@@ -9,8 +9,8 @@ import { readAllSnapshots } from '../host/read/snapshots.ts'
 const MINUTE_MS = 60_000
 
 /**
- * Returns the job that deletes old rollback copies and old snapshots taken before changes, or null if nothing
- * is old enough. Its time is rounded to the minute, so it runs at most once a minute.
+ * Returns the job that deletes old rollback copies and old automatic snapshots, or null if none is old
+ * enough. The job's time is rounded to the minute, so it runs at most once a minute.
  */
 export const nextCleanupJob = async (host: HostReader, now: Time): Promise<ScheduledJob | null> => {
   const claim = await readClaimFile(host)

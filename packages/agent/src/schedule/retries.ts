@@ -1,7 +1,6 @@
 import type { ScheduledJob, Time } from '@drover/protocol'
 import { decideJobRetry, type JobAttempts, type PendingRetry } from '../core/schedule/retry.ts'
 
-/** Dependencies for retrying failed scheduled jobs. */
 export type JobRetryOptions = {
   /** Returns the journaled attempts of a scheduled job, or null if there are none. */
   readonly tried: (job: ScheduledJob) => JobAttempts | null

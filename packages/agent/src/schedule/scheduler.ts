@@ -37,7 +37,6 @@ const markDamagedSnapshots = async (host: HostWriter, report: OrderReport): Prom
   }
 }
 
-/** Dependencies of the scheduler. */
 export type SchedulerOptions = {
   readonly host: HostWriter
   /** Asks a child process which jobs are due, because time zone data is too large for a long-running process. */
@@ -224,9 +223,8 @@ const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: Scheduler
 }
 
 /**
- * Deletes old snapshots after a successful step. A scheduled snapshot prunes the older ones of its schedule.
- * It, or any step from the coordinator, also cleans up old rollback copies and old snapshots taken before
- * changes.
+ * Runs after a successful step. After a scheduled snapshot, prunes that schedule's older snapshots. After a
+ * scheduled snapshot or a step from the coordinator, deletes old rollback copies and old automatic snapshots.
  */
 const removeOldSnapshots = async (options: SchedulerOptions, ended: ScheduledJob | null): Promise<void> => {
   if (ended?.what === 'sched') await prune(options, ended)

@@ -52,8 +52,8 @@ const missingImages = async (
 }
 
 /**
- * True if the file is the requested k3s binary. To save time, it isn't hashed if the install record shows
- * that it is unchanged and has another hash. A file that seems to match is always hashed.
+ * True if the file has the hash of the requested k3s binary. Hashing is skipped only if the install record
+ * already shows that it is a different binary.
  */
 const isRequestedBinary = async (
   host: HostReader,
@@ -148,8 +148,8 @@ const writeInstallRecord = async (
 }
 
 /**
- * Looks for the requested binary on the host: the most recently installed file, or the one it was going to
- * replace.
+ * Returns the path of the requested k3s binary if the host has it, either staged for an upgrade or in use.
+ * Otherwise null.
  */
 const findInstalled = async (host: HostReader, context: Context): Promise<AbsolutePath | null> => {
   for (const path of new Set([await latestBinaryPath(host), HOST_PATHS.binary]))

@@ -23,7 +23,7 @@ const rulesetOf = (params: StepParams<'firewall.stage'>): Ruleset => ({
   ...verifiedMemberList(params),
 })
 
-/** Returns the digests of these rules if they are in force, staged or permanently. Otherwise null. */
+/** Returns the digests of these rules if they are loaded, whether staged or committed. Otherwise null. */
 const activeDigests = ({ active, staged }: FirewallState, rules: string): RulesetDigests | null =>
   [staged, active].find((loaded) => loaded?.digests.rules === rules)?.digests ?? null
 

@@ -147,7 +147,10 @@ const recordBinary = async (host: HostWriter, { params }: Context): Promise<void
   await host.files.write(HOST_PATHS.installed, renderMarker(mark), 0o644)
 }
 
-/** Records k3s as started with the new settings, since they equal the ones it is running with. */
+/**
+ * Records k3s as started with Drover's settings, so that it needs no restart. They equal the ones that it is
+ * running with.
+ */
 const recordStart = async (host: HostWriter, { order, params }: Context): Promise<void> => {
   const { cursor } = await host.units.log(k3sUnitOf(params.role), '')
   const mark = {
@@ -163,9 +166,8 @@ const recordStart = async (host: HostWriter, { order, params }: Context): Promis
 }
 
 /**
- * Renames `db.before-N` directories left from when Drover last managed this cluster. Adoption restarts the
- * numbering of restores, so a later restore would mistake one for its own rollback copy and delete the
- * current data instead of saving it.
+ * Renames `db.before-N` rollback copies left from when Drover last managed this cluster. Adoption resets N,
+ * so a later restore would think that it had already saved the current data, and delete it.
  */
 const renameOldRollbackCopies = async (host: HostWriter, { order }: Context): Promise<void> => {
   for (const { name } of await readRollbackCopies(host, Infinity))
@@ -189,8 +191,8 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearOriginalConfig(host, role)
   await renameOldRollbackCopies(host, context)
-  // If no settings need to be kept outside the spec, delete the file for them: one left by an earlier
-  // adoption would override the spec.
+  // If the spec covers every setting, delete the drop-in for extra settings. One left by an earlier adoption
+  // would override the spec.
   if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
   await host.units.reload()
   await recordStart(host, context)

@@ -87,8 +87,8 @@ const findForeignFiles = async (host: HostReader): Promise<readonly string[]> =>
 }
 
 /**
- * Returns why the step conflicts with the host's cluster membership record (claim), or null. A host may only
- * replace the cluster's first server if k3s has already run on it, because it then has the data and won't
+ * Returns why the step conflicts with the host's cluster membership record (claim), or null. This host may
+ * only take over as the first server if k3s has already run on it. Otherwise it has no data and would
  * initialize a new cluster.
  */
 const claimConflict = async (host: HostReader, { order, params }: Context): Promise<string | null> => {
@@ -135,9 +135,9 @@ const restartJoiningAgent = async (host: HostWriter, { params: { role } }: Conte
 }
 
 /**
- * Deletes k3s's local token list when a server that is still starting gets a new token. A server once started
- * with an outdated token keeps rejecting that list, even with the right token. Without the list, it uses the
- * one in the datastore.
+ * Deletes k3s's local token list (cred/passwd) if the server token changes while k3s is still starting. After
+ * a start with an outdated token, k3s rejects that list even with the right token. Without it, k3s loads the
+ * list from the datastore.
  */
 const resetStaleTokenList = async (
   host: HostWriter,
@@ -150,9 +150,8 @@ const resetStaleTokenList = async (
 }
 
 /**
- * Converts the settings hash recorded at k3s's last start from the format of older Drover agents, which
- * included labels and taints. Otherwise k3s would appear to need a restart. It is only converted while it
- * still matches the settings.
+ * Updates the settings hash that an older Drover agent recorded at k3s's last start, if the settings are
+ * unchanged. The old hash included labels and taints, so k3s would wrongly appear to need a restart.
  */
 const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
   const started = await readK3sStartRecord(host)

@@ -43,9 +43,9 @@ const UNIT = k3sUnitOf('server')
 const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
 
 /**
- * Checks that this host is the cluster's first server, and whether the restore has already happened: its
- * membership record (claim) gets the new restore generation only once the snapshot is in place. Null if the
- * restore is still to do.
+ * Returns null if the restore is still to do on this host. Otherwise returns the check result: blocked, as on
+ * any host but the first server, or already restored. The host's membership record (claim) shows that,
+ * because it gets the new restore generation only once the snapshot is in place.
  */
 const checkClaim = async (host: HostReader, context: Context): Promise<StepCheckResult | null> => {
   const { params, order } = context

@@ -47,8 +47,8 @@ const isDatastoreTokenNewer = ({ params }: Context, error: unknown): boolean =>
   /different token/.test(error.evidence)
 
 /**
- * Waits until k3s is up. Errors logged before now are ignored, because k3s retries every few seconds and logs
- * a lasting one again.
+ * Waits until k3s is up. Earlier log errors are ignored: k3s retries every few seconds, so a persistent error
+ * is logged again.
  */
 const waitUntilUp = async (host: HostWriter, context: Context): Promise<void> => {
   const { cursor } = await host.units.log(UNIT, '')

@@ -36,8 +36,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 /**
- * Moves the datastore to the rollback directory. If that already exists, k3s has created new data since an
- * earlier move, and this goes to a second directory.
+ * Moves the datastore to the rollback directory. If an earlier move already filled that directory, uses
+ * `db.aside-<order id>` instead.
  */
 const moveData = async (host: HostWriter, context: Context): Promise<void> => {
   if (!(await host.files.has(DATASTORE_PATHS.folder))) return

@@ -170,9 +170,9 @@ const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
 const TOMBSTONE = joinPath(DATASTORE_PATHS.etcd, 'tombstone')
 
 /**
- * Prepares a removed etcd member to rejoin. Waits for k3s to write its tombstone file, which makes the next
- * start move the old data away instead of failing again. Then stops k3s, because it keeps logging the removal
- * until it exits.
+ * Prepares a server to rejoin after its etcd member was removed. Waits for k3s's tombstone file, which makes
+ * the next start move the old data away instead of failing again. Then stops k3s, which would otherwise keep
+ * logging the removal.
  */
 const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> => {
   context.reportProgress(

@@ -126,8 +126,8 @@ const stop = async (host: HostWriter): Promise<void> => {
 }
 
 /**
- * True if the datastore is no longer just the original SQLite database, so that only the backup is known to
- * be complete.
+ * True if the migration has begun to change the datastore: etcd data exists or the SQLite file is gone. Only
+ * the backup is then known to be complete.
  */
 const isTouched = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(DATASTORE_PATHS.member)) || !(await host.files.has(DATASTORE_PATHS.sqlite))
@@ -164,7 +164,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
 
 const MAX_POLLS = 120
 
-/** If the backup was deleted, there is nothing to compare with. */
+/** Checks that etcd has the objects in the SQLite backup. Returns zero counts if the backup was deleted. */
 const compareWithBackup = async (host: HostReader, backupDir: AbsolutePath): Promise<MigrationCounts> =>
   (await hasMigrationBackup(host, backupDir))
     ? verifyMigratedObjects(host, await host.sqlite.objectKeys(migrationBackupDatabase(backupDir)))
@@ -222,8 +222,8 @@ const startAgain = async (host: HostWriter, context: Context): Promise<void> => 
 }
 
 /**
- * Restores the SQLite database, the settings and the start record. If k3s was never stopped, it keeps running
- * undisturbed.
+ * Restores the SQLite database, the settings and Drover's record of k3s's last start. If k3s was never
+ * stopped, it keeps running undisturbed.
  */
 const rollBack = async (host: HostWriter, context: Context, before: Notes): Promise<void> => {
   if ((await isTouched(host)) || (await hasSettings(host, context))) {

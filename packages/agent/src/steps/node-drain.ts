@@ -75,7 +75,7 @@ const NotesSchema = z.strictObject({ cordoned: z.boolean() })
  */
 const FORCE_FLAGS = ['--force', '--disable-eviction']
 
-/** Evicts the pods, and returns the seconds since `began`. */
+/** Evicts the Node's pods. Returns how many seconds the drain has taken. */
 const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
   const { node, force } = context.params
   let ms = 0

@@ -7,10 +7,7 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 
 type Context = StepContext<'snapshot.delete'>
 
-/**
- * True if this is the cluster's only usable snapshot on this host: it is consistent and has the right
- * checksum, and no other one does.
- */
+/** True if this is the host's only snapshot of the cluster that is consistent and has the right checksum. */
 const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {
   const good = restorableSnapshotsOf(await readAllSnapshots(host), snapshot.cluster)
   if (!good.some(({ name }) => name === snapshot.name)) return false

@@ -23,8 +23,8 @@ export type ProbeSources = {
  */
 const PROBE_TIMING_MS = { first: 700, second: 1_500, between: 2 } as const
 /**
- * Extra time for a path on which nothing responds after both attempts. If both ends of an idle WireGuard
- * tunnel start sending together, as in a probe, their handshakes collide and the tunnel takes 5 s to open.
+ * Extra wait if both attempts get no response. When both ends of an idle WireGuard tunnel probe at once,
+ * their handshakes collide and the tunnel takes 5 s to open.
  */
 const TUNNEL_WAKEUP_MS = 4_000
 const [SMALL_PACKET_BYTES, MAX_PACKET_BYTES, DATAGRAMS] = [100, 65_535, 20]

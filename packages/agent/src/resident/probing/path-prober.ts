@@ -35,8 +35,8 @@ export type PathProber = {
 const PROBE_CONCURRENCY = 16
 
 /**
- * Returns this host's address in the pod network: that of flannel's tunnel interface, or else of the cni0
- * bridge, which has one once a pod exists.
+ * Returns this host's address in the pod network, from flannel's tunnel interface or else the cni0 bridge.
+ * cni0 only has an address once a pod exists.
  */
 const overlayAddress = async (
   host: HostNetworkInfo,

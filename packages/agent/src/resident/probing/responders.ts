@@ -11,12 +11,8 @@ export type ProbeResponders = {
   readonly admit: (key: string, forMs: number) => void
   /** Starts listening on an endpoint. Returns the port, or null if it is already in use. */
   readonly open: (endpoint: ListenEndpoint) => Promise<number | null>
-  /**
-   * Returns the endpoint's port if it has stayed open since `admit` was first called with this key, otherwise
-   * null.
-   */
+  /** Returns the endpoint's port if it is open and this probe key is still admitted, otherwise null. */
   readonly portFor: (key: string, endpoint: ListenEndpoint) => Promise<number | null>
-  /** Closes all sockets. */
   readonly close: () => void
 }
 
@@ -44,7 +40,6 @@ const openUdp = ({ ip, port }: ListenEndpoint, isKey: (key: string) => boolean):
 
 const nameOf = ({ proto, ip, port }: ListenEndpoint): string => `${proto} ${ip} ${String(port)}`
 
-/** Creates the responders with no sockets open. */
 export const createProbeResponders = (): ProbeResponders => {
   const keys = new Map<string, NodeJS.Timeout>()
   const sockets = new Map<string, OpenSocket>()

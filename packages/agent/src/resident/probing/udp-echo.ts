@@ -3,8 +3,8 @@ import { isIPv6 } from 'node:net'
 import type { DialResult } from '@drover/protocol/node'
 
 /**
- * A datagram starts with the probe's key and a sequence number. Only those bytes are echoed, so a reply is
- * never larger than its request.
+ * Sizes in bytes of a datagram's probe key and of its header (the key plus a sequence number). Only the
+ * header is echoed, so a reply is never larger than its request.
  */
 export const ECHO_LAYOUT = { key: 36, head: 38 } as const
 

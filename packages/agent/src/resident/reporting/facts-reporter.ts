@@ -28,7 +28,7 @@ export type FactsReporterOptions = {
 export type FactsReporter = {
   /** Reads and sends immediately, even if nothing changed. Called when a step ends and when a session opens. */
   readonly now: () => void
-  /** Reads and sends every `everyMs` for the next `forMs`; 0 ends it. */
+  /** Reports facts every `everyMs` for the next `forMs`. A duration of 0 returns to the normal interval. */
   readonly observe: (request: ToAgentBody<'observe'>) => void
   readonly stop: () => void
 }
@@ -46,8 +46,7 @@ type ReporterState = {
 }
 
 /**
- * Starts reporting facts: on change or every 30 s when idle, and at the requested interval while the
- * coordinator is observing.
+ * Starts reporting facts: on change, at least every 30 s, and at any interval that the coordinator requests.
  */
 export const startFactsReporter = (options: FactsReporterOptions): FactsReporter => {
   const reportNodes = createNodesReporter({

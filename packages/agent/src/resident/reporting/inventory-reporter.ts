@@ -9,7 +9,7 @@ export type InventoryReporterOptions = {
    * otherwise cached for a day.
    */
   readonly collect: (sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>
-  /** Resolves when written; rejects where there is no session. */
+  /** Sends an inventory message. Rejects if the agent isn't connected. */
   readonly send: (message: ToCoordinatorBody<'inventory'>) => Promise<void>
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void

@@ -39,7 +39,7 @@ const readNetwork = (): string => {
   return [...addresses.toSorted(), readRoutes()].join('\n')
 }
 
-/** Interface, destination, gateway, metric and mask of /proc/net/route, without its counters. */
+/** Reads the IPv4 routes from /proc/net/route, leaving out the usage counters. */
 const readRoutes = (): string => {
   try {
     const lines = readFileSync('/proc/net/route', 'utf8').trim().split('\n').slice(1)

@@ -19,8 +19,8 @@ export type NodesReporter = (nodes: readonly ObservedNode[], forceResend: boolea
 const RESEND_INTERVAL_MS = 30_000
 
 /**
- * Creates a node list reporter. It rejects if there is no session, and then sends all chunks on the next
- * call.
+ * Creates a node list reporter. A call rejects if the agent isn't connected, and the next call then resends
+ * the whole list.
  */
 export const createNodesReporter = (options: NodesReporterOptions): NodesReporter => {
   let reading = 0

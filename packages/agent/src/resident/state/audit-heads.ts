@@ -7,7 +7,7 @@ import { readOrQuarantine } from './quarantine.ts'
 const DAY_MS = 86_400_000
 
 /**
- * The stored audit log hashes. The first of each day is retained, and `day` comes from the host's own clock,
+ * The stored audit log hashes: the newest ones, plus the first of each day. Days follow the host's own clock,
  * so a burst of new hashes can't evict the older ones.
  */
 const StoredHeadsSchema = z.strictObject({

@@ -17,8 +17,8 @@ export type BootInfo = z.infer<typeof BootSchema>
 export type BootPaths = { readonly count: string; readonly marker: string; readonly kernel?: string }
 
 /**
- * Increments the boot count once per boot. A new boot is also detected by a file on tmpfs being gone, because
- * a restarted container keeps the kernel's boot id.
+ * Returns the boot count, incrementing it once per boot. A boot is new if the kernel's boot id changed or a
+ * marker file on tmpfs is gone. The marker is for containers, which keep the boot id when they restart.
  */
 export const countBoot = (paths: BootPaths, log: (line: string) => void = () => undefined): BootInfo => {
   const bootId = readFileSync(paths.kernel ?? '/proc/sys/kernel/random/boot_id', 'utf8').trim()

@@ -34,9 +34,9 @@ export type CoordinatorIdentityStore = {
 type InstalledIdentity = Omit<PinnedIdentity, 'serial'>
 
 /**
- * The coordinator's key and TLS pin from the join command, a logger, and the highest coordinator start
- * counter (epoch) seen. Key changes older than that counter are ignored, so that someone with a stolen old
- * key can't replay them.
+ * The coordinator's key and TLS pin from the join command, and a logger. `epoch` is the highest coordinator
+ * start counter seen. Key changes from before that start are ignored, so that a stolen old key can't be used
+ * to replay them.
  */
 type IdentityStoreOptions = InstalledIdentity & {
   readonly epoch: () => number

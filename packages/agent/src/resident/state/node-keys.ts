@@ -43,8 +43,8 @@ export const openNodeKeys = (folder: string, log: (line: string) => void = () =>
     create(folder, 'seal.json', generateEncryptionKeyPair())
     create(folder, 'node.json', generateSigningPair())
   } else if (!present.includes('node.json')) {
-    // Finish an interrupted first start. The signing key is written last, so the encryption key that exists
-    // was never published and no identity is lost.
+    // The first start was interrupted between writing the two keys. The host had no identity yet, so
+    // generating the signing key now is safe.
     create(folder, 'node.json', generateSigningPair())
   }
   const node = signingKeyFromSeed(readPair(`${folder}/node.json`, 'ed25519').secret)

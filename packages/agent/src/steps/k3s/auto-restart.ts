@@ -23,7 +23,9 @@ export const disableAutoStart = async (host: HostWriter): Promise<void> => {
   if ((await host.units.state(UNIT)).enabled) await host.units.disable(UNIT)
 }
 
-/** Lets systemd restart k3s after it exits again, and start it at boot if `enabled` is set. */
+/**
+ * Undoes `disableAutoStart`: systemd restarts k3s when it exits and, if `enabled` is set, starts it at boot.
+ */
 export const restoreAutoStart = async (host: HostWriter, enabled: boolean): Promise<void> => {
   await host.files.remove(NO_RESTART_DROP_IN)
   await host.units.reload()

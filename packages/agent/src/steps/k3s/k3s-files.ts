@@ -107,7 +107,10 @@ const isUserManaged = async ({ host, mounts }: ScanState, path: AbsolutePath): P
   )
 }
 
-/** `isShared` means that the path is behind a symlink, where unrelated files may be. */
+/**
+ * Sorts a path into files to remove and files to keep. `isShared` is true behind a symlink, where the user's
+ * files may be mixed with k3s's.
+ */
 const scanPath = async (scan: ScanState, path: AbsolutePath, isShared: boolean): Promise<void> => {
   const stat = await scan.host.files.stat(path)
   if (stat === null) return
@@ -133,7 +136,10 @@ export const scanK3sFiles = async (
   return scan
 }
 
-/** Removing files can leave their parents empty, so the scan repeats up to this depth. */
+/**
+ * The max number of scan-and-remove passes. Several are needed, because removing files can leave their parent
+ * directories empty.
+ */
 const MAX_PASSES = 8
 
 /**

@@ -18,7 +18,10 @@ import { findPodRoutes } from '../network/pod-routes.ts'
 import { findK3sPacketRules } from '../network/packet-rules.ts'
 import { SYSCTL_STEP_FILES } from '../shared/restore-sysctls.ts'
 
-/** The units that Drover writes for k3s, in stop order. The virtual IP moves to another server first. */
+/**
+ * The units that Drover writes for k3s, in stop order. keepalived stops first, so that the virtual IP moves
+ * to another server.
+ */
 export const MANAGED_UNITS = [
   VIP_SETTINGS.unit,
   k3sUnitOf('server'),

@@ -19,8 +19,8 @@ import { readLocalPods } from '../../host/read/local-pods.ts'
 import { activatePreUnpacked } from './pre-unpack.ts'
 
 /**
- * The k3s role to start, the id of the step order that starts it, and revision numbers for changes that need
- * a restart but don't show in k3s's config files.
+ * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
+ * aren't in k3s's config files, such as renewed certificates.
  */
 export type K3sStartOptions = RequiredK3sRevisions & { readonly role: Role; readonly order: OrderId }
 

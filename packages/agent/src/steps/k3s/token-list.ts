@@ -18,9 +18,8 @@ export const readServerToken = async (host: HostReader): Promise<string> =>
   toShortToken((await host.files.text(HOST_PATHS.serverToken)) ?? '').trim()
 
 /**
- * Resets the server token in k3s's token list (cred/passwd) to the given one. During a token change, k3s
- * takes the old token from that list but overwrites it before updating the datastore, so an interrupted
- * change could otherwise never finish.
+ * Writes this server token into k3s's token list (cred/passwd), so that an interrupted token change can be
+ * retried. k3s reads the old token from that list, but overwrites it before it updates the datastore.
  */
 const resetListToToken = async (host: HostWriter, token: string): Promise<void> => {
   const list = await host.files.text(TOKEN_LIST_FILE)
@@ -68,8 +67,8 @@ export const isTokenListUnsaved = async (host: HostReader): Promise<boolean> => 
 
 /**
  * Saves a changed token list (cred/passwd) to the datastore, or k3s would reject it at its next start. On its
- * first start k3s does that itself. Drover's record of the start is then rewritten, because its newer mtime
- * marks the list as saved.
+ * first start k3s does that itself. Then touches Drover's record of that start: the list counts as saved once
+ * the record is newer.
  */
 export const saveTokenList = async (host: HostWriter, isFirst: boolean): Promise<void> => {
   if (!(await isTokenListUnsaved(host))) return
@@ -78,8 +77,8 @@ export const saveTokenList = async (host: HostWriter, isFirst: boolean): Promise
 }
 
 /**
- * The files that k3s rejects as newer than the datastore. Empty if they include anything besides its tokens
- * and keys.
+ * The credential files that k3s rejected as newer than the datastore. Empty if it also rejected a file
+ * outside its cred directory.
  */
 const refusedFiles = (error: unknown): readonly string[] => {
   const code: ErrorCode = 'k3s.newer-files'

@@ -25,8 +25,8 @@ const lockoutMessage = ({ peer, port }: SshSession): string =>
   `the SSH session from ${peer} to port ${String(port)} is open now, and the rules would block it`
 
 /**
- * Evaluates the rules without applying them. Returns a message if they would block an open SSH session or a
- * port that probers must reach, otherwise null.
+ * Evaluates the rules without applying them. Returns a message if they would block an open SSH session or
+ * close a port listed in `keep`, otherwise null.
  */
 export const findFirewallLockout = async (
   host: HostReader,

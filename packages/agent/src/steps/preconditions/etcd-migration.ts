@@ -2,8 +2,8 @@ import type { HostReader } from '../../host/host.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 
 /**
- * Returns why k3s must not start with these config keys, or null if it may. It would migrate its SQLite data
- * to etcd without a backup, or ignore what an interrupted migration left.
+ * Returns an error message if these config keys enable etcd (`cluster-init`) while a SQLite database exists,
+ * otherwise null. k3s would migrate it without a backup, or ignore what an interrupted migration left.
  */
 export const checkUnplannedEtcdMigration = async (
   host: HostReader,

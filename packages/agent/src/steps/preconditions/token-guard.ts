@@ -19,8 +19,8 @@ const KINDS: Readonly<Record<Role, readonly Kind[]>> = { server: ['server', 'age
 const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentToken } as const
 
 /**
- * True if k3s has accepted this token. A server records the tokens of its last successful start. A k3s agent
- * doesn't, so it counts only if it is up and its files haven't changed since it started.
+ * True if k3s is known to work with this token. A k3s server records the tokens of its last successful start.
+ * A k3s agent doesn't, so it must be up, with its settings unchanged since it started.
  */
 const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
   if (role === 'server') return (await readClusterTokens(host))?.[kind] === token

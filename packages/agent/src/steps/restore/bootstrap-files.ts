@@ -12,9 +12,10 @@ export const CA_FILE_STEMS = [
 ] as const
 
 /**
- * The files that k3s copies from its datastore to a server's disk, plus the certificate of port 6443, which
- * it copies the other way. k3s recreates missing ones, and refuses to start if one is newer than the
- * datastore's. Other files in these directories may be the user's only copy, such as a root CA key.
+ * The bootstrap files: those that k3s copies from its datastore to disk, plus its cached API server
+ * certificate. k3s recreates missing ones, and won't start if one is newer than the datastore's. They are
+ * listed by name, because other files in these directories may be the user's only copy, such as a root CA
+ * key.
  */
 const BOOTSTRAP_FILES = [
   ...CA_FILE_STEMS.flatMap((ca) => [`tls/${ca}.crt`, `tls/${ca}.key`]),

@@ -69,8 +69,8 @@ const PROPERTIES = [
 const OWN_TOKEN = joinPath(K3S_SERVER_FOLDER, 'token')
 
 /**
- * On a host that wasn't a server before, k3s refuses to restore without this file, although it takes the
- * token from the file named in its settings. k3s rewrites this one at every start.
+ * Creates server/token if it is missing, as on a host that wasn't a server before. k3s won't restore without
+ * it, even though it reads the token from another file. k3s rewrites server/token at every start.
  */
 const ensureTokenFile = async (host: HostWriter): Promise<void> => {
   if (await host.files.has(OWN_TOKEN)) return

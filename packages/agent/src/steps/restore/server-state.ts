@@ -9,7 +9,10 @@ import { poll } from '../../host/poll.ts'
 
 const UNIT = k3sUnitOf('server')
 
-/** A server's state before a step changed its data. */
+/**
+ * What undo needs after a step has changed a server's data: the k3s unit's state, the cluster membership
+ * record (claim), and whether a datastore existed.
+ */
 export const SavedServerStateSchema = z.strictObject({
   active: z.boolean(),
   enabled: z.boolean(),

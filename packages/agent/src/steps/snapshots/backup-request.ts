@@ -10,9 +10,8 @@ export type BackupRequestOptions = {
 }
 
 /**
- * Sends a request about a backup to each coordinator address in turn. The first response is final. Throws
- * copy.unreached if none responds; `unreachableCode` is the error code with which `request` signals no
- * response.
+ * Sends a backup request to each coordinator address in turn, until one responds. Only an error with
+ * `unreachableCode` moves on to the next address. Throws copy.unreached if none responds.
  */
 export const sendBackupRequest = async <T>(
   { snapshot, settings, ticket = '' }: BackupRequestOptions,

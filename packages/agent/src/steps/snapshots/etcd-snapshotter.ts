@@ -26,8 +26,8 @@ const unavailableReason = async (host: HostReader): Promise<string | null> => {
 }
 
 /**
- * The etcd member's state before the snapshot starts. `agreed` is false if the leader didn't confirm the
- * object count, which is then the member's local one.
+ * The etcd member's state before the snapshot starts. `agreed` is true if the leader confirmed the object
+ * count; otherwise the count is the member's own.
  */
 type StateBeforeCopy = { readonly fact: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
 
