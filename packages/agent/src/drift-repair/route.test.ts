@@ -43,7 +43,7 @@ describe("drift repair of Drover's default route", () => {
     expect(await repairRoute(fakeHostAt(await hostWithRoute()))).toBe(false)
   })
 
-  it("removes Drover's routes when a real default route appears, and recreates them when it disappears", async () => {
+  it("removes Drover's fallback routes while the host has its own default route, then recreates them", async () => {
     const root = await hostWithRoute()
     const before = { picture: captureHostState(root), table: table(root) }
     addRoute(root, SYSTEM_DEFAULT_ROUTE)

@@ -17,7 +17,7 @@ it.each([
   ['kube-vip runs', 'vip.set', LISTENS, null],
   ['keepalived has taken its place', 'vip.set for none', '', null],
 ] as const)(
-  'detects whether a held virtual IP is orphaned when %s',
+  'a virtual IP on the host is orphaned only if nothing manages it: %s',
   async (...[, before, sockets, fault]) => {
     const bare = fakeHostAt(await fresh(before))
     const stdout = '2: eth0    inet 10.0.0.50/32 scope global eth0'

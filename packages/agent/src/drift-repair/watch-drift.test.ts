@@ -79,7 +79,7 @@ test('repairs a possibly transient fault only when a scheduled second check also
 })
 
 test.each([{ isForbidden: true }, { isAtRest: false }])(
-  'the drift watcher repairs nothing when %o',
+  'the drift watcher repairs nothing if repairs are forbidden or a step is running: %o',
   async (change) => {
     const { world: state, read } = createFixture()
     Object.assign(state, { fault: 'gone', ...change })
@@ -87,7 +87,7 @@ test.each([{ isForbidden: true }, { isAtRest: false }])(
   },
 )
 
-test('the drift watcher runs its monitor only while state is managed, and rechecks on monitor output', async () => {
+test('the drift watcher runs a change monitor only while needed, and rechecks on its output', async () => {
   const { world: state, read, stop } = createFixture()
   state.isManaged = false
   await read()

@@ -73,7 +73,7 @@ describe('acceptOrder', () => {
     expect(await accept({}, null)).toMatchObject({ ok: false, code: 'order.expired' })
   })
 
-  it('acceptOrder refuses an order whose sequence counters are lower than those seen, but not equal', async () => {
+  it('acceptOrder refuses a step order older than the newest one seen, and accepts an equally new one', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 3, fence: { resource: 'home', value: 10 } })).toMatchObject({
       code: 'order.epoch',
@@ -85,7 +85,7 @@ describe('acceptOrder', () => {
     expect(await accept({ epoch: 4, fence: { resource: 'other', value: 1 } })).toMatchObject({ ok: true })
   })
 
-  it('an order from a restarted coordinator resets the sequence counters and locks out older orders', async () => {
+  it('after a coordinator restart, order numbers start over and orders from before it are refused', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 5, fence: { resource: 'home', value: 2 } })).toMatchObject({ ok: true })
     expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 5, fences: { home: 2 } })

@@ -55,7 +55,7 @@ describe('journal encoding', () => {
     }
   })
 
-  it('changing any byte of a journal is detected as corruption, or drops only the last record', () => {
+  it('a changed byte marks a journal as corrupt, except in the last record, which is just dropped', () => {
     const last = BYTES.length - encodeRecord({ type: 'ACKED' }).length
     for (let at = 0; at < BYTES.length; at += 1) {
       const changed = Buffer.from(BYTES)

@@ -109,7 +109,7 @@ describe('scheduled jobs in the executor', () => {
     expect(executor.pending()).toEqual([])
   })
 
-  it("a scheduled snapshot uses the host's current datastore, not the one when the schedule was set", async () => {
+  it('a scheduled snapshot uses etcd if the host migrated to it after the schedule was set', async () => {
     removeFakeHostDir(current().root)
     current().root = createFakeHostDir()
     mkdirSync(`${current().root}/etc/drover`)

@@ -8,7 +8,7 @@ import { createScheduler } from './scheduler.ts'
 
 const fresh = createPreparedHostFactory()
 
-it('a corrupt snapshot is no longer listed once a step fails on it, until it is downloaded again', async () => {
+it('after a step fails on a corrupt snapshot, the snapshot is hidden until it is downloaded again', async () => {
   const root = await fresh('snapshot.delete')
   const host = fakeHostAt(root)
   const names = async (): Promise<string[]> => (await readSnapshots(host)).map(({ name }) => name).toSorted()

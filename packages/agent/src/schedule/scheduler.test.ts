@@ -292,7 +292,7 @@ describe('createScheduler', () => {
     expect([current().fired, current().read - read]).toEqual([[NOON, NOON, NOON, NOON, NOON], 0])
   })
 
-  it('after an agent restart, a failed job is retried once the full delay has passed again', async () => {
+  it('an agent restart restarts the retry delay of a failed job', async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 2, failed: true }
@@ -374,7 +374,7 @@ describe('createScheduler', () => {
     expect(current().fired).toEqual([])
   })
 
-  it('a successful scheduled snapshot prunes those older than the consistent snapshots it retains', async () => {
+  it('after a scheduled snapshot, the newest consistent snapshots are kept and older ones are pruned', async () => {
     schedules()
     await writeLastRunTimes(fakeHostAt(current().root), { six: at('21T12:00') })
     scheduler().start()

@@ -177,7 +177,7 @@ describe('binary.install', () => {
     )
   })
 
-  it("an upgraded binary is staged and doesn't replace a started k3s until k3s.start, even on reboot", async () => {
+  it('an upgrade stages the new k3s binary, and the old one stays in use until k3s.start, even on reboot', async () => {
     const root = await fresh('snapshot.delete')
     const next = fakeK3sBinary('v1.36.3+k3s1')
     const running = (): string => readFileSync(`${root}/usr/local/bin/k3s`, 'utf8')

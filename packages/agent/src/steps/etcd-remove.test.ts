@@ -43,7 +43,7 @@ describe('etcd.remove', () => {
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
-  it('the etcd.remove step removes a learner when it is restricted to learners', async () => {
+  it('the etcd.remove step removes a learner when given `only: learner`', async () => {
     const root = await fresh('etcd.remove')
     changeEtcd(root, asLearner)
     expect(await executeStepOnFakeHost({ root, order: order({ only: 'learner' }) })).toMatchObject({

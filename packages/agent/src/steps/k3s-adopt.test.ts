@@ -55,7 +55,7 @@ describe('k3s.adopt', () => {
     expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
   })
 
-  it("adopting a further server writes the cluster's tokens only if its own server token matches", async () => {
+  it("adopting an additional server succeeds only if its server token matches the cluster's", async () => {
     const root = await fresh('k3s.adopt')
     const before = captureHostState(root)
     const other = { tells: false, ca: 'b'.repeat(64) }

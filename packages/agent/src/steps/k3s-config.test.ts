@@ -94,7 +94,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it('k3s.config accepts a change of first server, but to this host only if k3s has already run on it', async () => {
+  it('k3s.config makes this host the new first server only if k3s has already run on it', async () => {
     const other = { ...P.claim, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') }
     const claimed = async (
       start: 'k3s.config' | 'k3s.start',
@@ -111,7 +111,7 @@ describe('k3s.config', () => {
     expect(await claimed('k3s.start', other, P.claim)).toMatchObject({ type: 'DONE' })
   })
 
-  it("k3s.config advances the host's restore generation, but fails if its claim.json is corrupt", async () => {
+  it('k3s.config writes a newer restore generation to claim.json, and fails if that file is corrupt', async () => {
     const root = await fresh('k3s.start')
     const next = await executeStepOnFakeHost({
       root,

@@ -67,7 +67,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
   },
 )
 
-it('damaged k3s settings are reported as not repairable when the original config has no copy', async () => {
+it("damaged k3s settings are not repairable if the pre-adoption config wasn't saved", async () => {
   const root = await hostWith('cluster-cidr: [10.42.0.0/16, "fd42::/56"]\nkubelet-arg: "true"\n', {})
   const config = await readK3sConfigFact(createFakeHost({ root }))
   expect(config).toMatchObject({ damaged: ['kubelet-arg', 'node-ip'] })
@@ -81,7 +81,7 @@ it("reading the k3s config doesn't fail on a directory that is named like a drop
   expect(await readK3sConfigFact(createFakeHost({ root }))).toMatchObject({ overridden: {} })
 })
 
-it('the k3s.repair-settings step changes nothing if a setting outside the plan is damaged too', async () => {
+it('k3s.repair-settings fails and changes nothing if more settings are damaged than it was asked to fix', async () => {
   const root = await fresh(KIND)
   const before = readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')
   expect(await executeStepOnFakeHost({ root, order: order(['kubelet-arg']) })).toMatchObject({

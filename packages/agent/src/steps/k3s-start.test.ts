@@ -249,7 +249,7 @@ describe('k3s.start', () => {
   it.each([
     ['server/cred/passwd', 'DONE'],
     ['server/tls/server-ca.crt', 'FAILED'],
-  ])('when k3s rejects the local %s as newer than the datastore, the step ends as %s', async (name, type) => {
+  ])('k3s.start recovers from "newer than datastore" for credential files only: %s gives %s', async (name, type) => {
     const root = await fresh('k3s.start')
     const file = `${K3S_LAYOUT.data}/${name}`
     mkdirSync(`${root}${dirname(file)}`, { recursive: true })
@@ -333,7 +333,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${server}/tls.aside-${order().id}`)).toBe(true)
   })
 
-  it('k3s.start stops a k3s that booted on half-moved data, then moves the rest and starts it again', async () => {
+  it('k3s.start stops k3s before it finishes moving away the data of a failed first start', async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })

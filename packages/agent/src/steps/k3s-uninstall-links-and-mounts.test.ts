@@ -58,7 +58,7 @@ describe('k3s.uninstall with a symlinked k3s directory', () => {
     expect(left).toEqual(folder === '/etc/rancher' ? ['/disk/there/node/password'] : [])
   })
 
-  it("removes k3s's files from the link's target, and keeps and reports other files", async () => {
+  it("uninstalling k3s removes only k3s's files from a symlinked data directory, and reports the rest", async () => {
     const root = await fresh('k3s.uninstall')
     moveAndLink(root, DATA, '/disk')
     const userFiles = [

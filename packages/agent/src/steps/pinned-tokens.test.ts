@@ -36,7 +36,7 @@ it('k3s.start adds the CA hash to the token files, and removes it again if the s
   expect(tokens(root)).toEqual(pinnedTokens(CA))
 })
 
-it('k3s.config changes the CA hash in the token files without a restart or invalidating snapshots', async () => {
+it("when k3s.config changes the tokens' CA hash, k3s isn't restarted and snapshots stay usable", async () => {
   const root = await fresh('snapshot.delete')
   mkdirSync(`${root}${K3S_LAYOUT.data}/server`, { recursive: true })
   writeFileSync(`${root}${K3S_LAYOUT.data}/server/token`, pinnedTokens(CA)[0] ?? '')

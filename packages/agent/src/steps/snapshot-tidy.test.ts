@@ -46,7 +46,7 @@ describe('snapshot.tidy', () => {
     expect(readdirSync(`${shared}/ssd`)).toContain('state.db')
   })
 
-  it('removes nothing when the retention count covers everything', async () => {
+  it('snapshot.tidy removes nothing when there are no more snapshots and copies than it must keep', async () => {
     const root = await fresh('snapshot.tidy')
     expect(await executeStepOnFakeHost({ root, order: order({ keep: 2 }) })).toMatchObject({
       type: 'DONE',
@@ -65,7 +65,7 @@ describe('snapshot.tidy', () => {
     })
   })
 
-  it("cleanup keeps the rollback copy of a restore in progress, and fails on another cluster's host", async () => {
+  it("snapshot.tidy keeps the rollback copy of an unfinished restore, and refuses another cluster's host", async () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(
       `${root}/var/lib/drover/claim.json`,

@@ -75,7 +75,7 @@ describe('searchLogs', () => {
     expect((await search(lost, { sinceS: 3600 })).end).toEqual(begin('boot'))
   })
 
-  it('a log search masks secrets, including PEM key lines, and returns long logs in full', async () => {
+  it('a log search masks tokens and PEM key lines, and loses no line of a long log', async () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj'
     const texts = [etcd(`token=K10${'a'.repeat(64)}::server:verysecret`), key]
     const { lines } = await search(hostWith(texts.map((text, at) => [9 - at, text] as const)))

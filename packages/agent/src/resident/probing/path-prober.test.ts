@@ -42,7 +42,7 @@ it('ignores datagrams with the wrong probe key', async () => {
   expect((await probe(randomUUID()))?.ports).toEqual(['open', 'timeout'])
 })
 
-it("the prober doesn't bind k3s's ports if k3s has run or a step is pending, nor list closed ports", async () => {
+it('the prober offers no k3s port if k3s has run, a step is pending, or it has stopped listening', async () => {
   expect((await listen(createRemoteProber({ hasK3s: async () => true }))).ports).toEqual([])
   expect((await listen(createRemoteProber(), 20_000, false)).ports).toEqual([])
   const prober = createRemoteProber()

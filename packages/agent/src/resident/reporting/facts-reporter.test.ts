@@ -120,7 +120,7 @@ describe('startFactsReporter', () => {
     expect(reads).toBe(3)
   })
 
-  it('facts that fail to send are dropped, and fresh ones are sent on request after a reconnect', async () => {
+  it('the facts reporter drops reports while disconnected, and sends fresh facts when asked afterwards', async () => {
     isOpen = false
     await advance(60_000)
     expect([sent.length, errors.length]).toEqual([1, 3])

@@ -26,7 +26,7 @@ it('each audit log hash is stored once, and the first of each day is always reta
   expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + AUDIT_CHECKPOINT_RETENTION.newest])
 })
 
-it('the oldest audit log hash is dropped after a year, so that the rest fit in one message', async () => {
+it('audit log hashes are kept for a year, and all of them fit in one message', async () => {
   const { heads, clock, path } = open()
   const year = Array.from({ length: AUDIT_CHECKPOINT_RETENTION.days }, (_, day) => ({
     ...headOf(day + 1),

@@ -51,7 +51,7 @@ describe('openEnrolmentStore', () => {
     expect([await open().entry(), await open().endpoints(), open().epoch()]).toEqual([null, [], 0])
   })
 
-  it('the store offers the join token until the host is enrolled, then deletes it and uses the record', async () => {
+  it('the enrolment store uses the join token until the host is enrolled, then deletes it', async () => {
     const token = generateToken('join')
     putToken(`${formatToken(token)}\n`)
     const store = open()
@@ -70,7 +70,7 @@ describe('openEnrolmentStore', () => {
     expect(statSync(join(folder, 'enrolment.json')).mode & 0o777).toBe(0o600)
   })
 
-  it('the store keeps the last known URLs and highest coordinator epoch, and skips unchanged writes', async () => {
+  it('the enrolment store keeps known URLs and the highest start counter, and skips needless writes', async () => {
     const store = open()
     await store.accepted(acceptedBy())
     const { ino } = statSync(join(folder, 'enrolment.json'))

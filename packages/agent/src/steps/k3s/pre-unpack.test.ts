@@ -33,7 +33,7 @@ beforeEach(async () => {
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 
-it("a pre-unpacked k3s takes over the symlinks only on activation, and keeps a user's CNI plugin", async () => {
+it("k3s's symlinks switch to a pre-unpacked release only on activation, and a user's CNI plugin stays", async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
   rmSync(`${fixture.root}${DATA}/cni/portmap`)
   writeFileSync(`${fixture.root}${DATA}/cni/portmap`, 'their own')

@@ -126,7 +126,7 @@ describe('draining a departing host with Longhorn replicas', () => {
     expect(state.verbs).toEqual(['cordon', 'patch', 'drain', 'patch'])
   })
 
-  it("evicts no pod while the API doesn't list the replicas", async () => {
+  it("a drain fails without evicting any pod when Longhorn's replicas can't be listed", async () => {
     const { host, state } = await withLonghorn(null)
     await expect(nodeDrainStep.apply(host, contextOf(), NOTES)).rejects.toThrow(
       "isn't listing Longhorn's replicas",
@@ -153,7 +153,7 @@ describe('draining a departing host with Longhorn replicas', () => {
   })
 })
 
-it('a drain for an upgrade moves no Longhorn replica, and names the volumes at risk if forced', async () => {
+it('a blocked upgrade drain moves no Longhorn replica, and names the volumes that forcing would stop', async () => {
   const { root, host, state } = await withLonghorn([replica('pvc-1', 'two')])
   updateHostState(
     root,

@@ -10,7 +10,7 @@ const NODE = JSON.stringify({
   status: { addresses: [], nodeInfo: { kubeletVersion: 'v1.36.2+k3s1' } },
 })
 
-it('blocks adoption when k3s runs with other settings than the plan compared', async () => {
+it('adoption is blocked when k3s was restarted with different settings after the plan was made', async () => {
   const host = createFakeHost({ root: await fresh('k3s.adopt'), answer: () => ({ status: 200, body: NODE }) })
   const params = STEP_TEST_PARAMS['k3s.adopt']
   expect(await checkAdoptionSettings(host, { ...params, running: { disable: ['traefik'] } })).toBeNull()

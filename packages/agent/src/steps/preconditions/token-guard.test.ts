@@ -63,7 +63,7 @@ describe('k3s.config on a running server', () => {
   it.each([
     ['for a snapshot restore', 2, []],
     ['after its data was moved to a rollback copy', 1, [DROVER_LAYOUT.wasActive]],
-  ])('accepts an earlier token %s', async (_, incarnation, removed) => {
+  ])('k3s.config lets a server go back to an older token %s', async (_, incarnation, removed) => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     writeK3sTokenFiles(host.root)
     for (const path of removed) rmSync(host.root + path)
