@@ -5,7 +5,7 @@ const adding = globRepoFiles('docs/contributing/add-a-*.md')
 const decisions = globRepoFiles('docs/adr/*.md')
 
 describe('contributor guides', () => {
-  it('there is a contributor guide for adding a check, fact, route, planner rule, scenario and step', () => {
+  it('contributor guides cover adding a check, host fact, API route, planner rule, scenario and step', () => {
     expect(adding.map((path) => path.slice('docs/contributing/add-a-'.length))).toEqual([
       'check.md',
       'fact.md',

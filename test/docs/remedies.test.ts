@@ -34,13 +34,13 @@ const fieldsIn = (text: string): readonly string[] =>
   })
 
 describe('remedies and next steps shown to users', () => {
-  it('the fix-it advice in error messages mentions only spec fields that exist', () => {
+  it('the fixes suggested in error messages mention only spec fields that exist', () => {
     const named = ADVICE.flatMap(fieldsIn).filter((field) => !NON_SPEC_FIELDS.includes(field))
     expect(named.length).toBeGreaterThan(10)
     expect([...new Set(named)].filter((field) => !isField(field))).toEqual([])
   })
 
-  it("the check of fix-it advice detects a mention of a spec field that doesn't exist", () => {
+  it('the check of suggested fixes detects an unknown spec field', () => {
     expect(fieldsIn('Set `nodeName`, k3s.versions or firewall.admins in /etc/x.yaml')).toEqual([
       'nodeName',
       'k3s.versions',

@@ -86,7 +86,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     expect((await site.drover(['status', 'mine'])).stdout).not.toContain('wrong values')
   }
 
-  test('an existing cluster is adopted without a restart, then can be snapshotted, repaired, grown, released', async () => {
+  test('Drover adopts a cluster without a restart, then snapshots, repairs, grows and releases it', async () => {
     const { lab, k3s } = site
     const [one, two, three] = [lab.host('one'), lab.host('two'), lab.host('three')]
     await installUpstreamK3s(one, k3s, {

@@ -82,7 +82,7 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     )
   })
 
-  test('the Drover agent reports the hardware, network and state inventory of a fresh host', async () => {
+  test("the Drover agent reports a fresh host's hardware, network, used ports and data disk", async () => {
     const inventory = sections(await coordinator.waitForMessage((message) => message.t === 'inventory'))
     expect(inventory.hardware).toMatchObject({ os: { distro: 'Debian GNU/Linux', hostname: 'one' } })
     expect(inventory.network?.defaultRoute).toMatchObject({

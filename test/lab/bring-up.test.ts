@@ -247,7 +247,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     ])
   })
 
-  test('Drover refuses to remove or uninstall a cluster member, or to delete a cluster unconfirmed', async () => {
+  test("a host in a cluster can't be removed or uninstalled, and deleting a cluster needs --confirm", async () => {
     const removed = await site.drover(['remove', 'host', 'two', '--confirm', 'two'])
     expect(removed).toMatchObject({
       code: 3,

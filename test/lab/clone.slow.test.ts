@@ -21,7 +21,7 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
   })
   afterAll(() => site.close())
 
-  test('a cloned host and its original get no steps until the clone is gone and the operator approves', async () => {
+  test('no steps run on a host or its clone until the clone is stopped and the host is approved again', async () => {
     const clone = await site.lab.addHost({ name: 'clone', copyOf: 'one' })
     const finding = await until(
       'the clone to be noticed',

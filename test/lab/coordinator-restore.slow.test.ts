@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
   }, 1_200_000)
   afterAll(() => site.close())
 
-  test("a coordinator restored from before a token rotation uses the server's current token on apply", async () => {
+  test('after the coordinator is restored to before a token rotation, `drover apply` keeps the new token', async () => {
     const { differences } = await restore('before-rotation.db')
     expect(differences).toContainEqual({
       host: 'one',
@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
     await site.must(['recovery', 'confirm', '--yes'])
   }, 900_000)
 
-  test("a coordinator restored from before the cluster existed keeps the cluster's tokens on apply", async () => {
+  test('after the coordinator is restored to before a cluster existed, `drover apply` keeps its tokens', async () => {
     expect(await restore('before-cluster.db')).toMatchObject({ unknownClusters: ['home'] })
     await apply(103)
     expect(await tokens()).toBe(rotated)

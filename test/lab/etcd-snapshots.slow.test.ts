@@ -96,7 +96,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     ).toBe('700\n600\netcd.db\nmeta.json\n')
   })
 
-  test('all servers take a scheduled snapshot in turn under one name, and only one copy is backed up', async () => {
+  test("each server in turn takes the same scheduled snapshot, and only one server's is backed up", async () => {
     const done = await until(
       'a planned time that all three have done',
       async () => {

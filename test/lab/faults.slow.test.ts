@@ -175,7 +175,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       )
     })
 
-    test("a run stops for attention when the host's disk fills up between plan and approval", async () => {
+    test("a run stops and needs attention when the host's disk fills up between plan and approval", async () => {
       const pending = await site.drover(['apply', '-f', site.spec('fault', specOf({}))])
       await one.must('mount -t tmpfs -o size=300m tmpfs /var/lib/rancher')
       const result = await site.drover(['approve', idIn(pending.stderr, 'fc'), '--wait'], {

@@ -64,7 +64,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     expect(await vxlanFrom(one, [site.lab.stranger])).toEqual([site.lab.stranger.address])
   })
 
-  test('the plan says who will test the new firewall rules, and commits the rules before k3s starts', async () => {
+  test('the plan lists which machines probe new firewall rules, and commits the rules before k3s starts', async () => {
     const planned = PlanSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('two', SPEC), '-o', 'json'])),
     )

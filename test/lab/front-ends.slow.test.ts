@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
     })
     afterAll(() => site.close())
 
-    test('if the spec has no firewall, the plan reports the ports that ufw or firewalld blocks and names it', async () => {
+    test('if the spec has no firewall, the plan names the active ufw or firewalld and the ports it blocks', async () => {
       const { code, text } = await planSpec(site, spec(['worker'], null))
       expect([code, text]).toEqual([
         3,
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       ])
     })
 
-    test("beside ufw or firewalld, only the spec's ports are open and an existing IP ban still applies", async () => {
+    test("with ufw or firewalld left on, only the spec's ports are open and an existing IP ban still applies", async () => {
       expect(await applySpec(site, spec(['worker']))).toContain(`${name} stays on`)
       await server.must(isOn)
       expect(await reachablePortsFrom(site.lab.stranger, server.address, PORTS)).toEqual([80])
@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test("Drover's rules and the host's firewall are both back after a power cut", async () => {
+    test("both Drover's rules and ufw or firewalld are active again after a power cut", async () => {
       await server.powerCut()
       await server.boot()
       await until('the API', async () => (await dialTcp(worker, server.address, 6443)) === 'open' || null)
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       expect(await reachablePortsFrom(server, worker.address, [10_250])).toEqual([10_250])
     })
 
-    test('a plan is rejected when a host has two firewalls of its own active, and the error names both', async () => {
+    test("a plan is rejected when two firewalls other than Drover's are active on a host, and names both", async () => {
       await worker.must(
         "nft 'table inet own { chain in { type filter hook input priority 5; policy drop; accept; }; }'",
       )

@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
   })
   afterAll(() => site.close())
 
-  test('the cluster to be grown comes up with one SQLite server and one worker', async () => {
+  test('a cluster starts with one SQLite server and one worker', async () => {
     await site.must(['apply', '-f', site.spec('alone', alone), '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'grown.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('the migration to etcd keeps a copy of the SQLite data and leaves nothing more to apply', async () => {
+  test('after the migration to etcd, a copy of the SQLite data remains and reapplying the spec does nothing', async () => {
     expect(
       await one.must(
         `ls ${SERVER}/db; ls ${SERVER}/before-etcd-1; ls ${SERVER}/before-etcd-1/db; stat -c %a ${SERVER}/before-etcd-1`,

@@ -80,7 +80,7 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
   afterEach(() => apply('one, two'), 400_000)
 
   test.each(CASES)(
-    "a server's join completes if, %s of the way in, it is cut off from %s (direction: %s)",
+    'a server that is %s of the way through joining survives a partition from %s (direction: %s)',
     async (stage, from, direction) => {
       const since = Date.now()
       const applied = apply('one, two, three')

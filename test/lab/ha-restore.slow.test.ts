@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     expect((await kubectl('get', 'nodes')).match(/ Ready /g)).toHaveLength(3)
   })
 
-  test('after a restore, etcd was initialised once and reset once, and reapplying the spec does nothing', async () => {
+  test('a restore resets etcd once and never reinitialises it, and reapplying the spec does nothing', async () => {
     expect((await site.drover(['apply', '-f', join(site.adminDir, 'ha.yaml')])).stdout).toContain(
       'Nothing to do',
     )

@@ -36,7 +36,7 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   )
   afterAll(() => site.close())
 
-  test('the plan distinguishes refused from dropped ports, and fails if no node could join', async () => {
+  test('the plan reports whether a port rejects or drops packets, and fails if no node could join', async () => {
     await injectRule('one', 'input', 'tcp dport 6443 reject with tcp reset')
     await injectRule('two', 'input', 'udp dport 8472 drop')
     await injectRule('three', 'input', 'udp dport 8472 reject')

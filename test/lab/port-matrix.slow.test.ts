@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
     await worker.must(`ip route del ${server.address}/32`)
   })
 
-  test("VXLAN is accepted only on the internal network, and Telegraf's UDP port on the external one too", async () => {
+  test("VXLAN is accepted only on the internal network, while Telegraf's UDP port is open externally", async () => {
     const sources = [worker, site.lab.admin, site.lab.stranger]
     const within = { ...server, address: inside(server) }
     expect(await udpSourcesReaching(within, 8472, [worker])).toEqual([inside(worker)])

@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
   })
   afterAll(() => site.close())
 
-  test('a scheduled snapshot that is due during a restore waits and is rejected, and the next succeeds', async () => {
+  test('a snapshot due during a restore waits, then fails as outdated, and the next scheduled one succeeds', async () => {
     const since = Date.now()
     const restored = site.drover(
       ['restore', 'home', '--snapshot', manual, '--confirm', 'home', '--wait'],
@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     expect(finalJournalRecordOf(good)).toMatchObject({ result: { incarnation: 2 } })
   })
 
-  test('a restore that overlaps a scheduled snapshot keeps its data, the old database and all snapshots', async () => {
+  test('a restore that overlaps a scheduled snapshot loses no restored data, old database or snapshot', async () => {
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/dear')
     expect(await one.must('ls -d /var/lib/rancher/k3s/server/db.before-2')).toContain('db.before-2')
     const all = await until(

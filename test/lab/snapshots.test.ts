@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
   })
   afterAll(() => site.close())
 
-  test('`drover apply` creates the cluster to snapshot, with one server and one worker', async () => {
+  test('`drover apply` creates a cluster with one server and one worker', async () => {
     const file = site.spec('small', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
     await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'home.yaml')

@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     for (const file of files) expect(log).toMatch(new RegExp(`^/var/lib/drover/${file}:? is .*; .*$`, 'm'))
   })
 
-  test('an agent with an empty config asks for a join command, which restores it with the same identity', async () => {
+  test('an agent with an empty agent.json asks for a join command, and keeps its identity when one is run', async () => {
     const before = await one.must('cat /var/lib/drover/enrolment.json')
     await one.must('systemctl stop drover-agent; : >/etc/drover/agent.json; systemctl start drover-agent')
     expect(await waitForAgentState('refused')).toContain(

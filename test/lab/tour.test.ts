@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
       expect(stdout).toMatch(new RegExp(`^${name} +active +connected.*${lab.host(name).address}`, 'm'))
   })
 
-  test('`drover apply` completes its run although the host with the coordinator and k3s server reboots', async () => {
+  test("the run started by `drover apply` completes although the coordinator's host reboots midway", async () => {
     expect(await runBlock('artifacts import')).toContain(k3s.version)
     expect(await runBlock('drover plan')).toMatch(/^server +one +[^]*Approve it with: drover approve fc-/m)
     const since = Date.now()

@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
   }, 900_000)
   afterAll(() => site.close())
 
-  test('an upgrade does the etcd leader last, and undoes only its own cordons despite a coordinator crash', async () => {
+  test("an upgrade survives a coordinator crash, restarts the etcd leader last and keeps a user's cordon", async () => {
     await kubectl('cordon', 'four')
     const [led, since] = [await leader(), Date.now()]
     await apply(next.version)

@@ -103,7 +103,7 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
     expect(await kubectl('get', 'configmaps')).not.toContain('later')
   })
 
-  test('with two of three servers down, Drover still reads logs, and the virtual IP returns with quorum', async () => {
+  test('`drover logs` works with two of three servers down, and the virtual IP returns once quorum does', async () => {
     const first = await waitForVipHolder(site, ADDRESS)
     await first.powerCut()
     const second = await waitForVipHolder(site, ADDRESS)

@@ -62,7 +62,7 @@ it("the web page's files total at most 60 kB gzipped", async () => {
 })
 
 it.skipIf(hasNoBrowser())(
-  'no screen shows raw message codes, fails axe or scrolls sideways, in any theme or width',
+  'in any theme or width, no screen shows raw message codes, fails accessibility or scrolls sideways',
   { timeout: 400_000 },
   async () => {
     const [site, browser] = await Promise.all([WebPageFixture.open(), openBrowser()])

@@ -44,7 +44,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     if (site.errors.length > 0) throw new Error(site.errors.join('\n'))
   })
 
-  it("a user grows a cluster to three servers, and sees the CLI's summary when one loses power", async () => {
+  it("a user grows a cluster to three servers; if one loses power, the page shows the CLI's summary", async () => {
     expect(page.url()).toBe(`${site.url}/`)
     await tabToAndPress(page, /^home$/)
     await tabToAndPress(page, /^Spec$/)
@@ -209,7 +209,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await expect.poll(() => pageTextOf(page)).toBe("home doesn't match its spec on node-4: plan it again.")
   })
 
-  it('the plan page shows a remedy for each warning, and requires ticking each before approval', async () => {
+  it('the plan page shows a fix for each warning, and each warning must be ticked before approval', async () => {
     await visit(
       (await site.plan(webPageClusterSpec('node-1').replace('node-4, node-5', 'node-4'))).path,
       /node-5.* Next: /,

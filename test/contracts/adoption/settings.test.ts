@@ -123,7 +123,7 @@ const silentLosses = (
   return Object.entries(intended).flatMap(([flag, values]) => (isFine(flag, values) ? [] : [flag]))
 }
 
-it('every random k3s setting survives adoption of the cluster, or the plan warns that it is lost', async () => {
+it('adopting a cluster with random k3s settings keeps each one, or the plan warns that it is lost', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const random = seededRandom(seed)
     const [server, agent] = [

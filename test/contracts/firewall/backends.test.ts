@@ -53,7 +53,7 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
     })
 
     it.each(['kernel', 'timer'] as const)(
-      'expiry in the %s alone rolls uncommitted firewall rules back to the previous state',
+      'the %s timeout is enough on its own to roll back uncommitted firewall rules',
       async (by) => {
         const root = freshRoot()
         await backend.stage(fakeHostAt(root), { ruleset: RULES, windowMs: 5_000 })

@@ -55,7 +55,7 @@ describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
     expect({ on: option.on, kind: kindOf(option.type) }).toEqual(fixtureFlags.get(name))
   })
 
-  it("every k3s flag that a cluster spec doesn't support has a stated reason for being forbidden", () => {
+  it('every k3s flag is either supported by the cluster spec or forbidden with a stated reason', () => {
     const unexplained = [...fixtureFlags.keys()].filter(
       (name) => findOption(name, VERSION) === undefined && forbiddenOptionReason(name) === undefined,
     )

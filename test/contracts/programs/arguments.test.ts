@@ -86,7 +86,7 @@ const INVALID_COMMANDS: readonly (readonly [Case['program'], string])[] = [
 ]
 
 describe('--help and invalid arguments have no side effects', () => {
-  it("the coordinator's data directory isn't empty, so the checks for changed files mean something", () =>
+  it('the data directory that the "changes no files" tests compare has more than five files', () =>
     expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
 
   it.each([
@@ -114,7 +114,7 @@ describe('--help and invalid arguments have no side effects', () => {
     const firsts = first === undefined ? [[]] : (first.argChoices ?? ['x']).map((word) => [word])
     return firsts.map((words) => ({ command, line: [command.name(), ...words, ...more.map(() => 'x')] }))
   })
-  it('more than 35 `drover` command lines are generated for the argument checks', () =>
+  it('the argument tests cover more than 35 `drover` command lines', () =>
     expect(lines.length).toBeGreaterThan(35))
   it.each(lines.map(({ command, line }) => ({ name: line.join(' '), command, line })))(
     'drover $name sends no request for --help, an unknown flag or a repeated flag',

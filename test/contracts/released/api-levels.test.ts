@@ -54,7 +54,7 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
     fixture.coordinator.stop().finally(() => rmSync(fixture.root, { recursive: true, force: true })),
   )
 
-  it(`an upgraded installation keeps API level ${String(level)} as default and as its hosts' capability`, async () => {
+  it(`after an upgrade, the default API level and each host's capability level are still ${String(level)}`, async () => {
     expect((await get('/api/v1/api-level')).json).toEqual({ newest: 3, default: level, tokens: [] })
     const hosts = [...fixture.coordinator.context.state.hosts.values()].filter(
       ({ state }) => state === 'active',

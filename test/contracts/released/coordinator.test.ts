@@ -41,7 +41,7 @@ const BACKUPS: Readonly<Record<string, readonly string[]>> = {
 }
 
 describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
-  it("a coordinator started on an older release's data returns the API responses recorded from it", async () => {
+  it("given an older release's data, the coordinator returns the same API responses as that release", async () => {
     const { at, answers } = JSON.parse(
       withCurrentWording(readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8')),
     ) as RecordedResponses

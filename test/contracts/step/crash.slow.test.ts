@@ -7,7 +7,7 @@ const harness = createStepCrashHarness()
 const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
-  it('a step resumed after a kill before or after any journal append reaches the normal result', async () => {
+  it('a step killed before or after any journal append resumes and ends as if uninterrupted', async () => {
     const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 1)
     expect(otherwise).toEqual([])
     expect(places).toBeGreaterThan(8)
@@ -15,7 +15,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
 })
 
 describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
-  it('a step resumed after a kill before or after any change to the host reaches the normal result', async () => {
+  it('a step killed before or after any change to the host resumes and ends as if uninterrupted', async () => {
     const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'change', 1)
     expect(otherwise).toEqual([])
     // Each change has two crash points, and all other steps make at least two changes.

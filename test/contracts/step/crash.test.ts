@@ -9,7 +9,7 @@ const harness = createStepCrashHarness()
 // These tests sample the crash points. crash.slow.test.ts covers all of them.
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it(
-    'a step killed around a journal append (every fifth point) resumes to the normal result',
+    'a step killed at every fifth journal crash point resumes and ends as if uninterrupted',
     { timeout: 120_000 },
     async () => {
       const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 5)
@@ -21,7 +21,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
 
 describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it(
-    'a step killed around a change to the host (every tenth point) resumes to the normal result',
+    'a step killed at every tenth crash point in its host changes resumes and ends as if uninterrupted',
     { timeout: 120_000 },
     async () => {
       const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(

@@ -85,7 +85,7 @@ const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> 
     : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
-  it('after a step has run, its check reports it as satisfied, except for reads and drains', async () => {
+  it("a finished step's check returns \"satisfied\", or \"needed\" for *.read and node.drain steps", async () => {
     const root = await fresh(kind)
     const end = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
@@ -103,7 +103,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     expect({ picture: captureHostState(root, true), ledger: readK3sEventLog(root) }).toEqual(once)
   })
 
-  it('a step that fails at any change is undone or can be rerun, and k3s never looks unmanaged', async () => {
+  it("a step that fails at any host change is undone or can be rerun, and k3s stays marked as Drover's", async () => {
     const counted = await runWithFailure(await fresh(kind), kind, { at: 0, after: false })
     expect(counted.end.type).toBe('DONE')
     const wanted =

@@ -248,7 +248,7 @@ describe('invalid handshakes from an unauthenticated peer', () => {
 })
 
 describe('replay of a recorded session', () => {
-  it('the coordinator rejects a replayed session, and its frames replayed into any new session', async () => {
+  it('the coordinator rejects a recorded session, whether replayed in full or frame by frame in a new one', async () => {
     const recorded = await openRawSession(coordinator)
     const frames = [recorded.channel.seal(noteFrame('a')), recorded.channel.seal(noteFrame('b'))]
     for (const frame of frames) recorded.send(frame)

@@ -61,7 +61,7 @@ describe('WebSocket protocol violations', () => {
     },
   )
 
-  it('the coordinator closes, with bounded memory, on a message of nine or of 131,000 tiny fragments', async () => {
+  it('a message in 9 or 131,000 tiny fragments closes the connection, and memory use stays bounded', async () => {
     const nine = await openRawSession(coordinator)
     nine.raw.write(
       Buffer.concat([

@@ -246,7 +246,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
 
-  it('the coordinator ignores a multi-part Node list cut off by a disconnect until it is resent', async () => {
+  it('the coordinator ignores a partly received Node list, and applies the one resent after reconnecting', async () => {
     forward()
     const store = half.onMessage.store
     let left = 2

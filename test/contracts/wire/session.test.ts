@@ -101,7 +101,7 @@ describe('batched reads for idle hosts', () => {
     policy: { times: { ...DEFAULT_HUB_LIMITS.times, idle: -1, batch: round } },
   })
 
-  it("the coordinator delivers and acknowledges an idle host's batched messages in order", async () => {
+  it("the coordinator delivers and acknowledges a host's messages in order when it reads in batches", async () => {
     const coordinator = await running.coordinator(quietWithin(20))
     const linked = await running.openHost(coordinator)
     for (const body of ['one', 'two']) await linked.link.send('note', body, { ack: true })
@@ -117,7 +117,7 @@ describe('batched reads for idle hosts', () => {
     ])
   })
 
-  it('the coordinator delivers all frames of a host that disconnects before the next batched read', async () => {
+  it("the coordinator delivers a host's buffered frames even if the host disconnects first", async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     for (const body of ['one', 'two']) session.send(session.channel.seal(noteFrame(body)))

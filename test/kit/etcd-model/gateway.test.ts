@@ -50,7 +50,7 @@ describe('simulated etcd gateway', () => {
     })
   })
 
-  it('the etcd model limits the reads that learners, leaderless members and removed members answer', async () => {
+  it('in the etcd model, learners, leaderless members and removed members answer only some reads', async () => {
     const readAll = async (member: GatewayMemberState): Promise<readonly unknown[]> => {
       const etcd = clientFor(member)
       return [

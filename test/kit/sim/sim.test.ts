@@ -151,7 +151,7 @@ describe('a permanently lost host', () => {
 })
 
 describe('restore from a snapshot', () => {
-  it("a restore never runs the old and new cluster at once while two servers can't reach the coordinator", async () => {
+  it('a restore never runs old and restored data at once, even if two servers lose the coordinator', async () => {
     const { faults, asked, seconds } = await runNamed(
       'three-back',
       0,

@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
    */
   const COMMITTED_RESULT = 'open refused filtered'
 
-  it('rules that lock everyone out are rolled back 100 times, even without one timer or the agent', async () => {
+  it('100 firewall lockouts are all rolled back, even with the agent or one of two rollback timers off', async () => {
     const took: number[] = []
     for (let lockout = 0; lockout < 100; lockout += 1) {
       const lost =
@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
     expect(await probePorts()).toBe(COMMITTED_RESULT)
   }, 1_800_000)
 
-  it('the Drover agent restores rules flushed every five seconds, even while new rules are on trial', async () => {
+  it('the Drover agent restores rules flushed every five seconds, even while new rules are uncommitted', async () => {
     const open: number[] = []
     for (let flush = 0; flush < 12; flush += 1) {
       if (flush === 6)

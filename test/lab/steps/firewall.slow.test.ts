@@ -220,7 +220,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(await isOpen(6443)).toBe(true)
   })
 
-  it('uncommitted rules are rolled back by the systemd timer alone, and by the nftables timeout alone', async () => {
+  it('either the systemd timer or the nftables timeout is enough to roll back uncommitted rules', async () => {
     const rules = testRulesetFor(lab)
     for (const lost of ['kernel', 'timer']) {
       expect(await stageRules(on, rules, 5_000)).toMatchObject({ type: 'DONE' })

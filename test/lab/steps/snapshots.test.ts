@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     await one.host.must('k3s kubectl delete configmap dear -n default')
   })
 
-  it('a power cut during k3s.restore leaves k3s stopped, not running on no data, and the step resumes', async () => {
+  it('after a power cut during k3s.restore, k3s stays stopped instead of starting empty; the step resumes', async () => {
     const params = {
       cluster: CLUSTER,
       incarnation: 2,
@@ -128,7 +128,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     )
   })
 
-  it('k3s starts on the restored datastore with the deleted object back', async () => {
+  it('k3s starts on the restored datastore, which contains an object deleted after the snapshot', async () => {
     const params = {
       role: 'server' as const,
       cluster: CLUSTER,
@@ -165,7 +165,7 @@ describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', ()
     expect(await one.host.must(`cd ${SERVER} && ls -d db db.before*`)).toBe('db\ndb.before-2\n')
   })
 
-  it('a host rejects a snapshot.take step that was issued for the cluster as it was before a restore', async () => {
+  it('after a restore, a host rejects a snapshot.take step meant for the pre-restore cluster', async () => {
     const params = { name: 'second', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' as const }
     expect(await executeOrder(one, await writeSignedOrder(one, 'snapshot.take', { params }))).toMatchObject({
       type: 'FAILED',

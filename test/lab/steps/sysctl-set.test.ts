@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
     expect(await values()).toEqual(KUBELET_SYSCTLS)
   })
 
-  it("k3s.uninstall restores the previous sysctls and removes both of Drover's files", async () => {
+  it('k3s.uninstall restores the previous sysctls and removes 90-drover.conf and sysctl-before.json', async () => {
     const params = {
       role: 'server' as const,
       cluster: 'home' as never,
