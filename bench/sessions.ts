@@ -13,7 +13,7 @@ import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 const HOSTS = 1_000
 /**
  * How long to wait before measuring idle cost. Once the coordinator has sent a host nothing for
- * `HUB_POLICY.times.idle`, it treats the host as idle and reads its messages in batches.
+ * `DEFAULT_HUB_LIMITS.times.idle`, it treats the host as idle and reads its messages in batches.
  */
 const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 15_000
 const MINUTE_MS = 60_000

@@ -13,7 +13,7 @@ import { installService } from './commands/install-service.ts'
 import { lockDataDir } from './commands/lock-data-dir.ts'
 import { runPromoteCommand } from './commands/promote.ts'
 import { runRestoreCommand, type Terminal } from './commands/restore.ts'
-import { runRotateCommand } from './commands/rotate-key.ts'
+import { runRotateKeyCommand } from './commands/rotate-key.ts'
 import { dataDirAt, readSettings } from './system/data-dir.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
@@ -83,7 +83,7 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnviro
     backup: async (args) => print(await runBackupCommand(ARGUMENT_PARSERS.backup(args), target)),
     restore: async (args) => runRestoreCommand(args, target, { out, ask }),
     rotate: async (args) => {
-      print(await runRotateCommand(args, target))
+      print(await runRotateKeyCommand(args, target))
       chownToDataDirOwner(root)
     },
     promote: async (args) => {

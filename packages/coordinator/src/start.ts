@@ -14,9 +14,9 @@ import { createContext, type StartOptions } from './startup/create-context.ts'
 import { createHostAdmission } from './enrolment/admit-host.ts'
 import { createHub, type Hub, type HubLimits } from './hub/index.ts'
 import { createMessageHandlers } from './sessions/message-handlers.ts'
-import { createSessionEvents } from './sessions/session-events.ts'
+import { createConnectionHandlers } from './sessions/session-events.ts'
 import { flushHostReports } from './context/host-reports.ts'
-import { createTasks } from './tasks/index.ts'
+import { createBackgroundTasks } from './tasks/index.ts'
 import { startTasks } from './tasks/runner.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
@@ -51,7 +51,7 @@ export const start = async ({
   const app = await buildApp(context, limits)
   hub.attach(app.server)
   await app.listen({ host: settings.listen.host, port: settings.listen.port })
-  const stopTasks = startTasks(context, createTasks(context, opened.backup))
+  const stopTasks = startTasks(context, createBackgroundTasks(context, opened.backup))
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
@@ -93,7 +93,7 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     }),
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: createMessageHandlers(context),
-    events: createSessionEvents(context),
+    events: createConnectionHandlers(context),
     policy: {
       ...policy,
       classes: MESSAGE_LIMIT_CATEGORIES,

@@ -2,7 +2,7 @@ import type { PortsResponse, Ruleset } from '@drover/protocol'
 import { rulesetAllows, cidrContains, formatList, parseCidr } from '@drover/protocol/summary'
 
 /** Display names for the sources that a port can be open to. */
-export const SOURCE_LABELS = {
+export const PORT_SOURCE_LABELS = {
   anyone: 'anyone',
   admins: 'your networks',
   nodes: 'the hosts of the cluster',
@@ -29,12 +29,12 @@ export const checkReachability = (
   if (by !== undefined)
     return [
       true,
-      `${describeAdminNetwork(ruleset, from, by.from)}Port ${portInput} is open to ${SOURCE_LABELS[by.from]}. The rules don't say whether anything is listening there.`,
+      `${describeAdminNetwork(ruleset, from, by.from)}Port ${portInput} is open to ${PORT_SOURCE_LABELS[by.from]}. The rules don't say whether anything is listening there.`,
     ]
   const whom =
     opening.length === 0
       ? 'closed'
-      : `open only to ${formatList([...new Set(opening.map((one) => SOURCE_LABELS[one.from]))])}`
+      : `open only to ${formatList([...new Set(opening.map((one) => PORT_SOURCE_LABELS[one.from]))])}`
   return [
     false,
     `Port ${portInput} is ${whom}. To open it to your networks, add \`{ ports: [${String(port)}], proto: ${proto}, to: admins }\` under \`firewall.expose\`.`,
@@ -44,7 +44,7 @@ export const checkReachability = (
 const describeAdminNetwork = (
   { admins }: Ruleset,
   address: string,
-  as: keyof typeof SOURCE_LABELS,
+  as: keyof typeof PORT_SOURCE_LABELS,
 ): string => {
   const network = admins.find((text) => {
     const cidr = parseCidr(text)
@@ -56,7 +56,7 @@ const describeAdminNetwork = (
 type Opening = PortsResponse['openings'][number]
 
 /** Formats ports as `80, 443` or `8472/udp`. */
-export const formatOpeningPorts = ({ ports, proto }: Opening): string =>
+export const formatOpenPorts = ({ ports, proto }: Opening): string =>
   ports.map((port) => `${String(port)}${proto === 'udp' ? '/udp' : ''}`).join(', ')
 
 /** Describes in one sentence which ports of the cluster are open to anyone. */
@@ -68,7 +68,7 @@ export const summarizePublicPorts = ({ cluster, closed, openings }: PortsRespons
   )
   const open = [...places].map(
     ([place, all]) =>
-      `${all.length === 1 && all[0]?.ports.length === 1 ? 'port' : 'ports'} ${formatList(all.map(formatOpeningPorts).join(', ').split(', '))} on ${place}`,
+      `${all.length === 1 && all[0]?.ports.length === 1 ? 'port' : 'ports'} ${formatList(all.map(formatOpenPorts).join(', ').split(', '))} on ${place}`,
   )
   return open.length === 0
     ? `No port in ${cluster} is open to the public.`

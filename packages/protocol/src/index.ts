@@ -31,7 +31,7 @@ export { compareNames, formatNameList } from './messages/host-names.ts'
 export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './summary/step-lines.ts'
 export { latestStepAttempts } from './summary/step-states.ts'
-export { stepRisks } from './summary/step-risks.ts'
+export { planRiskWarnings } from './summary/step-risks.ts'
 export { MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition } from './step.ts'
 export {
@@ -59,7 +59,7 @@ export {
   KEY_ROTATION_STAGES,
   ROTATABLE_CREDENTIALS,
   type RotationCounts,
-  type Rotation,
+  type RotatableCredential,
 } from './rotation.ts'
 export {
   type ActionKey,
@@ -68,7 +68,7 @@ export {
   type Wait,
   type Finding,
   type Round,
-  type OpenOrder,
+  type InFlightOrder,
   type LostHost,
   type ResolvedConfig,
   type ResolvedFirewall,
@@ -117,7 +117,7 @@ export {
   cidrStringsOverlap,
 } from './net/cidr.ts'
 export { suggestNetworkRanges } from './net/default-ranges.ts'
-export { canonicalAddress, cidrsBetween, mergeCidrs, renderAddress } from './net/merge-cidrs.ts'
+export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
 export {
   type ProxySettings,
   parseProxy,
@@ -211,7 +211,7 @@ export {
   MANIFESTS_DIR,
   manifestNameOf,
   manifestPath,
-  type ManifestWatch,
+  type ManifestReadinessChecks,
   parseManifestHeader,
   renderManifest,
 } from './k3s/manifest.ts'
@@ -230,8 +230,8 @@ export {
   LabelsAndTaintsSchema,
   parseLabelOrTaint,
 } from './k3s/labels-and-taints.ts'
-export { releaseBinaryName, K3S_RELEASES_URL, releaseUrl } from './k3s/releases.ts'
-export { K3sVersionSchema, versionParts, compareVersions } from './k3s/version.ts'
+export { k3sBinaryAssetName, K3S_RELEASES_URL, k3sReleaseUrl } from './k3s/releases.ts'
+export { K3sVersionSchema, parseK3sVersion, compareK3sVersions } from './k3s/version.ts'
 export { endOfLifeOf } from './k3s/end-of-life.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export {
@@ -261,9 +261,9 @@ export {
   DEFAULT_OWN_FACTS,
   DEFAULT_REPORTED_FACTS,
   toPlannerFacts,
-  type OwnFacts,
+  type SelfReportedFacts,
   type ReportedFacts,
-  type OwnFactName,
+  type SelfReportedFactName,
 } from './facts/index.ts'
 export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/facts.ts'
 export {
@@ -347,7 +347,7 @@ export {
   parseScheduledJobId,
   formatCompactTime,
 } from './schedule/scheduled-job-id.ts'
-export { nextCronTime, previousCronTime, type WallClock } from './schedule/cron-times.ts'
+export { nextCronTime, previousCronTime, type LocalTimeConverter } from './schedule/cron-times.ts'
 export {
   CronSchema,
   type Schedule,
@@ -371,7 +371,7 @@ export {
 export {
   ADDON_OS_PACKAGES,
   type PackageManager,
-  type PackageSet,
+  type AddonWithPackages,
   packagesMarkerPath,
 } from './k3s/packages.ts'
 export {

@@ -31,9 +31,7 @@ type Authority =
   | { readonly kind: 'cleanup' }
   /** The step undoes a temporary change that an earlier plan made to a host, even long afterwards. */
   | { readonly kind: 'undo' }
-  /**
-   * The step reapplies a setting of the approved spec, in case a user or a snapshot restore has changed it.
-   */
+  /** The step reapplies a setting of the approved spec, in case a user or a snapshot restore has changed it. */
   | { readonly kind: 'spec' }
   /** The step removes a stuck etcd learner, if the plan's failure policy allows that. */
   | { readonly kind: 'compensation' }
@@ -129,7 +127,7 @@ export type Round = {
  * A step that has been sent to a host and is still in flight. A finished step stays in flight until its host
  * reports its state again.
  */
-export type OpenOrder = {
+export type InFlightOrder = {
   readonly key: ActionKey
   readonly host: HostId
   readonly class: StepClass
@@ -221,6 +219,7 @@ export type FirewallProber = HostId | 'coordinator' | 'operator'
 export type ResolvedFirewall = {
   /**
    * The firewall settings of each host.
+   *
    * - `coordinator`: the coordinator's port if it runs on this host, else null.
    * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
@@ -261,7 +260,7 @@ export type PlannerInput = {
   readonly settled: ResolvedConfig
   readonly view: View
   readonly requests: readonly Request[]
-  readonly open: readonly OpenOrder[]
+  readonly open: readonly InFlightOrder[]
   /** When each wait started, by wait key. */
   readonly waiting: Readonly<Record<string, Time>>
   /**

@@ -9,10 +9,10 @@ export const ROTATABLE_CREDENTIALS = [
   'encryption-keys',
 ] as const
 
-export type Rotation = (typeof ROTATABLE_CREDENTIALS)[number]
+export type RotatableCredential = (typeof ROTATABLE_CREDENTIALS)[number]
 
 /** How many times each kind of credential has been rotated in a cluster. A missing key means never. */
-export type RotationCounts = { readonly [K in Rotation]?: number }
+export type RotationCounts = { readonly [K in RotatableCredential]?: number }
 
 /** Rotating the encryption keys takes this many datastore changes, and all servers restart after each one. */
 export const KEY_ROTATION_STAGES = 3

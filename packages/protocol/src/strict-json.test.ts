@@ -58,12 +58,9 @@ const TABLE: readonly (readonly [name: string, text: string, reason: StrictJsonR
 ]
 
 describe('strict JSON', () => {
-  it.each(TABLE)(
-    'parseStrictJson returns the expected result for %s',
-    (_name, text, reason) => {
-      expect(reasonOf(text)).toBe(reason)
-    },
-  )
+  it.each(TABLE)('parseStrictJson returns the expected result for %s', (_name, text, reason) => {
+    expect(reasonOf(text)).toBe(reason)
+  })
 
   it("parsing a __proto__ key doesn't pollute Object.prototype", () => {
     parseStrictJson('{"__proto__":{"polluted":1}}')

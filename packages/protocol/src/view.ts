@@ -1,4 +1,4 @@
-import type { OwnFacts } from './facts/index.ts'
+import type { SelfReportedFacts } from './facts/index.ts'
 import type { HostId, Time } from './ids.ts'
 import type { HostMeasurements } from './inventory/measured.ts'
 import type { Message } from './message.ts'
@@ -22,9 +22,7 @@ export type ExternalFacts = {
   readonly drained: boolean
   /** The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown. */
   readonly given: readonly string[]
-  /**
-   * The status of the host's etcd member, according to the member lists that the other voting servers report.
-   */
+  /** The status of the host's etcd member, according to the member lists that the other voting servers report. */
   readonly listed: 'none' | 'learner' | 'voter'
   /**
    * The digest of the uncommitted firewall rules that passed a connection test from outside the host. The
@@ -39,7 +37,7 @@ export type ExternalFacts = {
 }
 
 /** All of a host's state that the planner can predict changes to. */
-export type HostFacts = OwnFacts & ExternalFacts
+export type HostFacts = SelfReportedFacts & ExternalFacts
 
 const EXTERNAL_FACT_NAMES = [
   'node',
@@ -56,7 +54,7 @@ const isExternalFact = (name: string): boolean => EXTERNAL_FACT_NAMES.some((one)
 /** Splits a host's facts into those that it reports itself and those that come from other sources. */
 export const splitFactsBySource = (
   facts: Partial<HostFacts>,
-): { readonly own: Partial<OwnFacts>; readonly heard: Partial<ExternalFacts> } => {
+): { readonly own: Partial<SelfReportedFacts>; readonly heard: Partial<ExternalFacts> } => {
   const all = Object.entries(facts)
   return {
     own: Object.fromEntries(all.filter(([name]) => !isExternalFact(name))),
@@ -115,7 +113,7 @@ export type HostView = {
    * The facts that the host's agent last reported, at `seenAt`. If it never reported (`seenAt` is null),
    * these are the defaults of a fresh host.
    */
-  readonly own: OwnFacts
+  readonly own: SelfReportedFacts
   readonly seenAt: Time | null
   /** Facts about the host from other sources. A key is omitted if no source reports it. */
   readonly heard: Partial<ExternalFacts>

@@ -10,7 +10,7 @@ import {
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { parseNodeSettings } from '../../../packages/agent/src/core/k3s/settings/node-settings.ts'
-import { readStartupDifferences } from '../../../packages/agent/src/inventory/read-startup.ts'
+import { readAdoptionImpact } from '../../../packages/agent/src/inventory/read-startup.ts'
 import { writeAdoptedSpec } from '../../../packages/coordinator/src/core/adoption/write-spec.ts'
 import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
@@ -38,7 +38,7 @@ const report = async (
   const status = { addresses, nodeInfo: { kubeletVersion: base.version } }
   const flags =
     parseNodeSettings(JSON.stringify({ metadata: { name: base.node, annotations }, status }))?.flags ?? {}
-  return { ...base, flags, ...(await readStartupDifferences(filesInMemory(files), base.role, flags)) }
+  return { ...base, flags, ...(await readAdoptionImpact(filesInMemory(files), base.role, flags)) }
 }
 
 const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {

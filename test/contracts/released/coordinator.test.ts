@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId } from '@drover/protocol'
-import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
+import { runRotateKeyCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
 import {
   deriveBackupKey,
   backupDecryptionKeys,
@@ -109,7 +109,7 @@ describe('data directory of release 0d90f54 only', () => {
   it('TLS key rotation is refused, naming the hosts whose Drover agents are too old to accept a new key', async () => {
     const home = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
     const before = readFileSync(home.tlsKey, 'utf8')
-    await expect(runRotateCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
+    await expect(runRotateKeyCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
       /too old to accept a new key.*: node-1, /,
     )
     expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)

@@ -85,7 +85,7 @@ const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> 
     : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
-  it("a finished step's check returns \"satisfied\", or \"needed\" for *.read and node.drain steps", async () => {
+  it('a finished step\'s check returns "satisfied", or "needed" for *.read and node.drain steps', async () => {
     const root = await fresh(kind)
     const end = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   createFrameChannel,
   verifyEnrolment,
-  openSealed,
+  unsealSecret,
   parsePublicKey,
   parseToken,
   readHandshakeReply,
@@ -105,7 +105,7 @@ describe('wire protocol version 1', () => {
       sealSerial: 1,
     }
     const secretKey = new Uint8Array(Buffer.from(stored('sealed')['secretKey'] ?? '', 'hex'))
-    const opened = await openSealed(bytes('sealed', 'blob'), ctx, secretKey)
+    const opened = await unsealSecret(bytes('sealed', 'blob'), ctx, secretKey)
     expect(opened.ok && Buffer.from(opened.secret).toString()).toBe('golden secret')
   })
 })

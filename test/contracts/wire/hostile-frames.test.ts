@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { SIGNATURE_DOMAINS, FRAME_OFFSETS, HELLO_OFFSETS } from '@drover/protocol/wire'
-import { concatBytes, createFrameChannel, sign, signedInput, toBase64Url, utf8 } from '@drover/protocol/node'
+import { concatBytes, createFrameChannel, sign, bytesToSign, toBase64Url, utf8 } from '@drover/protocol/node'
 import { startWireCoordinator } from '../../kit/wire/wire-coordinator.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'
@@ -271,7 +271,7 @@ describe('replay of a recorded session', () => {
 })
 
 it("a frame's signed input is the direction label, a NUL, the session ID and the frame's bytes", () => {
-  const input = signedInput(SIGNATURE_DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
+  const input = bytesToSign(SIGNATURE_DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
   expect(Buffer.from(input).toString('latin1')).toBe(`drover1 frame a2c\0${'\0'.repeat(32)}DRV1`)
   expect(toBase64Url(createHash('sha256').update(input).digest())).toHaveLength(43)
 })

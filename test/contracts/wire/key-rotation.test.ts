@@ -8,7 +8,7 @@ import { openCoordinatorIdentity } from '../../../packages/agent/src/resident/st
 import { createClient } from '../../../packages/cli/src/client/client.ts'
 import type { Profile } from '../../../packages/cli/src/client/profile.ts'
 import { runInitCommand } from '../../../packages/coordinator/src/commands/init.ts'
-import { runRotateCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
+import { runRotateKeyCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { start, type RunningCoordinator } from '../../../packages/coordinator/src/start.ts'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
@@ -106,7 +106,9 @@ const rotateAndRestart = async (...keyKinds: readonly string[]): Promise<string>
   await fixture.running.stop()
   const output: string[] = []
   for (const what of keyKinds)
-    output.push(await runRotateCommand([what, '--without', 'away', '--without', 'stays'], commandOptions()))
+    output.push(
+      await runRotateKeyCommand([what, '--without', 'away', '--without', 'stays'], commandOptions()),
+    )
   await startCoordinator()
   return output.join()
 }
@@ -119,7 +121,7 @@ it.each([[['tls']], [['signing', 'tls']]])(
     const first = await stays(await newToken())
     await (await away(await newToken())).link.close()
 
-    await expect(runRotateCommand(keyKinds.slice(0, 1), commandOptions())).rejects.toThrow(
+    await expect(runRotateKeyCommand(keyKinds.slice(0, 1), commandOptions())).rejects.toThrow(
       /too old to accept a new key: away, stays\. Nothing was changed/,
     )
     const before = first.states.length

@@ -7,7 +7,7 @@ import { DEFAULT_REPORTED_FACTS, type HostId, type NodeListReport } from '@drove
 import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
-import { createReadCluster, type ReadCluster } from '../../../packages/agent/src/facts/read-cluster.ts'
+import { createKubeApiPoller, type KubeApiPoller } from '../../../packages/agent/src/facts/read-cluster.ts'
 import { openEnrolmentStore } from '../../../packages/agent/src/resident/state/link-store.ts'
 import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
 import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
@@ -49,7 +49,7 @@ const COLUMNS = ['Name', 'Status', 'Roles', 'Age', 'Version', 'Internal-IP'].map
 describe('a server that reports 1,200 nodes with maximum-length names', () => {
   let folder: string
   let api: Server
-  let readCluster: ReadCluster
+  let readCluster: KubeApiPoller
   let notReady: ReadonlySet<number>
   let half: TestHubServer
   let coordinator: TestCoordinator
@@ -97,7 +97,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
       },
     )
     await new Promise<void>((resolve) => api.listen(0, '127.0.0.1', resolve))
-    readCluster = createReadCluster({
+    readCluster = createKubeApiPoller({
       url: `https://127.0.0.1:${String((api.address() as AddressInfo).port)}`,
       tls: folder,
     })

@@ -7,7 +7,7 @@ import {
   encodeRefuse,
   createFrameChannel,
   generateSigningPair,
-  jsonBytes,
+  encodeJsonBytes,
   sessionIdOf,
   signEnrolment,
   signingKeyFromSeed,
@@ -220,12 +220,16 @@ describe('invalid frames from the coordinator', () => {
   it.each([
     ['a masked frame', 1002, (socket) => rawSocketOf(socket).write(rawFrame(new Uint8Array(1)))],
     ['a text message', 4400, (socket) => socket.send('{"t":"ping"}')],
-    ['an unsigned message', 4400, (socket) => socket.send(jsonBytes({ t: 'ping' }))],
+    ['an unsigned message', 4400, (socket) => socket.send(encodeJsonBytes({ t: 'ping' }))],
     [
       'a frame sent twice',
       4401,
       (socket, channel) => {
-        const frame = channel.seal({ kind: 'data', header: { t: 'ping', id }, body: jsonBytes({ n: 1 }) })
+        const frame = channel.seal({
+          kind: 'data',
+          header: { t: 'ping', id },
+          body: encodeJsonBytes({ n: 1 }),
+        })
         socket.send(frame)
         socket.send(frame)
       },
@@ -234,13 +238,15 @@ describe('invalid frames from the coordinator', () => {
       'a message of an unknown type',
       4400,
       (socket, channel) =>
-        socket.send(channel.seal({ kind: 'data', header: { t: 'exec', id }, body: jsonBytes({}) })),
+        socket.send(channel.seal({ kind: 'data', header: { t: 'exec', id }, body: encodeJsonBytes({}) })),
     ],
     [
       'a body that its schema refuses',
       4400,
       (socket, channel) =>
-        socket.send(channel.seal({ kind: 'data', header: { t: 'ping', id }, body: jsonBytes({ n: '1' }) })),
+        socket.send(
+          channel.seal({ kind: 'data', header: { t: 'ping', id }, body: encodeJsonBytes({ n: '1' }) }),
+        ),
     ],
     [
       'a frame of its own, reflected',

@@ -5,7 +5,7 @@ import {
   type HostFacts,
   type HostView,
   type HostMeasurements,
-  type OwnFacts,
+  type SelfReportedFacts,
   splitFactsBySource,
   type Time,
 } from '@drover/protocol'
@@ -25,7 +25,7 @@ export const DEFAULT_HOST_MEASUREMENTS: HostMeasurements = {
   kernel: { 'vm.panic_on_oom': 0, 'vm.overcommit_memory': 0, 'kernel.panic': 0, 'kernel.panic_on_oops': 0 },
 }
 
-const OWN: OwnFacts = {
+const OWN: SelfReportedFacts = {
   ...DEFAULT_OWN_FACTS,
   relabels: true,
   firewall: { ...DEFAULT_OWN_FACTS.firewall, outside: true },

@@ -1,4 +1,4 @@
-import type { HostFacts, HostMeasurements, PackageSet } from '@drover/protocol'
+import type { HostFacts, HostMeasurements, AddonWithPackages } from '@drover/protocol'
 import { BARE_HOST_FACTS, DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
 import { hostIdOf } from '../builders/host-id.ts'
 import { hostNamed, type PlannerHarness, type HarnessHost } from '../planner-harness/harness.ts'
@@ -99,7 +99,7 @@ const factsWith = ({ facts, measured }: HarnessHost, key: string, value: string)
 }
 
 const plainFactsWith = (facts: HostFacts, key: string, value: string): HostFacts => {
-  if (key === 'installable') return { ...facts, installable: [value as PackageSet] }
+  if (key === 'installable') return { ...facts, installable: [value as AddonWithPackages] }
   return STATES.some((name) => name === key) ? { ...facts, [key]: value } : facts
 }
 

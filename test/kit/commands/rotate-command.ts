@@ -1,4 +1,9 @@
-import { type Request, RequestIdSchema, type Rotation, ROTATABLE_CREDENTIALS } from '@drover/protocol'
+import {
+  type Request,
+  RequestIdSchema,
+  type RotatableCredential,
+  ROTATABLE_CREDENTIALS,
+} from '@drover/protocol'
 import { checkRotation } from '../../../packages/coordinator/src/core/planner/rotation/check-rotation.ts'
 import { buildRequest } from '../builders/request.ts'
 import { plannerInputOf, reportHostFacts } from '../planner-harness/observe.ts'
@@ -17,7 +22,7 @@ export const rotateCommand: ScenarioCommand = {
     const cluster = clusterNamed(harness, name)
     const { settled: resolved, spec } = cluster
     if (resolved === null) throw new Error(`nothing is settled of ${cluster.name}`)
-    const what = ROTATABLE_CREDENTIALS.find((one) => one === word) as Rotation
+    const what = ROTATABLE_CREDENTIALS.find((one) => one === word) as RotatableCredential
     const revision = (resolved.rotated?.[what] ?? 0) + 1
     reportHostFacts(harness)
     const findings = checkRotation(plannerInputOf(harness, cluster, resolved), what)

@@ -14,7 +14,7 @@ import { createContext } from '../../../packages/coordinator/src/startup/create-
 import { createHostAdmission } from '../../../packages/coordinator/src/enrolment/admit-host.ts'
 import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { createMessageHandlers } from '../../../packages/coordinator/src/sessions/message-handlers.ts'
-import { createSessionEvents } from '../../../packages/coordinator/src/sessions/session-events.ts'
+import { createConnectionHandlers } from '../../../packages/coordinator/src/sessions/session-events.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/reconciler/reconcile-cluster.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
 import type { OpenDatabaseOptions } from '../../../packages/coordinator/src/store/sqlite/open.ts'
@@ -35,7 +35,7 @@ export type TestCoordinator = {
   readonly lines: LogLine[]
   readonly decide: ReturnType<typeof createHostAdmission>
   readonly handlers: ReturnType<typeof createMessageHandlers>
-  readonly events: ReturnType<typeof createSessionEvents>
+  readonly events: ReturnType<typeof createConnectionHandlers>
   /** Creates an API token with the given role. `owner` defaults to `<role>-person`. */
   readonly token: (
     role: ApiRole,
@@ -137,7 +137,7 @@ export const startTestCoordinator = async (
     stop,
     decide: createHostAdmission(context),
     handlers: createMessageHandlers(context),
-    events: createSessionEvents(context),
+    events: createConnectionHandlers(context),
     token: async (role, more = {}) => {
       const token = generateToken('api')
       const {

@@ -5,7 +5,7 @@ import {
   type HostId,
   NO_FIREWALL,
   type OrderId,
-  type OwnFactName,
+  type SelfReportedFactName,
   type ToCoordinatorName,
   type ReportedFacts,
   UNREADABLE_RULESET_DIGESTS,
@@ -25,7 +25,7 @@ const OTHER = 'e'.repeat(64)
 
 /** A false value for each part of a host's reported state. The type makes it a compile error to leave one out. */
 export const FORGED_FACTS: {
-  readonly [Name in OwnFactName]: (rogue: RogueHostAndVictim) => ReportedFacts[Name]
+  readonly [Name in SelfReportedFactName]: (rogue: RogueHostAndVictim) => ReportedFacts[Name]
 } = {
   binary: () => ({ version: 'v9.9.9+k3s1', sha256: OTHER }),
   images: () => ({ 'other.tar': OTHER }),

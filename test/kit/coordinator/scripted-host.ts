@@ -10,7 +10,7 @@ import {
   type Inventory,
   type Order,
   type OrderReport,
-  type OwnFacts,
+  type SelfReportedFacts,
   type SnapshotFact,
   type ReportedFacts,
 } from '@drover/protocol'
@@ -36,7 +36,7 @@ export type ScriptedHost = {
   readonly keys: TestHost
   readonly labels: Readonly<Record<string, string>>
   readonly ip: string
-  facts: OwnFacts
+  facts: SelfReportedFacts
   /** Every step that the host has started, listed once each, oldest first. */
   readonly ledger: Order[]
   /** Step results, which are resent until the coordinator has stored them. */
@@ -269,10 +269,10 @@ const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
  * Keeps only the state that a host reports about itself. A step's predicted effect also includes state that
  * only other hosts can observe.
  */
-const selfReportedFacts = (facts: OwnFacts): OwnFacts =>
+const selfReportedFacts = (facts: SelfReportedFacts): SelfReportedFacts =>
   Object.fromEntries(
     Object.entries(facts).filter(([name]) => Object.hasOwn(DEFAULT_REPORTED_FACTS, name)),
-  ) as OwnFacts
+  ) as SelfReportedFacts
 
 /**
  * Builds the message in which a host reports its state. A server's message refers to the Node list that it

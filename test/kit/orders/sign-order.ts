@@ -10,7 +10,7 @@ import type { SignedOrderText } from '@drover/protocol/wire'
 import {
   generateEncryptionKeyPair,
   generateSigningPair,
-  jsonBytes,
+  encodeJsonBytes,
   type RawKeyPair,
   sealSecret,
   signingKeyFromSeed,
@@ -54,7 +54,7 @@ export const sealAndSign = async (
       await sealSecret(utf8(secrets[name] ?? ''), orderSecretSealContext(order, name), keys.seal.publicKey),
     )
   }
-  return signOrder(jsonBytes({ ...order, sealed }), keys.coordinator)
+  return signOrder(encodeJsonBytes({ ...order, sealed }), keys.coordinator)
 }
 
 export const OTHER_HOST_ID = 'h-bbbbbbbbbbbbbbbb' as HostId

@@ -1,4 +1,4 @@
-import type { Executor, HostReading, ReportOutbox } from '@drover/agent'
+import type { Executor, HostPollResult, ReportOutbox } from '@drover/agent'
 import type { VerifyKey } from '@drover/protocol/node'
 import type { TestHost } from '../wire/identity.ts'
 import { type SimFrame, type SimLink, sendFrame } from './link.ts'
@@ -47,7 +47,7 @@ export type SimAgentProcess = {
   heardCoordinator: boolean
   everyMs: number
   until: number
-  lastRead: { readonly hostState: string; readonly reading: HostReading } | null
+  lastRead: { readonly hostState: string; readonly reading: HostPollResult } | null
   lastReport: { text: string; nodes: string; reading: number; at: number; timer: () => void }
   sent: number
 }

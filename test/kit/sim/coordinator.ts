@@ -5,7 +5,7 @@ import { createHostAdmission } from '../../../packages/coordinator/src/enrolment
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { createMessageHandlers } from '../../../packages/coordinator/src/sessions/message-handlers.ts'
-import { createSessionEvents } from '../../../packages/coordinator/src/sessions/session-events.ts'
+import { createConnectionHandlers } from '../../../packages/coordinator/src/sessions/session-events.ts'
 import { expireOrders } from '../../../packages/coordinator/src/orders/expire-orders.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/reconciler/reconcile-cluster.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
@@ -216,7 +216,7 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
   })
   const decision = await createHostAdmission(context).resume({ ...greeting, claimed: null })
   if (!decision.ok) return false
-  const events = createSessionEvents(context)
+  const events = createConnectionHandlers(context)
   const isOpen = (): boolean => sessions.get(machine.id)?.session === session && link.ends.coordinator.isOpen
   const shut = async (code: number): Promise<void> => {
     if (sessions.get(machine.id)?.session === session) sessions.delete(machine.id)

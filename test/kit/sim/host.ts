@@ -2,7 +2,7 @@ import { DroverError, ETCD_PORTS } from '@drover/protocol'
 import {
   createEtcdReader,
   createHostFromSubsystems,
-  type HostReading,
+  type HostPollResult,
   type HostWriter,
   createKubeReader,
   type LoopbackResponse,
@@ -219,7 +219,7 @@ export const serializeObservableState = (sim: Simulation, machine: SimMachine): 
 }
 
 /** Reads readiness and Nodes from a host's API server. Returns null if its port is closed. */
-export const readSimClusterApi = (sim: Simulation, machine: SimMachine): HostReading['cluster'] => {
+export const readSimClusterApi = (sim: Simulation, machine: SimMachine): HostPollResult['cluster'] => {
   const { k3s } = machine
   if (k3s?.api !== true) return null
   if (!isApiReady(sim, machine) || k3s.store === null) return { ready: false, nodes: null }

@@ -1,4 +1,4 @@
-import { type HostReading, readFacts, readFences, readJournalHead } from '@drover/agent'
+import { type HostPollResult, readFacts, readFences, readJournalHead } from '@drover/agent'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { type SimAgentProcess, type SimAgent, sendToCoordinator } from './agent-state.ts'
 import { createSimHost, serializeObservableState, readSimClusterApi } from './host.ts'
@@ -35,7 +35,7 @@ export const scheduleFactsReport = (
 const readFactsIfChanged = async (
   { state: sim, machine }: SimAgent,
   resident: SimAgentProcess,
-): Promise<HostReading> => {
+): Promise<HostPollResult> => {
   const hostState = serializeObservableState(sim, machine)
   if (resident.lastRead?.hostState === hostState) return resident.lastRead.reading
   const reading = await readFacts({
@@ -72,7 +72,7 @@ const reportFacts = async (agent: SimAgent, resident: SimAgentProcess, isOwed: b
 const reportNodes = async (
   agent: SimAgent,
   resident: SimAgentProcess,
-  cluster: HostReading['cluster'],
+  cluster: HostPollResult['cluster'],
 ): Promise<{ ready: boolean; nodes: number | null } | null> => {
   if (cluster === null) return null
   if (cluster.nodes === null) return { ready: cluster.ready, nodes: null }

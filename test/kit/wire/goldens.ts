@@ -4,7 +4,7 @@ import {
   encodeChallenge,
   encodeHello,
   encodeRefuse,
-  jsonBytes,
+  encodeJsonBytes,
   formatPublicKey,
   sessionIdOf,
   sign,
@@ -113,7 +113,7 @@ const unsignedHello = (
   enrolment: ReturnType<typeof signEnrolment> | null,
 ): Uint8Array => {
   const { node, sealPub, nonceC, nonceA, coordinator, pin, at } = GOLDEN_FILE_INPUTS
-  const body = jsonBytes({
+  const body = encodeJsonBytes({
     ...DEFAULT_HELLO_FACTS,
     versions: [1],
     minVersion: 1,
@@ -137,22 +137,28 @@ const frames = (sessionId: Uint8Array): Record<string, string> => {
       agent.seal({
         kind: 'data',
         header: { t: 'heartbeat', id },
-        body: jsonBytes({ uptimeS: 1, wallTime: GOLDEN_FILE_INPUTS.at, openOrders: 0 }),
+        body: encodeJsonBytes({ uptimeS: 1, wallTime: GOLDEN_FILE_INPUTS.at, openOrders: 0 }),
       }),
     ),
     agentAck: hex(
-      agent.seal({ kind: 'ack', header: { t: 'ack', id: other }, body: jsonBytes({ ids: [id] }) }),
+      agent.seal({ kind: 'ack', header: { t: 'ack', id: other }, body: encodeJsonBytes({ ids: [id] }) }),
     ),
     agentBye: hex(
-      agent.seal({ kind: 'bye', header: { t: 'bye', id: other }, body: jsonBytes({ code: 'stopping' }) }),
+      agent.seal({
+        kind: 'bye',
+        header: { t: 'bye', id: other },
+        body: encodeJsonBytes({ code: 'stopping' }),
+      }),
     ),
     hubData: hex(
       hub.seal({
         kind: 'data',
         header: { t: 'observe', id, re: other },
-        body: jsonBytes({ everyMs: 1_000, forMs: 60_000 }),
+        body: encodeJsonBytes({ everyMs: 1_000, forMs: 60_000 }),
       }),
     ),
-    hubAck: hex(hub.seal({ kind: 'ack', header: { t: 'ack', id: other }, body: jsonBytes({ ids: [id] }) })),
+    hubAck: hex(
+      hub.seal({ kind: 'ack', header: { t: 'ack', id: other }, body: encodeJsonBytes({ ids: [id] }) }),
+    ),
   }
 }

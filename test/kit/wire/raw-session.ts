@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import {
   createClientHandshake,
   createFrameChannel,
-  jsonBytes,
+  encodeJsonBytes,
   signEnrolment,
   toBase64Url,
   type HandshakeCredentials,
@@ -29,7 +29,7 @@ export type RawSession = {
 export const noteFrame = (body: unknown = 1): FrameContent => ({
   kind: 'data',
   header: { t: 'note', id: randomUUID() },
-  body: jsonBytes(body),
+  body: encodeJsonBytes(body),
 })
 
 /** Connects and receives the handshake's CHALLENGE. Returns the HELLO that answers it, without sending it. */

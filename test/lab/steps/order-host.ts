@@ -16,7 +16,7 @@ import {
   generateEncryptionKeyPair,
   generateSigningPair,
   hostIdOf,
-  jsonBytes,
+  encodeJsonBytes,
   formatPublicKey,
   type RawKeyPair,
   sealSecret,
@@ -143,7 +143,7 @@ export const writeSignedOrder = async <K extends StepKind>(
     sealed: await sealAll(on, definition.secrets(params), context),
     answerTo,
   }
-  const signed = signOrder(jsonBytes(order), signingKeyFromSeed(on.site.key.secret))
+  const signed = signOrder(encodeJsonBytes(order), signingKeyFromSeed(on.site.key.secret))
   await on.host.writeFile(
     `${JOURNAL}/${id}-1.jnl`,
     encodeRecord({ type: 'RECEIVED', ...signed, at: Date.now() }),

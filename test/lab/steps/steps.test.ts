@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { userSecretSealContext, ClusterNameSchema, RequestIdSchema, type StepParams } from '@drover/protocol'
-import { fromBase64Url, generateEncryptionKeyPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { fromBase64Url, generateEncryptionKeyPair, unsealSecret, toBase64Url } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 import { LEDGER_FILE, parseLedger } from '../../kit/k3s-double/ledger.ts'
@@ -141,7 +141,7 @@ describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
     )
     if (end?.type !== 'DONE') throw new Error(JSON.stringify(end))
     const sealed = fromBase64Url((end.result as { sealed: string }).sealed) ?? new Uint8Array()
-    const opened = await openSealed(sealed, userSecretSealContext(CLUSTER, REQUEST), pair.secret)
+    const opened = await unsealSecret(sealed, userSecretSealContext(CLUSTER, REQUEST), pair.secret)
     if (!opened.ok) throw new Error(opened.reason)
     await agent.host.writeFile('/root/kubeconfig', opened.secret, 0o600)
     expect(await agent.host.must('KUBECONFIG=/root/kubeconfig k3s kubectl get nodes')).toContain('one')

@@ -1,4 +1,4 @@
-import { ADDON_OS_PACKAGES, type PackageManager, type PackageSet } from '@drover/protocol'
+import { ADDON_OS_PACKAGES, type PackageManager, type AddonWithPackages } from '@drover/protocol'
 
 /**
  * Commands that install OS packages non-interactively. Failures of the `before` commands are ignored, because
@@ -29,7 +29,7 @@ const COMMANDS: Readonly<Record<PackageManager, PackageCommands>> = {
 export const PACKAGE_MANAGERS = Object.keys(COMMANDS) as readonly PackageManager[]
 
 /** Returns the commands that install the OS packages an add-on needs. */
-export const packageCommands = (manager: PackageManager, set: PackageSet): PackageCommands => {
+export const packageCommands = (manager: PackageManager, set: AddonWithPackages): PackageCommands => {
   const { before, install } = COMMANDS[manager]
   return { before, install: [`/usr/bin/${manager}`, ...install, ...ADDON_OS_PACKAGES[set].packages[manager]] }
 }

@@ -1,4 +1,4 @@
-import type { OwnFactName, ReportedFacts } from '@drover/protocol'
+import type { SelfReportedFactName, ReportedFacts } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 
@@ -16,7 +16,7 @@ export type DriftChecker<Observation> = {
  * long-running agent does these repairs. At boot, a separate systemd unit restores the state without the
  * agent.
  */
-export type DriftRepair<F extends OwnFactName, Observation, Fault extends string> = {
+export type DriftRepair<F extends SelfReportedFactName, Observation, Fault extends string> = {
   /** The name used in the log. */
   readonly name: string
   /**

@@ -1,6 +1,6 @@
 import { type RulesetDigests, rulesetDigests, DROVER_LAYOUT, type Ruleset } from '@drover/protocol'
 import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
-import { createReadFirewall, type FirewallObservation } from '../facts/read-firewall.ts'
+import { createFirewallFactReader, type FirewallObservation } from '../facts/read-firewall.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { restoreHostPorts, findMissingHostPorts } from './host-ports.ts'
@@ -86,7 +86,7 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
   name: 'the firewall',
   fact: 'firewall',
   createFactReader: (host, { observe: see, repairs }) =>
-    createReadFirewall({ host, repairs, monotonic: () => performance.now(), observe: see }),
+    createFirewallFactReader({ host, repairs, monotonic: () => performance.now(), observe: see }),
   observe,
   detect: (observed) =>
     observed === null ? null : (detectFirewallDrift(observed.state, observed.kept) ?? observed.external),

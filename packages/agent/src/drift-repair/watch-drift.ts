@@ -1,4 +1,4 @@
-import type { OwnFactName, ReportedFacts } from '@drover/protocol'
+import type { SelfReportedFactName, ReportedFacts } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 import type { DriftRepair } from './drift-repair.ts'
@@ -20,8 +20,8 @@ export type DriftWatchOptions = {
 
 /** A running drift watcher. `read` repairs any drift and returns the host fact named by `fact`. */
 export type DriftWatcher = {
-  readonly fact: OwnFactName
-  readonly read: () => Promise<ReportedFacts[OwnFactName]>
+  readonly fact: SelfReportedFactName
+  readonly read: () => Promise<ReportedFacts[SelfReportedFactName]>
   readonly stop: () => void
 }
 
@@ -38,7 +38,7 @@ const scheduleWithTimer = (check: () => void, ms: number): (() => void) => {
  * change.
  */
 export const watchDrift =
-  <F extends OwnFactName, Observation, Fault extends string>(
+  <F extends SelfReportedFactName, Observation, Fault extends string>(
     definition: DriftRepair<F, Observation, Fault>,
   ) =>
   ({

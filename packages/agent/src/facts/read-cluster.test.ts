@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../test/kit/k3s-double/src/pki/keys.ts'
-import { createReadCluster } from './read-cluster.ts'
+import { createKubeApiPoller } from './read-cluster.ts'
 
 const NODES = JSON.stringify({
   kind: 'NodeList',
@@ -24,15 +24,15 @@ const ok =
   (response) =>
     void response.end(body)
 
-describe('createReadCluster', () => {
+describe('createKubeApiPoller', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-cluster-'))
   let server: Server
   let url: string
   let handlers: Record<string, Handler>
   let requests: IncomingMessage[]
   let ca: string
-  const read = (): ReturnType<ReturnType<typeof createReadCluster>> =>
-    createReadCluster({ url, tls: folder })()
+  const read = (): ReturnType<ReturnType<typeof createKubeApiPoller>> =>
+    createKubeApiPoller({ url, tls: folder })()
 
   beforeAll(async () => {
     const [authority, clients, key, adminKey] = await Promise.all([
@@ -80,7 +80,7 @@ describe('createReadCluster', () => {
   })
 
   it("API server polls authenticate with k3s's admin certificate and reuse one connection", async () => {
-    const readCluster = createReadCluster({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder })
     const first = await readCluster()
     expect(first).toEqual({
       ready: true,
@@ -99,7 +99,7 @@ describe('createReadCluster', () => {
         ],
       }),
     )
-    const readCluster = createReadCluster({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder })
     expect(
       [await readCluster(), await readCluster()].map((reading) => reading?.nodes?.[0]?.etcdIsVoter),
     ).toEqual([false, false])
@@ -107,7 +107,7 @@ describe('createReadCluster', () => {
   })
 
   it('flags drained Nodes, querying them on every poll only while a Node is cordoned', async () => {
-    const readCluster = createReadCluster({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder })
     const times = (): number => requests.filter((request) => request.url === DRAINED_PATH).length
     await readCluster()
     await readCluster()
@@ -133,7 +133,7 @@ describe('createReadCluster', () => {
     handlers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
     handlers[GIVEN_PATH] = ok(page('one', 'web', 'next/1'))
     handlers[`${GIVEN_PATH}&continue=next%2F1`] = ok(page('two', 'db', ''))
-    const readCluster = createReadCluster({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder })
     const given = async (refresh = false): Promise<unknown> =>
       (await readCluster(refresh))?.nodes?.map((node) => node.given)
     expect(await given()).toEqual([['tier=web'], [], ['tier=db']])
@@ -184,6 +184,6 @@ describe('createReadCluster', () => {
     rmSync(join(folder, 'server-ca.crt'))
     expect(await read()).toBeNull()
     writeFileSync(join(folder, 'server-ca.crt'), ca)
-    expect(await createReadCluster({ url: 'https://127.0.0.1:1', tls: folder })()).toBeNull()
+    expect(await createKubeApiPoller({ url: 'https://127.0.0.1:1', tls: folder })()).toBeNull()
   })
 })

@@ -4,7 +4,7 @@ import { DRAINED_LABEL, type ObservedNode } from '@drover/protocol'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
 import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import { parseVoterConditions } from '../core/parse/kubernetes/voter-conditions.ts'
-import { createAddManagedLabels } from './read-managed-labels.ts'
+import { createLabelEnricher } from './read-managed-labels.ts'
 
 /**
  * Sets includeObject=None, because otherwise each row of the Table response carries several kB of Node
@@ -36,7 +36,7 @@ export type KubeApiStatus = { readonly ready: boolean; readonly nodes: readonly 
  * Queries this host's API server. Returns null if it doesn't respond within 2 s or its certificate isn't the
  * cluster's. `refresh` bypasses cached values.
  */
-export type ReadCluster = (refresh?: boolean) => Promise<KubeApiStatus | null>
+export type KubeApiPoller = (refresh?: boolean) => Promise<KubeApiStatus | null>
 
 type Credentials = { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer }
 type ApiResponse = { readonly status: number; readonly body: string }
@@ -45,13 +45,13 @@ type ApiResponse = { readonly status: number; readonly body: string }
  * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
  * connection.
  */
-export const createReadCluster = (source: KubeApiEndpoint): ReadCluster => {
+export const createKubeApiPoller = (source: KubeApiEndpoint): KubeApiPoller => {
   let agent: Agent | null = null
   let voters: { readonly at: number; readonly conditions: ReadonlyMap<string, boolean> } = {
     at: Number.NEGATIVE_INFINITY,
     conditions: new Map(),
   }
-  const addManagedLabels = createAddManagedLabels()
+  const addManagedLabels = createLabelEnricher()
   return async (refresh = false) => {
     const credentials = await readCredentials(source.tls)
     if (credentials === null) return null

@@ -13,12 +13,12 @@ import {
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createFakeHost } from '../../../../test/kit/fake-host/fake-host.ts'
 import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.ts'
-import { renderMarker } from '../core/k3s/install/markers.ts'
+import { renderStateFile } from '../core/k3s/install/markers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { UnitState } from '../host/units.ts'
 import { k3sSettingsDigest } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
-import { createReadFacts, type HostReading, readFacts } from './read-facts.ts'
+import { createHostFactsReader, type HostPollResult, readFacts } from './read-facts.ts'
 
 const SHA = 'a'.repeat(64)
 const claim = ClusterClaimSchema.parse({ cluster: 'home', incarnation: 2, seed: 'h-aaaaaaaaaaaaaaaa' })
@@ -43,7 +43,7 @@ describe('readFacts', () => {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
     writeFileSync(`${root}${path}`, text)
   }
-  const read = (): Promise<HostReading> =>
+  const read = (): Promise<HostPollResult> =>
     readFacts({
       host,
       cluster: async () => {
@@ -58,7 +58,7 @@ describe('readFacts', () => {
     const { size, mtimeMs } = statSync(`${root}${K3S_LAYOUT.binary}`)
     put(
       DROVER_LAYOUT.installed,
-      renderMarker({
+      renderStateFile({
         version: 'v1.36.2+k3s1',
         sha256: SHA,
         bytes: size,
@@ -71,7 +71,7 @@ describe('readFacts', () => {
   const configure = (role: 'server' | 'agent'): void => {
     put(K3S_LAYOUT.dropIn, renderK3sConfig({ 'node-ip': '10.0.0.11', disable: ['traefik'] }))
     put(`/etc/systemd/system/${role === 'server' ? 'k3s' : 'k3s-agent'}.service`, '[Unit]\n')
-    put(DROVER_LAYOUT.claim, renderMarker(claim))
+    put(DROVER_LAYOUT.claim, renderStateFile(claim))
   }
 
   beforeEach(() => {
@@ -154,7 +154,7 @@ describe('readFacts', () => {
     unit = { ...stopped, active: 'active', invocation: 'second' }
     put(
       DROVER_LAYOUT.started,
-      renderMarker({
+      renderStateFile({
         binary: SHA,
         settings: await k3sSettingsDigest(host, 'server'),
         before: 'first',
@@ -184,7 +184,7 @@ describe('readFacts', () => {
     let [now, firewalls] = [0, 0]
     configure('server')
     unit = { ...stopped, active: 'active' }
-    const poll = createReadFacts({
+    const poll = createHostFactsReader({
       host,
       cluster: async () => {
         apiCalls += 1
@@ -273,7 +273,7 @@ describe('readFacts', () => {
     unit = { ...stopped, active: 'active', invocation: 'second' }
     put(
       DROVER_LAYOUT.started,
-      renderMarker({
+      renderStateFile({
         binary: SHA,
         settings: await k3sSettingsDigest(host, 'server'),
         before: 'first',
@@ -281,7 +281,7 @@ describe('readFacts', () => {
         order: 'ord-aaaaaaaaaaaaaaaa',
       }),
     )
-    put(DROVER_LAYOUT.claim, renderMarker({ ...claim, incarnation: 3 }))
+    put(DROVER_LAYOUT.claim, renderStateFile({ ...claim, incarnation: 3 }))
     expect((await read()).facts.k3s).toMatchObject({ current: true, incarnation: 3 })
   })
 

@@ -1,10 +1,10 @@
-import { OWN_FACT_NAMES, type OwnFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
+import { OWN_FACT_NAMES, type SelfReportedFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
-import type { KubeApiStatus, ReadCluster } from './read-cluster.ts'
+import type { KubeApiStatus, KubeApiPoller } from './read-cluster.ts'
 
 /** The result of one poll of this host. `cluster` is set only on a server whose API responds. */
-export type HostReading = { readonly facts: ReportedFacts; readonly cluster: KubeApiStatus | null }
+export type HostPollResult = { readonly facts: ReportedFacts; readonly cluster: KubeApiStatus | null }
 
 /**
  * Dependencies for reading host facts. `readers` overrides the default readers, for example with the stateful
@@ -12,20 +12,20 @@ export type HostReading = { readonly facts: ReportedFacts; readonly cluster: Kub
  */
 export type ReadFactsOptions = {
   readonly host: HostReader
-  readonly cluster: ReadCluster
+  readonly cluster: KubeApiPoller
   readonly readers?: Partial<FactReaders>
   readonly monotonic?: () => number
 }
 
 /** Reads this host's facts. `refresh` bypasses the cache. */
-export type ReadFacts = (refresh: boolean) => Promise<HostReading>
+export type ReadFacts = (refresh: boolean) => Promise<HostPollResult>
 
 /**
  * How long each host fact is cached, because reading most of them spawns a process. The etcd member and the
  * cluster CA are never cached, because joining servers depend on them.
  */
 const DEFAULT_CACHE_MS = 1_000
-const CACHE_MS_BY_FACT: Partial<Record<OwnFactName, number>> = {
+const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   etcd: 0,
   trust: 0,
   firewall: 5_000,
@@ -41,7 +41,7 @@ type CacheEntry = { readonly at: number; readonly value: unknown }
  * Creates a caching reader of this host's facts, from its files, systemd and (on a server) the Kubernetes
  * API. It can be called several times a second.
  */
-export const createReadFacts = ({
+export const createHostFactsReader = ({
   host,
   cluster,
   readers,
@@ -76,6 +76,7 @@ export const createReadFacts = ({
 }
 
 /** Reads all of this host's facts once, without caching. */
-export const readFacts = (tools: ReadFactsOptions): Promise<HostReading> => createReadFacts(tools)(true)
+export const readFacts = (tools: ReadFactsOptions): Promise<HostPollResult> =>
+  createHostFactsReader(tools)(true)
 
 const isApiExpected = ({ k3s }: ReportedFacts): boolean => k3s?.role === 'server' && isK3sRunning(k3s)

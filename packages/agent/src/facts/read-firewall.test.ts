@@ -9,7 +9,7 @@ import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.
 import { updateHostState } from '../../../../test/kit/fake-host/host-state.ts'
 import { nftablesBackend } from '../host/firewall/backends/nftables.ts'
 import type { HostReader } from '../host/host.ts'
-import { createReadFirewall } from './read-firewall.ts'
+import { createFirewallFactReader } from './read-firewall.ts'
 
 const roots: string[] = []
 afterEach(() => roots.splice(0).forEach(removeFakeHostDir))
@@ -22,7 +22,7 @@ const CLOSED = [{ chain: { family: 'inet', table: 'mine', name: 'in', hook: 'inp
 
 test('the firewall report has the rules on trial, the backend and how often rules were repaired', async () => {
   const root = fresh()
-  const read = createReadFirewall({ host: fakeHostAt(root), repairs: () => 3, monotonic: () => 0 })
+  const read = createFirewallFactReader({ host: fakeHostAt(root), repairs: () => 3, monotonic: () => 0 })
   await nftablesBackend.stage(fakeHostAt(root), { ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
   expect(await read()).toMatchObject({
     active: null,
@@ -36,7 +36,7 @@ test('the firewall report has the rules on trial, the backend and how often rule
 test('checks for another firewall every five minutes, or every 15 s while one is active', async () => {
   const root = fresh()
   let now = 0
-  const read = createReadFirewall({ host: fakeHostAt(root), repairs: () => 0, monotonic: () => now })
+  const read = createFirewallFactReader({ host: fakeHostAt(root), repairs: () => 0, monotonic: () => now })
   expect((await read()).inCharge).toBeNull()
   updateHostState(root, (state) => void (state.foreignChains = CLOSED))
   now = 299_999
@@ -52,7 +52,7 @@ const WITHOUT_NFT = { has: async (tool: string) => tool !== 'nft' }
 
 test('reports no firewall backend on a host without nft', async () => {
   const host = withHostOverrides(fakeHostAt(fresh()), { tools: WITHOUT_NFT })
-  expect(await createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
+  expect(await createFirewallFactReader({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
     active: null,
     backend: null,
   })
@@ -69,7 +69,8 @@ const broken = (root: string): HostReader => {
 
 test('a firewall that nft fails to list is reported as unreadable rather than as absent', async () => {
   const root = fresh()
-  const read = (host: HostReader) => createReadFirewall({ host, repairs: () => 2, monotonic: () => 0 })()
+  const read = (host: HostReader) =>
+    createFirewallFactReader({ host, repairs: () => 2, monotonic: () => 0 })()
   expect(await read(broken(root))).toMatchObject({
     active: null,
     unread: { why: expect.stringContaining('cannot allocate') as string, traces: false },
@@ -93,7 +94,7 @@ test('reports the active rules even when detecting other firewalls fails', async
   const host = withHostOverrides(fakeHostAt(root), {
     units: { state: () => Promise.reject(new Error('no bus')) },
   })
-  expect(await createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
+  expect(await createFirewallFactReader({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
     active: { rules: expect.any(String) as string },
     inCharge: null,
     unread: null,
@@ -109,7 +110,7 @@ test("reports open SSH sessions and caches sshd's ports for five minutes", async
       read: (tool, args) => (tool === 'ss' && ssCalls.push(args), fakeHostAt(root).tools.read(tool, args)),
     },
   })
-  const read = createReadFirewall({ host, repairs: () => 0, monotonic: () => now })
+  const read = createFirewallFactReader({ host, repairs: () => 0, monotonic: () => now })
   updateHostState(
     root,
     (state) =>
@@ -152,11 +153,11 @@ test("still reports the firewall when SSH sessions can't be listed", async () =>
         tool === 'ss' ? Promise.reject(new Error('no ss')) : host.tools.read(tool, args),
     },
   })
-  expect(await createReadFirewall({ host: withoutSs, repairs: () => 0, monotonic: () => 0 })()).toMatchObject(
-    {
-      backend: 'nftables',
-      unread: null,
-      ssh: [],
-    },
-  )
+  expect(
+    await createFirewallFactReader({ host: withoutSs, repairs: () => 0, monotonic: () => 0 })(),
+  ).toMatchObject({
+    backend: 'nftables',
+    unread: null,
+    ssh: [],
+  })
 })

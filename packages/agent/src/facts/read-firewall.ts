@@ -126,7 +126,7 @@ const describeError = (error: unknown): string => {
  * errors in the result instead of throwing, so that they aren't mistaken for "no firewall" and don't block
  * the rest of the host's report.
  */
-export const createReadFirewall = (tools: ReadFirewallOptions): ReadFirewall => {
+export const createFirewallFactReader = (tools: ReadFirewallOptions): ReadFirewall => {
   const { host, repairs, observe = () => observeFirewall(host) } = tools
   const [sessions, readOthers] = [createSshSessionReader(tools), createOtherFirewallReader(tools)]
   const read = async (): Promise<FirewallFact> => {

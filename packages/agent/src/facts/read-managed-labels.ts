@@ -47,7 +47,7 @@ const fetchManagedLabels = async (get: FetchKubeApiBody): Promise<ManagedLabelsR
  * Creates a function that adds managed labels to Nodes from a cache, refreshed periodically and after each
  * step. If a refresh fails, the previous result is used.
  */
-export const createAddManagedLabels = (): AddManagedLabels => {
+export const createLabelEnricher = (): AddManagedLabels => {
   let cached: ReadonlyMap<string, readonly string[]> | null = null
   let until = Number.NEGATIVE_INFINITY
   return async (get, nodes, refresh) => {

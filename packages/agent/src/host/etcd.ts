@@ -5,7 +5,7 @@ import { type EtcdListMember, parseEtcdMembers } from '../core/parse/etcd/member
 import { type EtcdRange, parseEtcdRange } from '../core/parse/etcd/range.ts'
 import { type EtcdStatus, parseEtcdStatus } from '../core/parse/etcd/status.ts'
 import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
-import { firstArgument, type HostSubsystem } from './subsystem.ts'
+import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
 /** A request to save a snapshot of this host's etcd member to a new file. `onBytes` reports progress. */
@@ -53,8 +53,8 @@ export type EtcdWriter = EtcdReader & {
 
 /** The mutating methods of `host.etcd`. */
 export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
-  promote: firstArgument,
-  remove: firstArgument,
+  promote: targetFromFirstArg,
+  remove: targetFromFirstArg,
   copy: ({ to }) => to,
 }
 

@@ -1,4 +1,4 @@
-import { firstArgument, type HostSubsystem } from './subsystem.ts'
+import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
 /** File metadata, without following symlinks. `modifiedMs` is Unix time. */
@@ -66,14 +66,14 @@ export type FilesWriter = FilesReader & {
 
 /** The mutating methods of `host.files`. */
 export const FILES_MUTATING_METHODS: HostSubsystem<FilesReader, FilesWriter> = {
-  write: firstArgument,
-  makeFolder: firstArgument,
-  remove: firstArgument,
-  removeEmpty: firstArgument,
-  removeTree: firstArgument,
-  rename: firstArgument,
-  symlink: firstArgument,
-  setMode: firstArgument,
-  duplicate: firstArgument,
-  copy: firstArgument,
+  write: targetFromFirstArg,
+  makeFolder: targetFromFirstArg,
+  remove: targetFromFirstArg,
+  removeEmpty: targetFromFirstArg,
+  removeTree: targetFromFirstArg,
+  rename: targetFromFirstArg,
+  symlink: targetFromFirstArg,
+  setMode: targetFromFirstArg,
+  duplicate: targetFromFirstArg,
+  copy: targetFromFirstArg,
 }

@@ -7,7 +7,7 @@ import {
   syncFrontEnds,
   compareFrontEnds,
   cleanUpFrontEnds,
-  openFrontEnds,
+  allowInFrontEnds,
   readReplacedFrontEnd,
   setFrontEndState,
 } from './firewall/sync-front-ends.ts'
@@ -113,7 +113,7 @@ export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
       return (['lacking', 'surplus'] as const).find((how) => all.some((one) => one[how].length > 0)) ?? null
     },
     stage: async (wanted) => {
-      await openFrontEnds(host, [wanted.ruleset])
+      await allowInFrontEnds(host, [wanted.ruleset])
       await (await requireBackend(host)).stage(host, wanted)
     },
     commit: async (ruleset) => {
@@ -121,7 +121,7 @@ export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
       await align()
     },
     setMembers: async (members) => {
-      await openFrontEnds(
+      await allowInFrontEnds(
         host,
         (await currentRulesets(host)).map((ruleset) => ({ ...ruleset, ...members })),
       )
@@ -130,7 +130,7 @@ export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
     },
     restore: async () => (await requireBackend(host)).restore(host),
     disarm: () => disarmRollbackTimer(host),
-    open: async () => openFrontEnds(host, await currentRulesets(host)),
+    open: async () => allowInFrontEnds(host, await currentRulesets(host)),
     align,
     turn: (name, to) => setFrontEndState(host, name, to),
     remove: () => remove(host),

@@ -1,5 +1,5 @@
 import type { SysctlName } from '@drover/protocol'
-import { firstArgument, type HostSubsystem } from './subsystem.ts'
+import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 
 /** A process on the host. `exe` is empty if the executable's path can't be read. */
 export type HostProcess = {
@@ -28,5 +28,5 @@ export type KernelWriter = KernelReader & {
 /** The mutating methods of `host.kernel`. */
 export const KERNEL_MUTATIONS: HostSubsystem<KernelReader, KernelWriter> = {
   kill: String,
-  setSysctl: firstArgument,
+  setSysctl: targetFromFirstArg,
 }

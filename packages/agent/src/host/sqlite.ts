@@ -5,7 +5,11 @@ import type { AbsolutePath } from './path.ts'
  * A request to copy an SQLite database that may be in use. `count` is a query for one number, run on the
  * copy.
  */
-export type DatabaseCopy = { readonly from: AbsolutePath; readonly to: AbsolutePath; readonly count: string }
+export type DatabaseCopyRequest = {
+  readonly from: AbsolutePath
+  readonly to: AbsolutePath
+  readonly count: string
+}
 
 /** Read-only access to the SQLite databases that k3s uses when it has no etcd. */
 export type SqliteReader = {
@@ -22,7 +26,7 @@ export type SqliteWriter = SqliteReader & {
    * Makes a consistent copy of a live database in a new, durable, self-contained file (0600) and verifies it.
    * Resolves with the result of the count query. Throws DroverError snapshot.damaged.
    */
-  readonly copy: (copy: DatabaseCopy) => Promise<number>
+  readonly copy: (copy: DatabaseCopyRequest) => Promise<number>
 }
 
 /** The mutating methods of `host.sqlite`. */

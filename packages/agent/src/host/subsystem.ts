@@ -18,4 +18,4 @@ export type SubsystemReader<P> = InterfacesOf<P> extends { readonly reader: infe
 export type SubsystemWriter<P> = InterfacesOf<P> extends { readonly writer: infer W } ? W : never
 
 /** Names a mutation's target by its first argument, such as a path, unit or program. */
-export const firstArgument = (name: string): string => name
+export const targetFromFirstArg = (name: string): string => name

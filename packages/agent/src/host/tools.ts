@@ -1,7 +1,7 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { IPTABLES_COMMANDS } from '../core/k3s/install/netfilter-rules.ts'
 import type { FilesReader } from './files.ts'
-import { firstArgument, type HostSubsystem } from './subsystem.ts'
+import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
 /** An iptables or nft program. The `k3s/` prefix selects the one that k3s bundles for hosts that lack it. */
@@ -80,4 +80,4 @@ export const createWhich =
   }
 
 /** The mutating methods of `host.tools`. */
-export const TOOLS_MUTATIONS: HostSubsystem<ToolsReader, ToolsWriter> = { change: firstArgument }
+export const TOOLS_MUTATIONS: HostSubsystem<ToolsReader, ToolsWriter> = { change: targetFromFirstArg }

@@ -1,4 +1,4 @@
-import { firstArgument, type HostSubsystem } from './subsystem.ts'
+import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 
 /** A unit's state as reported by `systemctl show`. */
 export type UnitState = {
@@ -64,11 +64,11 @@ export const createUnitActions = (
 
 /** The mutating methods of `host.units`. */
 export const UNITS_MUTATIONS: HostSubsystem<UnitsReader, UnitsWriter> = {
-  start: firstArgument,
-  restart: firstArgument,
-  stop: firstArgument,
-  enable: firstArgument,
-  disable: firstArgument,
-  resetFailed: firstArgument,
+  start: targetFromFirstArg,
+  restart: targetFromFirstArg,
+  stop: targetFromFirstArg,
+  enable: targetFromFirstArg,
+  disable: targetFromFirstArg,
+  resetFailed: targetFromFirstArg,
   reload: () => '',
 }

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
-import { fileSourceOf, readRunningSettings } from '../host/read/k3s-settings.ts'
+import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
@@ -18,7 +18,7 @@ import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { existingPaths } from './existing-paths.ts'
 import { findExposedTokens } from './exposed-tokens.ts'
-import { readStartupDifferences } from './read-startup.ts'
+import { readAdoptionImpact } from './read-startup.ts'
 import { readText } from './read-text.ts'
 
 const AS_ADMIN = { who: 'admin', port: 6443 } as const
@@ -35,7 +35,7 @@ const runningRole = async ({ host }: CollectorContext): Promise<Role | null> => 
 /** Reads the settings that k3s records on this host's Node, whose name comes from the kubelet's certificate. */
 const readSettings = async ({ host, data }: CollectorContext, role: Role): Promise<NodeSettings | null> => {
   const name = nodeNameFromCertificate((await readText(`${data}/agent/client-kubelet.crt`)) ?? '')
-  return name === null ? null : readRunningSettings(host, role, name)
+  return name === null ? null : readRunningK3sSettings(host, role, name)
 }
 
 /**
@@ -119,7 +119,7 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
     role,
     sha256,
     ca,
-    ...(await readStartupDifferences(fileSourceOf(tools.host), role, settings.flags)),
+    ...(await readAdoptionImpact(fileSourceOf(tools.host), role, settings.flags)),
     ...(await readExposed(role)),
     managers: await readManagers(tools, role),
     ...(role === 'server' ? await readServer(tools, settings) : {}),

@@ -8,7 +8,7 @@ import { withTimeoutOrNull } from './with-timeout.ts'
  * Reads system, BIOS and OS details with systeminformation. The architecture is that of the running Node.js,
  * and the kernel release is read without running a program.
  */
-export const readMachine = async (): Promise<Pick<HardwareSection, 'system' | 'bios' | 'os'>> => {
+export const readSystemDetails = async (): Promise<Pick<HardwareSection, 'system' | 'bios' | 'os'>> => {
   const [board, firmware, os] = await Promise.all([
     withTimeoutOrNull(system),
     withTimeoutOrNull(bios),

@@ -1,7 +1,7 @@
 import { filesInMemory } from '@drover/test/kit/builders/files-in-memory.ts'
 import { expect, it } from 'vitest'
 import { renderK3sUnit } from '../core/k3s/install/unit.ts'
-import { readStartupDifferences } from './read-startup.ts'
+import { readAdoptionImpact } from './read-startup.ts'
 
 const UNIT = '/etc/systemd/system/k3s.service'
 const DROP_IN = `${UNIT}.d/override.conf`
@@ -79,7 +79,7 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
 ])(
   'before Drover adopts an existing k3s, checking its unit and config reports %s',
   async (_what, files, expected) => {
-    expect(await readStartupDifferences(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
+    expect(await readAdoptionImpact(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(
       expected,
     )
   },

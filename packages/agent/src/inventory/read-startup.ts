@@ -1,8 +1,8 @@
 import type { ExistingK3s, Role } from '@drover/protocol'
 import { parseK3sCommand, type K3sSettings } from '../core/k3s/settings/flags.ts'
-import { unappliedSettings } from '../core/k3s/settings/pending.ts'
+import { unappliedK3sSettings } from '../core/k3s/settings/pending.ts'
 import {
-  readAdoptedService,
+  readServiceAfterAdoption,
   lostServiceSettings,
   serviceOverrides,
 } from '../core/k3s/settings/service-changes.ts'
@@ -10,7 +10,7 @@ import {
   k3sArgumentsOf,
   type FileSource,
   readK3sService,
-  readStartFlags,
+  readK3sStartFlags,
 } from '../core/k3s/settings/startup.ts'
 
 type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides'>
@@ -22,14 +22,17 @@ const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((
  * but not in effect yet, `serviceLosses` those that Drover's unit would drop, and `serviceOverrides` those
  * that would override Drover's config.
  */
-export const readStartupDifferences = async (
+export const readAdoptionImpact = async (
   files: FileSource,
   role: Role,
   running: K3sSettings,
 ): Promise<Startup> => {
-  const [current, next] = await Promise.all([readK3sService(files, role), readAdoptedService(files, role)])
+  const [current, next] = await Promise.all([
+    readK3sService(files, role),
+    readServiceAfterAdoption(files, role),
+  ])
   const { ignored } = parseK3sCommand(k3sArgumentsOf(current))
-  const pending = bounded(unappliedSettings(running, await readStartFlags(files, current), ignored))
+  const pending = bounded(unappliedK3sSettings(running, await readK3sStartFlags(files, current), ignored))
   const losses = bounded(lostServiceSettings(current, next))
   const overrides = serviceOverrides(next)
   return {

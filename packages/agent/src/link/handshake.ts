@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
-import { AGENT_PATH, SUBPROTOCOL, type AcceptMessage, type HelloFacts } from '@drover/protocol/wire'
+import { AGENT_WEBSOCKET_PATH, SUBPROTOCOL, type AcceptMessage, type HelloFacts } from '@drover/protocol/wire'
 import {
   createClientHandshake,
   type ClientHandshake,
@@ -68,7 +68,11 @@ const upgradeWithTimeout = async ({ tls, url, times, signal }: HandshakeInput): 
   try {
     return {
       ok: true,
-      head: await upgradeToWebSocket(tls, { host: url.host, path: AGENT_PATH, protocol: SUBPROTOCOL }),
+      head: await upgradeToWebSocket(tls, {
+        host: url.host,
+        path: AGENT_WEBSOCKET_PATH,
+        protocol: SUBPROTOCOL,
+      }),
     }
   } catch (error) {
     giveUp()

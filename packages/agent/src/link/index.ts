@@ -9,7 +9,7 @@ export {
   type LinkMessage,
   type LinkMessageSchemas,
   type LinkOptions,
-  type LinkReports,
+  type LinkReportSources,
   type LinkState,
   type LinkStore,
   type LinkTimeouts,

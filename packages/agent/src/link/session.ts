@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto'
 import { ackBodySchema, byeBodySchema, CLOSE_CODES } from '@drover/protocol/wire'
 import {
   createFrameChannel,
-  jsonBytes,
-  readJsonAs,
+  encodeJsonBytes,
+  parseJsonBytesAs,
   type FrameChannel,
   type FrameContent,
 } from '@drover/protocol/node'
@@ -105,7 +105,7 @@ const send = async <M extends LinkMessageSchemas>(
 ): Promise<void> => {
   const { id = randomUUID(), re, ack = false } = outgoing.options
   const header = re === undefined ? { t: outgoing.t, id } : { t: outgoing.t, id, re }
-  const frame: FrameContent = { kind: 'data', header, body: jsonBytes(outgoing.body) }
+  const frame: FrameContent = { kind: 'data', header, body: encodeJsonBytes(outgoing.body) }
   if (!ack) return write(running, frame)
   await new Promise<void>((resolve, reject) => {
     running.unacknowledged.set(id, [...(running.unacknowledged.get(id) ?? []), { resolve, reject }])
@@ -141,8 +141,9 @@ const handleFrame = <M extends LinkMessageSchemas>(
   frame: FrameContent,
 ): number | null => {
   if (frame.kind === 'data') return handleDataFrame(running, frame)
-  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
-  const ack = readJsonAs(ackBodySchema, frame.body)
+  if (frame.kind === 'bye')
+    return parseJsonBytesAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
+  const ack = parseJsonBytesAs(ackBodySchema, frame.body)
   if (!ack.ok) return CLOSE_CODES.malformed
   for (const id of ack.value.ids) {
     for (const { resolve } of running.unacknowledged.get(id) ?? []) resolve()
@@ -159,7 +160,7 @@ const handleDataFrame = <M extends LinkMessageSchemas>(
   const { t, id, re } = frame.header
   const schema = Object.hasOwn(options.messages, t) ? options.messages[t] : undefined
   if (schema === undefined) return CLOSE_CODES.malformed
-  const body = readJsonAs(schema, frame.body)
+  const body = parseJsonBytesAs(schema, frame.body)
   if (!body.ok) return CLOSE_CODES.malformed
   const message = { t, id, re, body: body.value } as LinkMessage<M>
   running.inbox = running.inbox
@@ -182,7 +183,7 @@ const acknowledge = async <M extends LinkMessageSchemas>(
   await write(running, {
     kind: 'ack',
     header: { t: 'ack', id: randomUUID() },
-    body: jsonBytes({ ids: [id] }),
+    body: encodeJsonBytes({ ids: [id] }),
   }).catch(() => undefined)
 }
 
@@ -190,7 +191,7 @@ const bye = async <M extends LinkMessageSchemas>(running: SessionState<M>): Prom
   const frame: FrameContent = {
     kind: 'bye',
     header: { t: 'bye', id: randomUUID() },
-    body: jsonBytes({ code: 'stopping' }),
+    body: encodeJsonBytes({ code: 'stopping' }),
   }
   await write(running, frame).catch(() => undefined)
   running.socket.close(1000)

@@ -51,7 +51,7 @@ export type LinkStore = {
 }
 
 /** Supplies the host's reports: once in HELLO, and every 15 s in a heartbeat. */
-export type LinkReports = {
+export type LinkReportSources = {
   hello: () => Promise<HelloFacts>
   heartbeat: () => { t: string; body: unknown }
 }
@@ -98,7 +98,7 @@ export type LinkOptions<M extends LinkMessageSchemas> = {
   coordinator: LinkCoordinator
   keys: LinkKeys
   store: LinkStore
-  reports: LinkReports
+  reports: LinkReportSources
   messages: M
   /**
    * Handles a message. Must resolve only once the message is safely handled (journaled), because it is then

@@ -1,12 +1,10 @@
-import { createTokenBucket, type Rate } from '@drover/protocol/wire'
+import { createTokenBucket, type TokenBucketRate } from '@drover/protocol/wire'
 
 /** Runs writes in order, within the coordinator's per-host rate limit. */
 export type WriteLimiter = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
 
-/**
- * A little below the coordinator's rate limit, so that sending a backlog doesn't get the agent disconnected.
- */
-const WRITE_RATE: Rate = { perSecond: 40, burst: 120 }
+/** A little below the coordinator's rate limit, so that sending a backlog doesn't get the agent disconnected. */
+const WRITE_RATE: TokenBucketRate = { perSecond: 40, burst: 120 }
 
 /**
  * Creates a write limiter; `monotonic` returns milliseconds. Once it is stopped, both queued and later writes

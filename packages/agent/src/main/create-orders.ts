@@ -6,7 +6,7 @@ import type { CoordinatorSigningKeys } from '../runner/accept-order.ts'
 import { createExecutor, type Executor, type OrderService } from '../runner/executor.ts'
 import { createUnitLauncher } from '../runner/launcher.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
-import { createChildDueJobsQuery } from './spawn-due.ts'
+import { createDueJobsQuery } from './spawn-due.ts'
 
 /**
  * What the step executor and the scheduler need from the agent process. `program` is the script whose
@@ -41,7 +41,7 @@ const schedulerOf = (
 ): Scheduler =>
   createScheduler({
     host,
-    queryDue: createChildDueJobsQuery(program, hostIdOf(nodeKey)),
+    queryDue: createDueJobsQuery(program, hostIdOf(nodeKey)),
     fire,
     tried,
     now: Date.now,

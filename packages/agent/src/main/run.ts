@@ -4,8 +4,8 @@ import process from 'node:process'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
 import { equalBytes, keyFingerprint } from '@drover/protocol/node'
 import { type AgentConfig, readAgentConfig } from '../config.ts'
-import { createReadCluster } from '../facts/read-cluster.ts'
-import { createReadFacts } from '../facts/read-facts.ts'
+import { createKubeApiPoller } from '../facts/read-cluster.ts'
+import { createHostFactsReader } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
 import { streamToolOutput } from '../host/real/follow.ts'
 import { readHostProxies } from '../host/real/host-proxies.ts'
@@ -32,7 +32,7 @@ import { repairClaimFile } from '../runner/repair-claim.ts'
 import { repairFencesFile } from '../runner/repair-fences.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
-import { createChildInventoryCollector } from './spawn-inventory.ts'
+import { createInventoryCollector } from './spawn-inventory.ts'
 import { createOrderService } from './create-orders.ts'
 import { type AgentPaths, AGENT_PATHS } from './paths.ts'
 
@@ -107,7 +107,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
   const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
   await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
   await repairClaimFile(host, repairInput)
-  const cluster = createReadCluster({ url: 'https://127.0.0.1:6443', tls: `${K3S_LAYOUT.data}/server/tls` })
+  const cluster = createKubeApiPoller({ url: 'https://127.0.0.1:6443', tls: `${K3S_LAYOUT.data}/server/tls` })
   const resident = await startAgentDaemon({
     link: {
       coordinator: {
@@ -151,11 +151,15 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
     facts: (isAtRest) => {
       const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
       return {
-        read: createReadFacts({ host, cluster, readers: { ...readers, ...createStatefulReaders(Date.now) } }),
+        read: createHostFactsReader({
+          host,
+          cluster,
+          readers: { ...readers, ...createStatefulReaders(Date.now) },
+        }),
         stop,
       }
     },
-    collect: createChildInventoryCollector(children),
+    collect: createInventoryCollector(children),
     onLink: (state) => {
       const status = toAgentStatus(state, readHostProxies)
       if (status === null) return

@@ -16,7 +16,7 @@ const DueSchema = z.strictObject({
  * Computes the due scheduled jobs in a short-lived child process (`program`), so that the time zone tables
  * don't stay in the agent's memory.
  */
-export const createChildDueJobsQuery = (program: string, hostId: HostId) => async (): Promise<DueJobs> => {
+export const createDueJobsQuery = (program: string, hostId: HostId) => async (): Promise<DueJobs> => {
   const result = await runProgram({
     file: process.execPath,
     args: [program, 'due', hostId],

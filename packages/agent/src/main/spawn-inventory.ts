@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import process from 'node:process'
 import * as z from 'zod'
 import type { InventorySectionName } from '@drover/protocol'
-import { readJsonAs, utf8 } from '@drover/protocol/node'
+import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { runProgram, toolPath } from '../host/real/exec.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
 
@@ -20,7 +20,7 @@ const LineSchema = z.strictObject({ sections: z.looseObject({}), failed: z.recor
  * hide devices, modules or socket owners. Throws if the child fails or prints anything but one line of strict
  * JSON.
  */
-export const createChildInventoryCollector = (
+export const createInventoryCollector = (
   program: string,
 ): ((sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>) => {
   const systemdRun =
@@ -37,7 +37,7 @@ export const createChildInventoryCollector = (
         `the inventory child ended with ${result.timedOut ? 'a timeout' : String(result.code)}: ${result.stderr.trim().slice(0, 400)}`,
       )
     }
-    const read = readJsonAs(LineSchema, utf8(lines[0] ?? ''))
+    const read = parseJsonBytesAs(LineSchema, utf8(lines[0] ?? ''))
     if (!read.ok) throw new Error(`the inventory child returned something unexpected: ${read.reason}`)
     return read.value as InventoryOutput
   }

@@ -13,5 +13,5 @@ export const byArrival = (a: JournaledAttempt, b: JournaledAttempt): number =>
   arrivalTimeOf(a) - arrivalTimeOf(b)
 
 /** True if the order is in the journal and has no result yet. */
-export const isOrderOpen = (entry: JournaledAttempt): boolean =>
+export const isAttemptUnfinished = (entry: JournaledAttempt): boolean =>
   entry.corrupt === null && entry.state.at !== 'ended' && entry.state.at !== 'empty'

@@ -17,7 +17,7 @@ import {
   type SupervisorOptions,
   reportAndBackOff,
 } from './supervise-attempt.ts'
-import { arrivalTimeOf, byArrival, isOrderOpen, attemptKey } from './entry-helpers.ts'
+import { arrivalTimeOf, byArrival, isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
 import { journalScheduledJob, readJobAttempts } from './scheduled-jobs.ts'
 import { advanceJournalHead } from './journal-head.ts'
 import { type AttemptId, parseJournalName } from './journal.ts'
@@ -122,7 +122,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       )
       for (const entry of state.book.all().toSorted(byArrival)) {
         if (entry.corrupt !== null) reportCorruptJournal(state, entry)
-        else if (isOrderOpen(entry)) queue.push(entry.id)
+        else if (isAttemptUnfinished(entry)) queue.push(entry.id)
       }
     },
     submit: (signed) => serialized(state, () => submit(state, signed)),
@@ -218,7 +218,7 @@ const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<vo
  */
 const resumeKnownOrder = (state: ExecutorState, entry: JournaledAttempt): void => {
   state.options.onReport(finalReportOf(entry) ?? { ...entry.id, state: 'received' })
-  if (isOrderOpen(entry)) state.queue.push(entry.id)
+  if (isAttemptUnfinished(entry)) state.queue.push(entry.id)
 }
 
 /**

@@ -3,7 +3,7 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
-import { counterRestartValue } from './counter-restart.ts'
+import { restartedCounterValue } from './counter-restart.ts'
 
 const HEAD_FILE = absolutePath('/var/lib/drover/journal-head.json')
 const HeadSchema = z.strictObject({ count: z.int().min(0), hash: z.string().nullable() })
@@ -22,7 +22,7 @@ export const readJournalHead = async (host: HostReader): Promise<JournalHead> =>
   const bytes = await host.files.read(HEAD_FILE)
   if (bytes === null) return { count: 0, hash: null }
   return (
-    parseJsonAs(HeadSchema, new TextDecoder().decode(bytes)) ?? { count: counterRestartValue(), hash: null }
+    parseJsonAs(HeadSchema, new TextDecoder().decode(bytes)) ?? { count: restartedCounterValue(), hash: null }
   )
 }
 

@@ -10,7 +10,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
-import { syncFolderSync } from '@drover/protocol/node'
+import { fsyncFolderSync } from '@drover/protocol/node'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { encodeRecord, decodeRecords } from './journal-encoding.ts'
 
@@ -82,7 +82,7 @@ export const openJournal = (
       if (read.corrupt !== null) throw journalError(path, read.corrupt)
       ftruncateSync(fd, read.end)
       fsyncSync(fd)
-      syncFolderSync(folder)
+      fsyncFolderSync(folder)
       return appendTo({ path, fd, hook, end: read.end, records: [...read.records] })
     } catch (error) {
       closeSync(fd) // The descriptor is closed first so that it doesn't leak: opening is retried for as long as the disk is full.

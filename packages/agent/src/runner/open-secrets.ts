@@ -1,5 +1,5 @@
 import { DroverError, orderSecretSealContext, STEPS, type TypedOrder } from '@drover/protocol'
-import { fromBase64Url, fromUtf8, openSealed } from '@drover/protocol/node'
+import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
 
 /**
  * Decrypts the secrets that a step needs from its order. Throws step.secret if one is missing or wasn't
@@ -15,7 +15,7 @@ export const decryptOrderSecrets = async (
     const sealed = fromBase64Url(order.sealed[name] ?? '')
     if (sealed === null || sealed.length === 0)
       throw new DroverError('step.secret', `the order doesn't have the secret ${name}`)
-    const opened = await openSealed(sealed, orderSecretSealContext(order, name), await sealKey())
+    const opened = await unsealSecret(sealed, orderSecretSealContext(order, name), await sealKey())
     if (!opened.ok)
       throw new DroverError('step.secret', `the secret ${name} can't be decrypted: ${opened.reason}`)
     const text = fromUtf8(opened.secret)

@@ -1,5 +1,5 @@
 import { type ClusterClaim, ClusterClaimSchema, type Order } from '@drover/protocol'
-import { renderMarker } from '../core/k3s/install/markers.ts'
+import { renderStateFile } from '../core/k3s/install/markers.ts'
 import type { HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
 import { verifyOrder } from './accept-order.ts'
@@ -37,5 +37,5 @@ export const repairClaimFile = async (
     return
   }
   log(`${HOST_PATHS.claim} is damaged; rebuilding it from this host's journals`)
-  await host.files.write(HOST_PATHS.claim, renderMarker(last.claim), 0o644)
+  await host.files.write(HOST_PATHS.claim, renderStateFile(last.claim), 0o644)
 }

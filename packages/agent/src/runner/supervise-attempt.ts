@@ -1,6 +1,6 @@
 import { DroverError, type OrderReport, STEPS } from '@drover/protocol'
 import type { CoordinatorSigningKeys } from './accept-order.ts'
-import { isOrderOpen, attemptKey } from './entry-helpers.ts'
+import { isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
 import type { JournalAppendHook, AttemptId } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { finalReportOf, type JournaledAttempt, type JournalStore, readProgress } from './journal-store.ts'
@@ -77,7 +77,7 @@ export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): P
   let [launches, refused, lastError] = [0, 0, '']
   while (!supervisor.isStopped()) {
     const entry = supervisor.book.find(id)
-    if (entry === null || !isOrderOpen(entry)) return reportResult(supervisor, id)
+    if (entry === null || !isAttemptUnfinished(entry)) return reportResult(supervisor, id)
     if (launches >= MAX_LAUNCHES)
       return giveUp(supervisor, id, `the step ended ${String(MAX_LAUNCHES)} times without a result`)
     if (refused >= MAX_FAILED_STARTS)
@@ -153,7 +153,7 @@ const reportResult = (supervisor: Supervisor, id: AttemptId): void => {
 
 const giveUp = (supervisor: Supervisor, id: AttemptId, message: string): void => {
   const entry = supervisor.book.find(id)
-  if (entry === null || !isOrderOpen(entry)) return reportResult(supervisor, id)
+  if (entry === null || !isAttemptUnfinished(entry)) return reportResult(supervisor, id)
   const begun = entry.records.some((record) => record.type === 'APPLYING')
   const undone = begun ? 'undo-failed' : 'nothing-to-undo'
   supervisor.book.append(id, [

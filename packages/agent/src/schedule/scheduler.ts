@@ -224,7 +224,8 @@ const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: Scheduler
 
 /**
  * Runs after a successful step. After a scheduled snapshot, prunes that schedule's older snapshots. After a
- * scheduled snapshot or a step from the coordinator, deletes old rollback copies and old automatic snapshots.
+ * scheduled snapshot or a step from the coordinator, deletes old rollback copies and old automatic
+ * snapshots.
  */
 const removeOldSnapshots = async (options: SchedulerOptions, ended: ScheduledJob | null): Promise<void> => {
   if (ended?.what === 'sched') await prune(options, ended)

@@ -1,5 +1,5 @@
-import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, releaseBinaryName, k3sUnitFileOf } from '@drover/protocol'
-import { type K3sInstallRecord, renderMarker } from '../core/k3s/install/markers.ts'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sBinaryAssetName, k3sUnitFileOf } from '@drover/protocol'
+import { type K3sInstallRecord, renderStateFile } from '../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
@@ -13,7 +13,7 @@ import {
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { fetchReleaseFile } from './download/fetch-release-file.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { K3S_CURRENT_LINK, removePreUnpacked, preUnpackK3s, K3S_UNPACK_DIR } from './k3s/pre-unpack.ts'
+import { K3S_CURRENT_LINK, removePreUnpackedK3s, preUnpackK3s, K3S_UNPACK_DIR } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'binary.install'>
@@ -136,7 +136,7 @@ const writeInstallRecord = async (
   has: { file: AbsolutePath; links?: string[]; images?: K3sInstallRecord['images'] },
 ): Promise<void> => {
   const [before, stat] = await Promise.all([readK3sInstallRecord(host), host.files.stat(has.file)])
-  const mark = renderMarker({
+  const mark = renderStateFile({
     version: params.version,
     sha256: params.sha256,
     bytes: stat?.bytes ?? 0,
@@ -175,7 +175,7 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
   }
   const wanted = {
     sha256: params.sha256,
-    releaseName: releaseBinaryName(params.arch),
+    releaseName: k3sBinaryAssetName(params.arch),
     maxBytes: MAX_DOWNLOAD_BYTES.binary,
   }
   context.reportProgress(`downloading k3s ${params.version}`)
@@ -232,7 +232,7 @@ const makeLinks = async (host: HostWriter): Promise<string[]> => {
 /** Makes k3s unpack itself in advance, so that it starts faster. Errors are left for that start to report. */
 const unpack = async (host: HostWriter, { params, reportProgress }: Context): Promise<void> => {
   const isUpgrade = (await latestBinaryPath(host)) === HOST_PATHS.nextBinary
-  if (!isUpgrade && (await host.files.has(K3S_CURRENT_LINK))) return removePreUnpacked(host)
+  if (!isUpgrade && (await host.files.has(K3S_CURRENT_LINK))) return removePreUnpackedK3s(host)
   reportProgress('unpacking k3s')
   if (isUpgrade) await preUnpackK3s(host, params.sha256)
   else await host.kube.kubectl(['version', '--client'], UNPACK_TIMEOUT_MS)
@@ -268,7 +268,7 @@ export const binaryInstallStep: StepModule<'binary.install'> = {
   undo: async (host, { params }, notes) => {
     for (const path of [INCOMING, ...params.images.map((image) => incomingImage(image.name))])
       await host.files.remove(path)
-    await removePreUnpacked(host)
+    await removePreUnpackedK3s(host)
     const saved = SavedFilesSchema.parse(notes)
     if (saved.folders.includes(K3S_UNPACK_DIR)) await host.files.removeTree(K3S_UNPACK_DIR)
     await restoreFiles(host, saved)

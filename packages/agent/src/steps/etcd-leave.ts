@@ -6,9 +6,9 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import {
-  captureServerState,
-  restoreServerState,
-  SavedServerStateSchema,
+  readServerUndoState,
+  applyServerUndoState,
+  ServerUndoStateSchema,
   stopAndDisableServer,
 } from './restore/server-state.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
@@ -40,7 +40,7 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
 export const etcdLeaveStep: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,
-  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
   apply: async (host, { reportProgress }) => {
     reportProgress('stopping k3s')
     await stopAndDisableServer(host)
@@ -57,9 +57,9 @@ export const etcdLeaveStep: StepModule<'etcd.leave'> = {
     return {}
   },
   undo: async (host, { reportProgress }, notes) => {
-    const before = SavedServerStateSchema.parse(notes)
+    const before = ServerUndoStateSchema.parse(notes)
     if (before.db && !(await host.files.has(DATASTORE_PATHS.folder)))
       await host.files.rename(MOVED_DATA_DIR, DATASTORE_PATHS.folder)
-    await restoreServerState(host, before, reportProgress)
+    await applyServerUndoState(host, before, reportProgress)
   },
 }

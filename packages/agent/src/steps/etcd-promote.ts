@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import { type EtcdMemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
 import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
-import { readEtcd } from '../facts/readers/etcd.ts'
+import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
@@ -23,7 +23,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const found = await lookUpMember(host, context)
   if (found.is === 'voter') return { is: 'satisfied', said: `member ${found.id} is a voter` }
   if (found.is === 'ambiguous') return blocked('etcd.promote', found.said)
-  const own = notVotingReason(await readEtcd(host))
+  const own = notVotingReason(await readEtcdMemberFact(host))
   if (own !== null) return blocked('etcd.promote', `this host can't promote: ${own}`)
   return { is: 'needed', said: found.is === 'learner' ? `member ${found.id} is a learner` : found.said }
 }

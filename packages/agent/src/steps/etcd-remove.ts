@@ -4,7 +4,7 @@ import { checkMemberRemoval } from '../core/k3s/etcd/check-member-removal.ts'
 import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import type { EtcdListMember } from '../core/parse/etcd/members.ts'
-import { readEtcd } from '../facts/readers/etcd.ts'
+import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
@@ -35,7 +35,7 @@ const removalBlocker = async (
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const claim = await matchClaim(host, context.params)
   if (typeof claim === 'string') return blocked('order.claim', claim)
-  const own = notVotingReason(await readEtcd(host))
+  const own = notVotingReason(await readEtcdMemberFact(host))
   if (own !== null) return blocked('etcd.remove', `this host can't remove members: ${own}`)
   const lookup = await lookUpMember(host, context)
   if (lookup === null) return blocked('etcd.remove', "etcd on this host isn't listing its members")

@@ -8,12 +8,12 @@ import {
 } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
-import { renderMarker } from '../core/k3s/install/markers.ts'
+import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { readRollbackCopies } from '../host/read/rollback-copies.ts'
-import { K3S_SERVER_FOLDER, readDatastore } from '../host/read/datastore.ts'
+import { K3S_SERVER_FOLDER, readDatastoresOnDisk } from '../host/read/datastore.ts'
 import {
   HOST_PATHS,
   readClaimFile,
@@ -79,7 +79,7 @@ const outdatedFiles = async (host: HostReader, context: Context): Promise<readon
 /** Returns why a server's datastore or token doesn't match the cluster, or null. */
 const checkServerData = async (host: HostReader, { params, secrets }: Context): Promise<string | null> => {
   const { datastore, tells } = params
-  const { sqlite, etcd } = await readDatastore(host)
+  const { sqlite, etcd } = await readDatastoresOnDisk(host)
   if (datastore === 'etcd' ? !etcd : !sqlite)
     return `there is no ${datastore} datastore under ${K3S_LAYOUT.data}/server/db`
   const own = await readClusterTokens(host)
@@ -144,7 +144,7 @@ const recordBinary = async (host: HostWriter, { params }: Context): Promise<void
     links,
     images: {},
   }
-  await host.files.write(HOST_PATHS.installed, renderMarker(mark), 0o644)
+  await host.files.write(HOST_PATHS.installed, renderStateFile(mark), 0o644)
 }
 
 /**
@@ -162,7 +162,7 @@ const recordStart = async (host: HostWriter, { order, params }: Context): Promis
     version: params.version,
   }
   await host.files.write(HOST_PATHS.wasActive, '', 0o644)
-  await host.files.write(HOST_PATHS.started, renderMarker(mark), 0o644)
+  await host.files.write(HOST_PATHS.started, renderStateFile(mark), 0o644)
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
-import { readK3s } from '../facts/readers/k3s.ts'
+import { readK3sFact } from '../facts/readers/k3s.ts'
 import { k3sSettingsDigests } from '../host/read/k3s-markers.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
@@ -170,11 +170,11 @@ describe('k3s.config', () => {
     writeFileSync(path, `${JSON.stringify({ ...mark, settings: earlier[0] })}\n`)
     const config = { ...P.config, 'node-label': ['tier=web'], 'node-taint': ['own=:NoSchedule'] }
     expect(await executeStepOnFakeHost({ root, order: order({ config }) })).toMatchObject({ type: 'DONE' })
-    expect((await readK3s(host))?.current).toBe(true)
+    expect((await readK3sFact(host))?.current).toBe(true)
     const other = { ...config, debug: true }
     expect(await executeStepOnFakeHost({ root, order: order({ config: other }, 1) })).toMatchObject({
       type: 'DONE',
     })
-    expect((await readK3s(host))?.current).toBe(false)
+    expect((await readK3sFact(host))?.current).toBe(false)
   })
 })

@@ -7,7 +7,7 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
-import { renderMarker } from '../core/k3s/install/markers.ts'
+import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
@@ -157,7 +157,7 @@ const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Con
   const started = await readK3sStartRecord(host)
   const { settings, earlier } = await k3sSettingsDigests(host, role)
   if (started !== null && earlier.includes(started.settings) && started.settings !== settings)
-    await host.files.write(HOST_PATHS.started, renderMarker({ ...started, settings }), 0o644)
+    await host.files.write(HOST_PATHS.started, renderStateFile({ ...started, settings }), 0o644)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {

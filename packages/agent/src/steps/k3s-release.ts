@@ -1,13 +1,13 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import type { DesiredFile } from '../core/k3s/install/config-files.ts'
-import { renderReleasedConfig, releasedK3sFiles } from '../core/k3s/install/released-files.ts'
+import { renderUnmanagedConfig, unmanagedK3sServiceFiles } from '../core/k3s/install/released-files.ts'
 import { K3S_MARKER_FILES } from '../core/k3s/install/leftovers.ts'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { removePreUnpacked } from './k3s/pre-unpack.ts'
+import { removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'k3s.release'>
@@ -37,11 +37,11 @@ const desiredFiles = async (host: HostReader, role: Role): Promise<readonly Desi
   return [
     ...(dropIn === null
       ? []
-      : [{ path: K3S_LAYOUT.released, text: renderReleasedConfig(dropIn, role), mode: 0o600 }]),
+      : [{ path: K3S_LAYOUT.released, text: renderUnmanagedConfig(dropIn, role), mode: 0o600 }]),
     ...(env?.includes(DROVER_FILE_HEADER) === true
       ? [{ path: envOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
       : []),
-    ...releasedK3sFiles(role),
+    ...unmanagedK3sServiceFiles(role),
   ]
 }
 
@@ -77,7 +77,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: 
   for (const { path, text, mode } of files) await host.files.write(absolutePath(path), text, mode)
   for (const path of [...RENAMED_FILES.map(([from]) => from), ...REMOVED_FILES])
     await host.files.remove(absolutePath(path))
-  await removePreUnpacked(host)
+  await removePreUnpackedK3s(host)
   await host.units.reload()
   await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   return { changed: files.map(({ path }) => path) }

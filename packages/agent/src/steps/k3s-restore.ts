@@ -1,5 +1,5 @@
 import {
-  compareVersions,
+  compareK3sVersions,
   type Datastore,
   DroverError,
   type Snapshot,
@@ -17,7 +17,7 @@ import { readSnapshot, snapshotFile, currentTokenFingerprint } from '../host/rea
 import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
 import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
 import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
-import { isSqliteUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
+import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
 import {
   type BlockedCheck,
   blocked,
@@ -26,9 +26,9 @@ import {
   type StepModule,
 } from './shared/step.ts'
 import {
-  captureServerState,
-  restoreServerState,
-  SavedServerStateSchema,
+  readServerUndoState,
+  applyServerUndoState,
+  ServerUndoStateSchema,
   stopAndDisableServer,
   writeClaim,
 } from './restore/server-state.ts'
@@ -68,7 +68,7 @@ const orNone = (text: string): string => (text === '' ? 'none' : text)
  * unknown version is accepted.
  */
 const isNewer = (taken: string, installed: string): boolean =>
-  installed === '' || (/^v\d/.test(taken) && compareVersions(taken, installed) > 0)
+  installed === '' || (/^v\d/.test(taken) && compareK3sVersions(taken, installed) > 0)
 
 /** Returns why the installed k3s can't start from the snapshot, or null. */
 const checkK3sCompatibility = async (
@@ -169,7 +169,7 @@ const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
   const isUnused =
     params.datastore === 'sqlite' &&
     isUnitStopped(await host.units.state(UNIT)) &&
-    (await isSqliteUntouched(host))
+    (await isRestoredDbUntouched(host))
   if (isUnused && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${DATASTORE_PATHS.sqlite} isn't the snapshot`)
   return { objects: (await readSnapshot(host, params.snapshot))?.objects ?? 0, aside: rollbackDirOf(context) }
@@ -192,12 +192,12 @@ const rollBackData = async (host: HostWriter, context: Context, hadData: boolean
 export const k3sRestoreStep: StepModule<'k3s.restore'> = {
   kind: 'k3s.restore',
   check,
-  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
   apply,
   verify,
   undo: async (host, context, notes) => {
-    const before = SavedServerStateSchema.parse(notes)
+    const before = ServerUndoStateSchema.parse(notes)
     await rollBackData(host, context, before.db)
-    await restoreServerState(host, before, context.reportProgress)
+    await applyServerUndoState(host, before, context.reportProgress)
   },
 }

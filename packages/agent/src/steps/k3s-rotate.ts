@@ -10,7 +10,7 @@ import { advanceEncryptionKeyRotation } from './rotation/encryption-keys.ts'
 import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
-import { removeNewerCredentials, isNewerCredentialsError, saveServerToken } from './k3s/token-list.ts'
+import { removeRejectedCredFiles, isCredFilesRejectedError, saveServerToken } from './k3s/token-list.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'k3s.rotate'>
@@ -68,12 +68,12 @@ const ensureRunning = async (host: HostWriter, context: Context, attempts = 0): 
   } catch (error) {
     if (
       attempts >= MAX_RECOVERY_ATTEMPTS ||
-      (!isDatastoreTokenNewer(context, error) && !isNewerCredentialsError(error))
+      (!isDatastoreTokenNewer(context, error) && !isCredFilesRejectedError(error))
     )
       throw error
     await host.units.stop(UNIT)
     if (isDatastoreTokenNewer(context, error)) await writeTokenFile(host, context)
-    await removeNewerCredentials(host, error)
+    await removeRejectedCredFiles(host, error)
     await startK3sIfNeeded(host, { role: 'server', order: context.order.id })
     await ensureRunning(host, context, attempts + 1)
   }

@@ -8,9 +8,9 @@ import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
 import { stashBootstrapFiles, restoreRollbackCopy } from './restore/bootstrap-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import {
-  captureServerState,
-  restoreServerState,
-  SavedServerStateSchema,
+  readServerUndoState,
+  applyServerUndoState,
+  ServerUndoStateSchema,
   stopAndDisableServer,
   writeClaim,
 } from './restore/server-state.ts'
@@ -81,11 +81,11 @@ const rollBackData = async (host: HostWriter, context: Context): Promise<void> =
 export const k3sSetAsideStep: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',
   check,
-  note: async (host) => captureServerState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
   apply,
   verify,
   undo: async (host, context, notes) => {
     await rollBackData(host, context)
-    await restoreServerState(host, SavedServerStateSchema.parse(notes), context.reportProgress)
+    await applyServerUndoState(host, ServerUndoStateSchema.parse(notes), context.reportProgress)
   },
 }

@@ -14,7 +14,7 @@ import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { updateHostState, readHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
-import { readEtcd } from '../facts/readers/etcd.ts'
+import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()
@@ -249,20 +249,23 @@ describe('k3s.start', () => {
   it.each([
     ['server/cred/passwd', 'DONE'],
     ['server/tls/server-ca.crt', 'FAILED'],
-  ])('k3s.start recovers from "newer than datastore" for credential files only: %s gives %s', async (name, type) => {
-    const root = await fresh('k3s.start')
-    const file = `${K3S_LAYOUT.data}/${name}`
-    mkdirSync(`${root}${dirname(file)}`, { recursive: true })
-    writeFileSync(`${root}${file}`, 'newer')
-    const refused = `time="t" level=fatal msg="${file} newer than datastore and could cause a cluster outage."`
-    setK3sStartFailure(root, refused)
-    const host = interceptMutations(fakeHostAt(root), async (called, _what, go) => {
-      if (called === 'units.stop') setK3sStartFailure(root, null)
-      return go()
-    })
-    expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({ type })
-    expect(existsSync(`${root}${file}`)).toBe(type === 'FAILED')
-  })
+  ])(
+    'k3s.start recovers from "newer than datastore" for credential files only: %s gives %s',
+    async (name, type) => {
+      const root = await fresh('k3s.start')
+      const file = `${K3S_LAYOUT.data}/${name}`
+      mkdirSync(`${root}${dirname(file)}`, { recursive: true })
+      writeFileSync(`${root}${file}`, 'newer')
+      const refused = `time="t" level=fatal msg="${file} newer than datastore and could cause a cluster outage."`
+      setK3sStartFailure(root, refused)
+      const host = interceptMutations(fakeHostAt(root), async (called, _what, go) => {
+        if (called === 'units.stop') setK3sStartFailure(root, null)
+        return go()
+      })
+      expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({ type })
+      expect(existsSync(`${root}${file}`)).toBe(type === 'FAILED')
+    },
+  )
 
   it("the k3s.start step saves k3s's cred/passwd file to the datastore if the restart changed it", async () => {
     const root = await fresh('k3s.rotate')
@@ -313,7 +316,7 @@ describe('k3s.start', () => {
     expect(await executeStepOnFakeHost({ root, order: order({ datastore: 'etcd' }, 1) })).toMatchObject({
       type: 'DONE',
     })
-    expect((await readEtcd(fakeHostAt(root)))?.member).toBe('voter')
+    expect((await readEtcdMemberFact(fakeHostAt(root)))?.member).toBe('voter')
     updateHostState(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = false)))
     expect(await executeStepOnFakeHost({ root, order: order({ datastore: 'etcd' }, 2) })).toMatchObject({
       type: 'FAILED',

@@ -17,7 +17,7 @@ import { poll } from '../host/poll.ts'
 import { toSecureToken } from '../core/k3s/install/token.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
-import { checkFirstServerStart, hasJoinServer } from './preconditions/first-server.ts'
+import { checkFirstServerStart, hasServerToJoin } from './preconditions/first-server.ts'
 import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { waitUntilK3sUp, openStartLog } from './k3s/wait-until-up.ts'
 import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './k3s/flannel-cleanup.ts'
@@ -28,7 +28,7 @@ import {
   wasFirstStartReset,
 } from './k3s/first-start-recovery.ts'
 import { k3sNotReadyReason } from './k3s/readiness.ts'
-import { hasOldCertificates, renewCertificates } from './rotation/renew-certificates.ts'
+import { needsCertificateRenewal, renewCertificates } from './rotation/renew-certificates.ts'
 import { type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
   type BlockedCheck,
@@ -38,9 +38,9 @@ import {
   type StepModule,
 } from './shared/step.ts'
 import {
-  removeNewerCredentials,
+  removeRejectedCredFiles,
   isTokenListUnsaved,
-  isNewerCredentialsError,
+  isCredFilesRejectedError,
   saveTokenList,
 } from './k3s/token-list.ts'
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
@@ -63,7 +63,7 @@ const checkMayInitialize = async (
   seed: string,
 ): Promise<BlockedCheck | null> => {
   if (params.initialises && seed !== order.audience) return blocked('k3s.seed', `the first server is ${seed}`)
-  const joins = await hasJoinServer(host)
+  const joins = await hasServerToJoin(host)
   if (params.role === 'server' && !params.initialises && !joins)
     return blocked('k3s.seed', 'its settings name no server to join through, so it would create a cluster')
   return params.initialises ? checkFirstServerStart(host, joins) : null
@@ -97,7 +97,7 @@ const portsInUse = async (host: HostReader, { params }: Context): Promise<readon
 }
 
 const restartReason = async (host: HostReader, { params }: Context): Promise<string> =>
-  (await hasOldCertificates(host, params.certificates))
+  (await needsCertificateRenewal(host, params.certificates))
     ? 'it is still running with its old certificates'
     : 'it is still running with its old settings'
 
@@ -165,7 +165,7 @@ const MAX_POLLS = 120
  * doesn't recover from that by itself, but joins as a new member after a restart.
  */
 const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
-  error instanceof DroverError && error.code === 'k3s.removed' && (await hasJoinServer(host))
+  error instanceof DroverError && error.code === 'k3s.removed' && (await hasServerToJoin(host))
 
 const TOMBSTONE = joinPath(DATASTORE_PATHS.etcd, 'tombstone')
 
@@ -188,9 +188,9 @@ const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> 
 const recoverAndRestart = async (host: HostWriter, context: Context, error: unknown): Promise<void> => {
   if (await canResetFirstStart(host, context, error)) await resetFirstStart(host, context)
   else if (await mayRejoin(host, error)) await prepareRejoin(host, context)
-  else if (isNewerCredentialsError(error)) {
+  else if (isCredFilesRejectedError(error)) {
     await host.units.stop(k3sUnitOf(context.params.role))
-    await removeNewerCredentials(host, error)
+    await removeRejectedCredFiles(host, error)
   } else throw error
   await startK3sIfNeeded(host, startOf(context))
 }
@@ -201,7 +201,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   if (await wasFirstStartResetInterrupted(host, context)) await resetFirstStart(host, context)
   if (!(await host.units.state(k3sUnitOf(role))).enabled) await host.units.enable(k3sUnitOf(role))
   const isOtherFlannel = await mayChangeFlannelBackend(host, context.params)
-  if (await hasOldCertificates(host, certificates))
+  if (await needsCertificateRenewal(host, certificates))
     await renewCertificates(host, role, context.reportProgress)
   const isFirst = !(await host.files.has(HOST_PATHS.wasActive))
   await startK3sIfNeeded(host, startOf(context))
@@ -245,7 +245,7 @@ const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt)
  * admitted it.
  */
 const mayVote = async (host: HostReader, { params }: Context): Promise<boolean> =>
-  params.role === 'server' && (await host.files.has(DATASTORE_PATHS.member)) && (await hasJoinServer(host))
+  params.role === 'server' && (await host.files.has(DATASTORE_PATHS.member)) && (await hasServerToJoin(host))
 
 const MAX_UNDO_POLLS = 60
 

@@ -11,7 +11,7 @@ import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { DATASTORE_PATHS, readDatastore, sqliteBytes } from '../host/read/datastore.ts'
+import { DATASTORE_PATHS, readDatastoresOnDisk, sqliteBytes } from '../host/read/datastore.ts'
 import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
@@ -21,7 +21,7 @@ import { matchClaim } from './preconditions/claim.ts'
 import { waitForEtcdMigration } from './k3s/wait-for-etcd-migration.ts'
 import {
   beginMigrationBackup,
-  migrationBackupDatabase,
+  migrationBackupDbPath,
   removeMigrationBackup,
   finishMigrationBackup,
   restoreMigrationBackup,
@@ -87,7 +87,7 @@ const runsOnEtcd = async (host: HostReader, context: Context): Promise<boolean> 
   isRunningK3sUpToDate(await readK3sStartRecord(host), await readInstalledK3sState(host, 'server'))
 
 const isMigrated = async (host: HostReader): Promise<boolean> => {
-  const { sqlite, etcd, migrated } = await readDatastore(host)
+  const { sqlite, etcd, migrated } = await readDatastoresOnDisk(host)
   return !sqlite && etcd && migrated
 }
 
@@ -109,7 +109,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     return { is: 'satisfied', said: 'its data is in etcd, and it is running with these settings' }
   if ((await isMigrationBackupStarted(host, backupDirOf(context))) || (await isMigrated(host)))
     return { is: 'partial', said: 'it was started but not finished' }
-  const { sqlite, etcd } = await readDatastore(host)
+  const { sqlite, etcd } = await readDatastoresOnDisk(host)
   if (etcd)
     return blocked(
       'k3s.to-etcd',
@@ -167,7 +167,7 @@ const MAX_POLLS = 120
 /** Checks that etcd has the objects in the SQLite backup. Returns zero counts if the backup was deleted. */
 const compareWithBackup = async (host: HostReader, backupDir: AbsolutePath): Promise<MigrationCounts> =>
   (await hasMigrationBackup(host, backupDir))
-    ? verifyMigratedObjects(host, await host.sqlite.objectKeys(migrationBackupDatabase(backupDir)))
+    ? verifyMigratedObjects(host, await host.sqlite.objectKeys(migrationBackupDbPath(backupDir)))
     : { objects: 0, resources: 0 }
 
 const verify: StepModule<'k3s.to-etcd'>['verify'] = async (host, context, receipt) => {

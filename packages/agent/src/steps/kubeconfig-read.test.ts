@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { userSecretSealContext, RequestIdSchema, type TypedOrder } from '@drover/protocol'
-import { fromBase64Url, generateEncryptionKeyPair, openSealed, toBase64Url } from '@drover/protocol/node'
+import { fromBase64Url, generateEncryptionKeyPair, unsealSecret, toBase64Url } from '@drover/protocol/node'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
@@ -19,12 +19,12 @@ describe('kubeconfig.read', () => {
     const sealed =
       fromBase64Url(end.type === 'DONE' ? (end.result as { sealed: string }).sealed : '') ?? new Uint8Array()
     const { request } = STEP_TEST_PARAMS['kubeconfig.read']
-    const opened = await openSealed(sealed, userSecretSealContext(order().cluster, request), pair.secret)
+    const opened = await unsealSecret(sealed, userSecretSealContext(order().cluster, request), pair.secret)
     expect(opened.ok && new TextDecoder().decode(opened.secret)).toContain(
       '    server: https://10.0.0.11:6443\n',
     )
     const other = userSecretSealContext(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
-    expect(await openSealed(sealed, other, pair.secret)).toEqual({ ok: false, reason: 'context' })
+    expect(await unsealSecret(sealed, other, pair.secret)).toEqual({ ok: false, reason: 'context' })
     expect(readFileSync(`${root}${FILE}`, 'utf8')).toContain('https://127.0.0.1:6443')
   })
 

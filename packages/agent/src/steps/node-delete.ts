@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
-import { checkNode } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './nodes/check-node.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.delete'>
@@ -11,7 +11,7 @@ type Context = StepContext<'node.delete'>
 const check: StepModule<'node.delete'>['check'] = async (host, { order, params }) =>
   params.member === order.audience
     ? blocked('node.delete', "a host can't delete its own Node")
-    : checkNode(host, params)
+    : checkNodeStepTarget(host, params)
 
 /**
  * Deleting a server's Node can take this long, because k3s first removes its etcd member and waits for the

@@ -11,7 +11,7 @@ import {
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { poll } from '../host/poll.ts'
-import { checkNode } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './nodes/check-node.ts'
 import {
   endLonghornEviction,
   evictLonghornReplicas,
@@ -139,7 +139,7 @@ const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): 
 /** Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned. */
 export const nodeDrainStep: StepModule<'node.drain'> = {
   kind: 'node.drain',
-  check: (host, { params }) => checkNode(host, params),
+  check: (host, { params }) => checkNodeStepTarget(host, params),
   note: async (host, { params }) => ({ cordoned: (await host.kube.node(params.node))?.is === 'cordoned' }),
   apply,
   verify,

@@ -8,7 +8,7 @@ import {
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
-import { checkNode } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './nodes/check-node.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.label'>
@@ -26,7 +26,7 @@ const readNode = async (host: HostReader, node: string): Promise<LabelledNode | 
 }
 
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
-  const found = await checkNode(host, params)
+  const found = await checkNodeStepTarget(host, params)
   if (found.is !== 'needed') return found
   const node = await readNode(host, params.node)
   return node !== null && hasDesiredLabels(node, params)

@@ -1,13 +1,13 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { checkNode } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './nodes/check-node.ts'
 import { uncordonAndUnlabel } from './nodes/drain-label.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.uncordon'>
 
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
-  const found = await checkNode(host, params)
+  const found = await checkNodeStepTarget(host, params)
   if (found.is !== 'needed') return found
   return (await host.kube.node(params.node))?.isDrained === false
     ? { is: 'satisfied', said: `Drover hasn't cordoned Node ${params.node}` }

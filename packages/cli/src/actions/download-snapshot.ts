@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http'
 import type { SnapshotResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { CliError, errorMessageOf, fileErrorText } from '../cli-error.ts'
-import { syncPath } from '@drover/protocol/node'
+import { fsyncPath } from '@drover/protocol/node'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
 
@@ -30,7 +30,7 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
     )
     await file.sync()
     await rename(partPath, to)
-    await syncPath(dirname(to))
+    await fsyncPath(dirname(to))
   } catch (error) {
     await rm(partPath, { force: true })
     throw error instanceof CliError

@@ -1,4 +1,4 @@
-import { type ProxySettings, releaseBinaryName, releaseUrl } from '@drover/protocol'
+import { type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
 import { followRedirects, isInsecureUrl } from '@drover/protocol/node'
 import { CliError, errorMessageOf } from '../cli-error.ts'
 
@@ -23,12 +23,12 @@ export type ReleaseSource = {
 const TIMEOUT_MS = 30_000
 
 const namesFor = (arch: Arch): readonly Pick<ReleaseFile, 'name' | 'kind'>[] => [
-  { kind: 'k3s', name: releaseBinaryName(arch) },
+  { kind: 'k3s', name: k3sBinaryAssetName(arch) },
   { kind: 'images', name: `k3s-airgap-images-${arch}.tar.zst` },
 ]
 
 const readSums = async ({ version, base, proxies }: ReleaseSource, arch: Arch): Promise<string> => {
-  const url = releaseUrl(base, version, `sha256sum-${arch}.txt`)
+  const url = k3sReleaseUrl(base, version, `sha256sum-${arch}.txt`)
   if (isInsecureUrl(url))
     throw new CliError(
       2,

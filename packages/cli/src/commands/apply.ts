@@ -14,9 +14,7 @@ import { jsonText } from '../render/text/json-yaml.ts'
 import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { outputOption } from '../input/arguments.ts'
 
-/**
- * The spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest release.
- */
+/** The spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest release. */
 type SpecOptions = { readonly file: string; readonly upgrade?: true }
 
 const UPGRADE_OPTION = [

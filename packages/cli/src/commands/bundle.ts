@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Option } from 'commander'
-import { NameSchema, proxySettingsFromEnv, K3S_RELEASES_URL, releaseUrl } from '@drover/protocol'
+import { NameSchema, proxySettingsFromEnv, K3S_RELEASES_URL, k3sReleaseUrl } from '@drover/protocol'
 import { type Bundle, BUNDLE_INDEX_FILE, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { downloadFile, sha256OfFile } from '../bundle/download-file.ts'
 import { toOfflineSpec, k3sVersionInSpec } from '../bundle/offline-spec.ts'
@@ -49,7 +49,7 @@ const downloadReleaseFile = async (
     io.err(`${file.name} is already downloaded\n`)
     return
   }
-  const url = releaseUrl(release.base, release.version, file.name)
+  const url = k3sReleaseUrl(release.base, release.version, file.name)
   const options = { proxies: release.proxies, onBytes: createProgressPrinter(io, file.name) }
   await downloadFile({ url, path, sha256: file.sha256 }, options)
 }

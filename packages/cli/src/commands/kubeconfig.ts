@@ -4,7 +4,7 @@ import {
   fromBase64Url,
   fromUtf8,
   generateEncryptionKeyPair,
-  openSealed,
+  unsealSecret,
   toBase64Url,
 } from '@drover/protocol/node'
 import { sanitizeText } from '../sanitize-text.ts'
@@ -121,7 +121,7 @@ const decryptKubeconfig = async (
   const opened =
     sealed === null
       ? null
-      : await openSealed(sealed, userSecretSealContext(cluster, options.id), options.secret)
+      : await unsealSecret(sealed, userSecretSealContext(cluster, options.id), options.secret)
   const text = opened?.ok === true ? fromUtf8(opened.secret) : null
   if (text === null)
     throw new CliError(1, "the kubeconfig can't be decrypted with the key that this request used", {

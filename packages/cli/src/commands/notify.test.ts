@@ -25,10 +25,13 @@ it.each([
   ['add hook --to - --format email', 2, /an e-mail address/],
   ['add hook --to - --quiet nights', 2, /--quiet must be a span of hours/],
   ['test', 1, /hook \(example.com\): it answered 404/],
-])('`drover notify %s` prints its result or the error, with the matching exit code', async (line, code, words) => {
-  const io = createFakeIo({ answers, input: 'https://example.com/x\n' })
-  expect([await runCli(['notify', ...line.split(' ')], io), io.said.out + io.said.err]).toEqual([
-    code,
-    expect.stringMatching(words),
-  ])
-})
+])(
+  '`drover notify %s` prints its result or the error, with the matching exit code',
+  async (line, code, words) => {
+    const io = createFakeIo({ answers, input: 'https://example.com/x\n' })
+    expect([await runCli(['notify', ...line.split(' ')], io), io.said.out + io.said.err]).toEqual([
+      code,
+      expect.stringMatching(words),
+    ])
+  },
+)

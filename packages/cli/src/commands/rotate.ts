@@ -1,5 +1,5 @@
 import { Argument } from 'commander'
-import { type Rotation, ROTATABLE_CREDENTIALS } from '@drover/protocol'
+import { type RotatableCredential, ROTATABLE_CREDENTIALS } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -28,7 +28,7 @@ export const rotate: CliCommand = (program, io) => {
       'after',
       '\nExample: drover rotate certificates home\nA rotated API token keeps its role and expiry date.',
     )
-    .action((what: Rotation | 'token', cluster: string | undefined, options: ApprovalOptions) =>
+    .action((what: RotatableCredential | 'token', cluster: string | undefined, options: ApprovalOptions) =>
       what === 'token'
         ? rotateOwnToken(io, cluster)
         : rotateClusterCredentials(io, what, { ...options, ...(cluster !== undefined && { name: cluster }) }),
@@ -50,7 +50,7 @@ const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void
 
 const rotateClusterCredentials = async (
   io: Io,
-  what: Rotation,
+  what: RotatableCredential,
   { name, ...options }: ApprovalOptions & { name?: string },
 ): Promise<void> => {
   if (name === undefined) throw new CliError(2, `name the cluster: drover rotate ${what} CLUSTER`)

@@ -1,9 +1,7 @@
 import type { ClusterResponse, RunResponse } from '@drover/protocol'
 import type { Client } from '../client/client.ts'
 
-/**
- * Fetches a cluster's current run (plan execution), or else its most recent one. Returns null if it has none.
- */
+/** Fetches a cluster's current run (plan execution), or else its most recent one. Returns null if it has none. */
 export const fetchClusterRun = async (
   client: Client,
   cluster: ClusterResponse,

@@ -57,4 +57,4 @@ export const responseFormatsOf = memoizeByIdentity(({ method, path, right }: Rou
 )
 
 /** Returns the format of an error response at an API level. */
-export const problemFormatAt = formatsOf(({ schemas }) => schemas['Problem'])
+export const errorFormatForLevel = formatsOf(({ schemas }) => schemas['Problem'])

@@ -1,5 +1,5 @@
 import { type ErrorCode, ERRORS, remedyFor, formatMessage, type Message } from '@drover/protocol'
-import { isInformational } from '@drover/protocol/summary'
+import { isInformationalFinding } from '@drover/protocol/summary'
 
 /**
  * Maps each state or kind that an older API level lacks to the nearest older values, best first. The first
@@ -47,7 +47,7 @@ export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>)
 export const toMessageForOldClient = (message: Message, level: number): Message => {
   const next = remedyFor(message)
   const text =
-    next === null || isInformational(message)
+    next === null || isInformationalFinding(message)
       ? formatMessage(message)
       : `${formatMessage(message)}; next: ${next}`
   const args = { code: message.code, text }

@@ -12,7 +12,7 @@ import {
 import type { Context } from '../context/context.ts'
 import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
-import { createQueryCheck, applyListLimit } from './middleware/query.ts'
+import { createQueryParamValidator, applyListLimit } from './middleware/query.ts'
 import { adaptRemediesToClient } from './responses/remedy.ts'
 import type { Api } from './types.ts'
 import { filterToClusterScope } from './middleware/cluster-scope.ts'
@@ -47,7 +47,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     ...(bodyLimit === undefined ? {} : { bodyLimit }),
     config: { route, name, errors: routeErrorCodes(route) },
     schema: schemaOf(route),
-    preValidation: createQueryCheck(route),
+    preValidation: createQueryParamValidator(route),
     handler: async (request, reply) => {
       const result = await filterToClusterScope(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply

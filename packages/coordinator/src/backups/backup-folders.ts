@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NameSchema } from '@drover/protocol'
-import { syncPath } from '@drover/protocol/node'
+import { fsyncPath } from '@drover/protocol/node'
 
 /** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
 export type BackupFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
@@ -68,7 +68,7 @@ export const claimBackupFolder = async (root: string, cluster: string, uid: stri
   const partial = join(root, `.${randomUUID()}`)
   await writeFile(partial, `${uid}\n`, { mode: 0o600, flush: true })
   await rename(partial, ownerFile(root, cluster))
-  await syncPath(root)
+  await fsyncPath(root)
 }
 
 const describeFolder = async (root: string, name: string): Promise<BackupFolder[]> => {

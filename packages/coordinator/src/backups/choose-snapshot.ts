@@ -6,7 +6,7 @@ import type { EarlierClusterBackup } from '../store/backups.ts'
 import {
   type RestoreCandidate,
   type SnapshotFlaw,
-  candidatesFromBackup,
+  restoreCandidatesForBackup,
   listRestoreCandidates,
   restoreHostsOf,
   serverIdsOf,
@@ -84,7 +84,7 @@ const chooseEarlier = (
     seeds: restoreHosts,
   }: { readonly earlier: EarlierClusterBackup; readonly seeds: readonly HostId[] },
 ): ChosenSnapshot => {
-  const [found] = candidatesFromBackup(context, { cluster, seeds: restoreHosts }, earlier)
+  const [found] = restoreCandidatesForBackup(context, { cluster, seeds: restoreHosts }, earlier)
   if (found === undefined)
     throw new DroverError(
       'resource.conflict',

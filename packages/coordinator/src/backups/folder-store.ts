@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs'
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { MAX_BACKUP_HEADER_BYTES, DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
-import { parseBackupHeader, syncPath } from '@drover/protocol/node'
+import { parseBackupHeader, fsyncPath } from '@drover/protocol/node'
 import { PARTIAL_UPLOAD_SUFFIX } from '../releases/partial-uploads.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../system/free-space.ts'
 import type { BackupFile } from '../store/backups.ts'
@@ -87,7 +87,7 @@ export const createFolderBackupStore = (
     keep: async (backup) => {
       const complete = await pathOf(backup, 'whole')
       await rename(await pathOf(backup, 'begun'), complete)
-      await syncPath(dirname(complete))
+      await fsyncPath(dirname(complete))
     },
     remove: async (backup, stage) => rm(await pathOf(backup, stage), { force: true }),
     removeStaleUploads: (now) => withStorageErrorHints(root, () => clear(root, now)),
@@ -126,7 +126,7 @@ const assign = async (root: string, ...[owner, copies]: Parameters<BackupStore['
     if ((await exists(to)) || !(await exists(from))) continue
     await makePrivateFolder(folder)
     await rename(from, to)
-    for (const changed of [folder, dirname(from), root]) await syncPath(changed)
+    for (const changed of [folder, dirname(from), root]) await fsyncPath(changed)
   }
   await claimBackupFolder(root, owner.cluster, owner.uid)
 }

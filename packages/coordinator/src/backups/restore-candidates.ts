@@ -1,5 +1,5 @@
 import {
-  compareVersions,
+  compareK3sVersions,
   type Datastore,
   type ErrorCode,
   type HostId,
@@ -77,7 +77,7 @@ const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Sourc
     return refused('snapshot.datastore', `has ${datastore} data, but the cluster is on ${current}`)
   if (!opens) return refused('snapshot.token', `needs token ${token}, but the cluster now has another one`)
   const installed = context.state.hosts.get(seed)?.facts?.value.facts.binary?.version
-  if (installed === undefined || version === '' || compareVersions(version, installed) <= 0) return null
+  if (installed === undefined || version === '' || compareK3sVersions(version, installed) <= 0) return null
   return refused('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
 }
 
@@ -128,7 +128,7 @@ const candidatesOnHost = (
  * snapshot with that name. The server's token is assumed to decrypt the snapshot, unless the server has
  * checked that itself.
  */
-export const candidatesFromBackup = (
+export const restoreCandidatesForBackup = (
   context: Deps,
   { cluster, seeds }: Scope,
   { snapshot, damage }: CachedBackup,
@@ -166,7 +166,9 @@ export const listRestoreCandidates = (
     ...[...new Set([...seeds, ...serverIdsOf(cluster)])].flatMap((host) =>
       candidatesOnHost(context, scope, host),
     ),
-    ...backupsOfCluster(context.state, cluster).flatMap((copy) => candidatesFromBackup(context, scope, copy)),
+    ...backupsOfCluster(context.state, cluster).flatMap((copy) =>
+      restoreCandidatesForBackup(context, scope, copy),
+    ),
   ].toSorted((a, b) => FLAW_RANK.indexOf(a.flaw?.kind) - FLAW_RANK.indexOf(b.flaw?.kind))
   return [...Map.groupBy(all, ({ snapshot }) => snapshot.name).values()]
     .flatMap((sources) => sources.slice(0, 1))

@@ -1,6 +1,6 @@
 import { createHmac, hkdfSync } from 'node:crypto'
 import { DroverError, type Snapshot, STEPS } from '@drover/protocol'
-import { equalBytes, fromBase64Url, fromUtf8, readJson, toBase64Url } from '@drover/protocol/node'
+import { equalBytes, fromBase64Url, fromUtf8, parseJsonBytes, toBase64Url } from '@drover/protocol/node'
 import type { Context } from '../context/context.ts'
 import type { OrderRow } from '../store/orders.ts'
 
@@ -24,7 +24,7 @@ export type TransferStepKind = 'snapshot.copy' | 'snapshot.fetch'
 /** Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order. */
 const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
   if (kind !== 'snapshot.copy' && kind !== 'snapshot.fetch') return null
-  const read = fromUtf8(bytes) === null ? null : readJson(bytes)
+  const read = fromUtf8(bytes) === null ? null : parseJsonBytes(bytes)
   const params = read?.ok === true ? (read.value as { readonly params?: unknown }).params : null
   const parsed = STEPS[kind].params.safeParse(params)
   return parsed.success ? parsed.data.snapshot : null

@@ -3,7 +3,7 @@ import type { Snapshot } from '@drover/protocol'
 import { backupKey } from '../store/backups.ts'
 
 /** Coordinates the backup uploads in progress. */
-export type BackupUploads = {
+export type BackupUploadTracker = {
   /** Calls `run` to receive an upload, after aborting any earlier upload of the same snapshot. */
   readonly runExclusive: <T>(snapshot: Snapshot, body: Readable, run: () => Promise<T>) => Promise<T>
   /**
@@ -17,7 +17,7 @@ export type BackupUploads = {
  * When a snapshot is uploaded twice, the later upload aborts the earlier one, which may be stuck on a dead
  * connection.
  */
-export const createBackupUploads = (): BackupUploads => {
+export const createUploadTracker = (): BackupUploadTracker => {
   const running = new Map<string, { readonly body: Readable; readonly over: Promise<unknown> }>()
   const locks = new Map<string, Promise<unknown>>()
   return {

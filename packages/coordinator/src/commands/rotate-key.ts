@@ -49,7 +49,7 @@ const KEY_ROTATIONS: Readonly<Record<'tls' | 'signing', RotateKey>> = {
  * CLI accept it automatically, because the coordinator proves its identity with its signing key. Returns the
  * text to print.
  */
-export const runRotateCommand = async (
+export const runRotateKeyCommand = async (
   argv: readonly string[],
   target: DatabaseCommandContext,
 ): Promise<string> => {

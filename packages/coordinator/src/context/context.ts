@@ -2,14 +2,14 @@ import type { Event, ProxySettings, Time } from '@drover/protocol'
 import type { Dial } from '@drover/protocol/node'
 import type { Assets } from '../system/assets.ts'
 import type { Hub } from '../hub/hub.ts'
-import type { DataDir, Keys, Settings } from '../system/data-dir.ts'
+import type { DataDir, CoordinatorKeys, Settings } from '../system/data-dir.ts'
 import type { PendingQueries } from '../sessions/pending-queries.ts'
 import type { Log } from '../system/log.ts'
 import type { ReleaseChannels } from '../releases/release-channels.ts'
 import type { ReleaseChecksums } from '../releases/release-checksums.ts'
 import type { SpecThread } from '../specs/spec-thread.ts'
 import type { BackupStore } from '../backups/backup-store.ts'
-import type { BackupUploads } from '../backups/uploads.ts'
+import type { BackupUploadTracker } from '../backups/uploads.ts'
 import type { CoordinatorAddress } from '../core/planner/resolve/resolve-input.ts'
 import type { Revocations } from './revocations.ts'
 import type { Db } from '../store/db.ts'
@@ -22,7 +22,7 @@ export type Context = {
   readonly db: Db
   readonly state: FleetState
   readonly removals: Revocations
-  readonly keys: Keys
+  readonly keys: CoordinatorKeys
   readonly dataDir: DataDir
   readonly settings: Settings
   readonly epoch: number
@@ -32,7 +32,7 @@ export type Context = {
   readonly questions: PendingQueries
   /** Storage for etcd snapshot backups. */
   readonly backups: BackupStore
-  readonly uploads: BackupUploads
+  readonly uploads: BackupUploadTracker
   /** Returns the free bytes on the file system that contains the path. */
   readonly freeBytes: (path: string) => Promise<number>
   readonly version: string

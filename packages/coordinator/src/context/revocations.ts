@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { writeDurable } from '@drover/protocol/node'
+import { writeFileDurably } from '@drover/protocol/node'
 import type { DataDir } from '../system/data-dir.ts'
 import type { Changes } from '../store/changes.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
@@ -34,7 +34,7 @@ export const openRevocations = ({ removed }: Pick<DataDir, 'removed'>): Revocati
       if (more.every((id) => ids.has(id))) return
       for (const id of more) ids.add(id)
       try {
-        writeDurable(removed, `${[...ids].join('\n')}\n`)
+        writeFileDurably(removed, `${[...ids].join('\n')}\n`)
       } catch (error) {
         if (!isDiskFault(error)) throw error
       }

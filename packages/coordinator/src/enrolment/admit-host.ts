@@ -22,7 +22,7 @@ import type { Changes } from '../store/changes.ts'
 import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
 import { clusterOfHost, hostByName } from '../state/fleet-state.ts'
-import { detectOlderDatabase, initialOrderCounter } from './detect-older-database.ts'
+import { detectOlderDatabase, initialStepCounter } from './detect-older-database.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
 import { BlockList, isIPv6 } from 'node:net'
@@ -69,7 +69,7 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
   const isEnrolled = await commitEnrolment(context, {
     tokenUses: [{ id: token.id, host: host.id, now: context.wallTime() }],
     hosts: [...(replaced === null ? [] : [asRemovedHost(replaced)]), host],
-    fences: initialOrderCounter(host),
+    fences: initialStepCounter(host),
     events: [{ at: now, host: host.name, said: message }],
   })
   if (!isEnrolled) return refused('token-refused')
@@ -213,7 +213,7 @@ const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<
   const message = createMessage('host.enrolled', { host: row.name, address: greeting.remoteAddress })
   await commit(context, {
     hosts: [row],
-    fences: initialOrderCounter(row),
+    fences: initialStepCounter(row),
     events: [{ at: row.lastSeen ?? row.enrolledAt, host: row.name, said: message }],
   })
   return admitted(row)

@@ -37,7 +37,7 @@ const holdOnEvidence = async (context: Deps, { host, hello, hasUnknownOrders }: 
  * Returns the initial value of the stored count of steps sent to a new host. It equals the number of steps
  * that the host has already accepted, so that those aren't mistaken for steps missing from the database.
  */
-export const initialOrderCounter = ({ id, journalCount }: HostRow): readonly Fence[] =>
+export const initialStepCounter = ({ id, journalCount }: HostRow): readonly Fence[] =>
   isAhead(journalCount, 0) ? [{ resource: `host/${id}`, value: journalCount }] : []
 
 /**

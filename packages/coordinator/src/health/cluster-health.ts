@@ -3,16 +3,16 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { findAddonProblems } from './addons.ts'
 import { findBackupProblems } from './backups.ts'
-import { findBlockedPaths, findMissingNodeAddresses } from './network.ts'
+import { findBlockedNetworkPaths, findMissingNodeAddresses } from './network.ts'
 import { findBlockedRepairs, findMissingServers } from './missing-servers.ts'
 import { findDeadNodes } from './dead-nodes.ts'
 import { findExpiringCertificates } from './expiring-certificates.ts'
 import { findFailedScheduledJobs } from './failed-scheduled-jobs.ts'
 import { findK3sEndOfLife } from './k3s-end-of-life.ts'
-import { findFillingEtcd } from './etcd-space.ts'
+import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks } from './disk-space.ts'
 import { findFlappingHosts } from './flapping-hosts.ts'
-import { findFullRunDirectories } from './run-directory-space.ts'
+import { findLowRunTmpfsSpace } from './run-directory-space.ts'
 import { findUnrecoveredPods } from './unrecovered-pods.ts'
 import { findOverdueSnapshot } from './overdue-snapshot.ts'
 import { findLostQuorum } from './lost-quorum.ts'
@@ -58,18 +58,18 @@ export const findClusterProblems = (
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findSkippedHosts(state, cluster),
     ...findMissingNodeAddresses(state, cluster),
-    ...findBlockedPaths(state, cluster),
+    ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),
     ...findFlappingHosts(state, cluster, now),
     ...findSnapshotProblems(state, cluster, { schedules, now }),
     ...findBackupProblems(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
     ...findDeadNodes(state, cluster),
-    ...findFillingEtcd(state, cluster, now),
+    ...findLowEtcdSpace(state, cluster, now),
     ...findStuckCharts(state, cluster),
     ...findAddonProblems(state, cluster, addons),
     ...findFillingDisks(state, cluster, now),
-    ...findFullRunDirectories(state, cluster),
+    ...findLowRunTmpfsSpace(state, cluster),
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, now),
     ...findK3sEndOfLife(cluster, now),

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { emptyFleetState } from '../state/fleet-state.ts'
-import { findFillingEtcd } from './etcd-space.ts'
+import { findLowEtcdSpace } from './etcd-space.ts'
 
 const NOW = 1_000_000
 type Space = EtcdFact['space']
@@ -33,7 +33,7 @@ const findingsFor = (
   )
   const spec = quotaGb === undefined ? {} : { etcd: { quotaGb } }
   const cluster = { name: 'home', settled: { roles }, spec } as unknown as ClusterRow
-  return findFillingEtcd(state, cluster, NOW).map(({ level, said: message }) => [
+  return findLowEtcdSpace(state, cluster, NOW).map(({ level, said: message }) => [
     `${level} ${message.code}`,
     message.args,
   ])

@@ -14,7 +14,7 @@ const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
  * Reports etcd running out of space, based on its fullest member. It counts the data in use, not the file
  * size, because etcd reuses free space in the file. If any member is already full, it reports that instead.
  */
-export const findFillingEtcd = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
+export const findLowEtcdSpace = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const spaces = etcdReportsOf(state, cluster, now).flatMap(({ etcd: { space }, isFresh }): Space[] =>
     isFresh && space !== undefined ? [{ ...space, quotaMb: space.quotaMb ?? etcdQuotaMb(cluster.spec) }] : [],
   )

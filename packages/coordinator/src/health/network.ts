@@ -5,7 +5,7 @@ import { finding } from '../core/planner/finding.ts'
 import { formatAddresses } from '../core/planner/resolve/network/choose-address.ts'
 
 /** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
-export const findBlockedPaths = (
+export const findBlockedNetworkPaths = (
   { networkChecks }: FleetState,
   { name, createdAt }: ClusterRow,
 ): readonly Finding[] => {

@@ -23,6 +23,7 @@ it.each([
     { ...OLD, certificatesMb: 1 },
     "sudo sh -c 'rm -rf /var/lib/rancher/k3s/server/tls-* /var/lib/rancher/k3s/agent/tls-*'",
   ],
-])('largestReclaimableData picks the cleanup command that frees the most space, if any, when %s', (_what, old, command) =>
-  expect(largestReclaimableData(old)?.command).toBe(command),
+])(
+  'largestReclaimableData picks the cleanup command that frees the most space, if any, when %s',
+  (_what, old, command) => expect(largestReclaimableData(old)?.command).toBe(command),
 )

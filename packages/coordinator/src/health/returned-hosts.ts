@@ -1,6 +1,6 @@
 import { type Finding, type HostId, createMessage } from '@drover/protocol'
 import {
-  isSparedForVolumes,
+  isKeptForLocalVolumes,
   LOCAL_VOLUMES_DIR,
   volumesReportedSinceLoss,
   formatVolumes,
@@ -22,7 +22,7 @@ export const findReturnedHostsWithVolumes = (
   const { hosts } = buildPlannerView(state, { cluster: name, hosts: 'members', now })
   return (Object.keys(lost) as HostId[]).flatMap((id) => {
     const [host, one] = [hosts[id], lost[id]]
-    if (host === undefined || one === undefined || !isSparedForVolumes(host, one)) return []
+    if (host === undefined || one === undefined || !isKeptForLocalVolumes(host, one)) return []
     const message = createMessage('finding.spared', {
       host: host.name,
       cluster: name,

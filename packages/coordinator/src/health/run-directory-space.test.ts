@@ -3,14 +3,14 @@ import { expect, it } from 'vitest'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { emptyFleetState } from '../state/fleet-state.ts'
-import { findFullRunDirectories } from './run-directory-space.ts'
+import { findLowRunTmpfsSpace } from './run-directory-space.ts'
 
 const findingsFor = (run?: HostTraits['run']): readonly string[] => {
   const state = emptyFleetState()
   const sections = { state: run === undefined ? {} : { traits: { run } } }
   state.hosts.set('one' as HostRow['id'], { id: 'one', name: 'one', inventory: { sections } } as HostRow)
   const cluster = { settled: { roles: { one: 'server' } } } as unknown as ClusterRow
-  return findFullRunDirectories(state, cluster).map(
+  return findLowRunTmpfsSpace(state, cluster).map(
     ({ level, said: message }) => `${level} ${formatMessage(message)}`,
   )
 }

@@ -19,7 +19,7 @@ const messageOf = (host: string, { mb, freeMb, freeFiles, log }: RunFolder): Mes
 }
 
 /** Reports each host of a cluster whose `/run` is nearly full, because no container can start once it is. */
-export const findFullRunDirectories = (
+export const findLowRunTmpfsSpace = (
   state: FleetState,
   { settled: { roles } }: ClusterRow,
 ): readonly Finding[] =>

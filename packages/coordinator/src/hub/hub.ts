@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
+import { MESSAGE_BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
 import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { rateLimitKeyOfIp } from './address-key.ts'
@@ -143,7 +143,7 @@ const connectionContext = <M extends HubMessageSchemas>(
 const offeredLimits = (policy: HubLimits) => ({
   heartbeatMs: policy.times.heartbeat,
   deadMs: policy.times.dead,
-  controlBody: BODY_LIMITS.control,
+  controlBody: MESSAGE_BODY_LIMITS.control,
   inventoryEveryMs: Math.ceil(1000 / policy.perNode.inventory.perSecond),
 })
 

@@ -1,6 +1,6 @@
 export {
   makeCertificate,
-  pinOf,
+  publicKeyPinOf,
   type Certificate,
   type CertificateRequest,
 } from '../system/tls-certificate.ts'

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { CLOSE_CODES } from '@drover/protocol/wire'
-import { jsonBytes, type FrameChannel, type FrameContent } from '@drover/protocol/node'
+import { encodeJsonBytes, type FrameChannel, type FrameContent } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 
 /** Writes a session's signed frames in sequence, with a limit on the bytes buffered in its socket. */
@@ -38,14 +38,14 @@ export const createFrameWriter = (
       await write({
         kind: 'data',
         header: re === undefined ? { t, id } : { t, id, re },
-        body: jsonBytes(body),
+        body: encodeJsonBytes(body),
       })
     },
     acknowledge: (ids) => {
       const frame: FrameContent = {
         kind: 'ack',
         header: { t: 'ack', id: randomUUID() },
-        body: jsonBytes({ ids }),
+        body: encodeJsonBytes({ ids }),
       }
       // A failed acknowledgement can be ignored, because the host resends the message and it is acknowledged
       // then.

@@ -1,4 +1,9 @@
-import { BODY_LIMITS, SESSION_TIMEOUTS_MS, type MessageLimitCategory, type Rate } from '@drover/protocol/wire'
+import {
+  MESSAGE_BODY_LIMITS,
+  SESSION_TIMEOUTS_MS,
+  type MessageLimitCategory,
+  type TokenBucketRate,
+} from '@drover/protocol/wire'
 
 /**
  * Limits that stop a single host, address or unauthenticated peer from exhausting the coordinator. Times are
@@ -16,8 +21,8 @@ export type HubLimits = {
     batch: number
   }
   sockets: { perUnknownAddress: number; perKnownAddress: number; all: number }
-  signatures: { perAddress: Rate; all: Rate }
-  perNode: { frames: Rate; logBytes: Rate; inventory: Rate }
+  signatures: { perAddress: TokenBucketRate; all: TokenBucketRate }
+  perNode: { frames: TokenBucketRate; logBytes: TokenBucketRate; inventory: TokenBucketRate }
   sendQueueBytes: number
   maxSessions: number
   /** The category of each message type, which sets its size and rate limits. Unlisted types are `control`. */
@@ -63,7 +68,7 @@ export const DEFAULT_HUB_LIMITS: HubLimits = {
 
 /** Returns the maximum body size of a message type, in bytes. */
 export const bodyLimitOf = (policy: HubLimits, type: string): number =>
-  BODY_LIMITS[policy.classes[type] ?? 'control']
+  MESSAGE_BODY_LIMITS[policy.classes[type] ?? 'control']
 
 /**
  * Settings for the HTTPS server that hosts the hub, with times in ms. Node's own parser rejects slow or

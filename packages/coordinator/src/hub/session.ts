@@ -1,7 +1,7 @@
 import { ackBodySchema, byeBodySchema, CLOSE_CODES, type CloseCode } from '@drover/protocol/wire'
 import {
   createFrameChannel,
-  readJsonAs,
+  parseJsonBytesAs,
   type AdmittedHost,
   type FrameContent,
   type SigningKey,
@@ -127,8 +127,9 @@ export const createSession = (
 const dispatchFrame = (current: SessionState, frame: FrameContent, at: number): CloseCode | 1000 | null => {
   if (!current.rates.takeFrame(current.context.monotonic())) return CLOSE_CODES.rate
   if (frame.kind === 'data') return dispatchData(current, frame, at)
-  if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
-  const ack = readJsonAs(ackBodySchema, frame.body)
+  if (frame.kind === 'bye')
+    return parseJsonBytesAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
+  const ack = parseJsonBytesAs(ackBodySchema, frame.body)
   if (!ack.ok) return CLOSE_CODES.malformed
   current.context.events.onAck?.(current.session, ack.value.ids)
   return null
@@ -143,7 +144,7 @@ const dispatchData = (current: SessionState, frame: FrameContent, at: number): C
   if (frame.body.length > bodyLimitOf(context.policy, t)) return CLOSE_CODES.tooLarge
   const rate = current.rates.takeMessage(t, frame.body.length, context.monotonic())
   if (rate === 'close') return CLOSE_CODES.rate
-  const body = readJsonAs(schema, frame.body)
+  const body = parseJsonBytesAs(schema, frame.body)
   if (!body.ok) return CLOSE_CODES.malformed
   if (rate === 'drop') acks.add(id)
   else

@@ -1,5 +1,5 @@
 import type { CloseCode, HelloBody, HostAdmissionState, RefuseCode } from '@drover/protocol/wire'
-import type { AdmissionPolicy, ServerIdentity, SessionOffer } from '@drover/protocol/node'
+import type { AdmissionPolicy, CoordinatorHandshakeIdentity, SessionOffer } from '@drover/protocol/node'
 import type * as z from 'zod'
 import type { HubLimits } from './policy.ts'
 
@@ -57,7 +57,7 @@ export type HubEvents = {
 
 /** Options for `createHub`. `monotonic` is a clock in ms that never jumps. */
 export type HubOptions<M extends HubMessageSchemas> = {
-  identity: ServerIdentity & { bootId: string }
+  identity: CoordinatorHandshakeIdentity & { bootId: string }
   monotonic: () => number
   decide: AdmissionPolicy
   offer: () => Omit<SessionOffer, 'limits'>

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { AGENT_PATH, SUBPROTOCOL } from '@drover/protocol/wire'
+import { AGENT_WEBSOCKET_PATH, SUBPROTOCOL } from '@drover/protocol/wire'
 import { MAX_HEADERS } from './policy.ts'
 
 /** The HTTP statuses with which a WebSocket upgrade can be refused. */
@@ -15,7 +15,7 @@ export const validateUpgrade = (request: IncomingMessage, head: Uint8Array): Upg
   if (request.method !== 'GET') return 405
   if (headers.origin !== undefined) return 403
   if (headers['sec-websocket-version'] !== '13') return 426
-  if (request.url !== AGENT_PATH || headers['sec-websocket-protocol'] !== SUBPROTOCOL) return 400
+  if (request.url !== AGENT_WEBSOCKET_PATH || headers['sec-websocket-protocol'] !== SUBPROTOCOL) return 400
   const hasBody = headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined
   return hasBody || head.length > 0 ? 400 : null
 }

@@ -1,5 +1,5 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
-import { hasK3sFailed, isHostDown, isHostUnreachable, spareVoters } from '@drover/protocol/summary'
+import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
 import { certificatesView } from '../views/certificates.ts'
@@ -121,7 +121,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   drover_cluster_voters_up: ['Healthy etcd voters.', perCluster(({ votes }) => votes.up)],
   drover_cluster_spare_servers: [
     'How many more servers the cluster can lose; below 0, it accepts no writes or all servers are unreachable.',
-    perCluster(spareVoters),
+    perCluster(clusterFaultTolerance),
   ],
   drover_cluster_findings: [
     'Findings in drover status, by level: fatal, asks, note.',

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { type Order, orderSecretSealContext } from '@drover/protocol'
-import { fromBase64Url, fromUtf8, openSealed } from '@drover/protocol/node'
+import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import {
@@ -49,7 +49,7 @@ afterEach(() => fixture.coordinator.remove())
 const secretSentTo = async (host: ScriptedHost, kind: string, name: string): Promise<string> => {
   const order = host.ledger.findLast((one) => one.kind === kind) as Order
   const sealed = fromBase64Url(order.sealed[name] ?? '') ?? new Uint8Array()
-  const opened = await openSealed(sealed, orderSecretSealContext(order, name), host.keys.sealSecret)
+  const opened = await unsealSecret(sealed, orderSecretSealContext(order, name), host.keys.sealSecret)
   return opened.ok ? (fromUtf8(opened.secret) ?? '') : 'unreadable'
 }
 

@@ -1,4 +1,4 @@
-import type { Rotation, ResolvedConfig } from '@drover/protocol'
+import type { RotatableCredential, ResolvedConfig } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -14,7 +14,11 @@ import { assertNoActiveRun } from './requests/requests.ts'
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 
 /** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
-export type RotationOptions = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
+export type RotationOptions = {
+  readonly what: RotatableCredential
+  readonly by: string
+  readonly inWindow?: boolean
+}
 
 /**
  * Raises the config's certificate rotation count to the one that hosts report, which is higher after a

@@ -4,7 +4,7 @@ import {
   cachedChartHash,
   type ClusterSpec,
   type Finding,
-  releaseBinaryName,
+  k3sBinaryAssetName,
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -101,7 +101,7 @@ const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): s
 
 /** Extracts the k3s binary's hash from a release's checksum list. */
 export const binaryHashFromChecksums = (checksums: string, arch: Arch): string | null => {
-  const name = releaseBinaryName(arch)
+  const name = k3sBinaryAssetName(arch)
   const line = checksums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))
   const hash = line?.slice(0, 64) ?? ''
   return /^[0-9a-f]{64}$/.test(hash) ? hash : null

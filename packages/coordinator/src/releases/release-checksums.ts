@@ -1,4 +1,4 @@
-import { type ProxySettings, proxySettingsFromEnv, releaseUrl } from '@drover/protocol'
+import { type ProxySettings, proxySettingsFromEnv, k3sReleaseUrl } from '@drover/protocol'
 import { isInsecureUrl } from '@drover/protocol/node'
 import { httpGetWithTimeout, describeFetchError, readResponseText } from './http-get.ts'
 
@@ -40,7 +40,7 @@ export const createReleaseChecksums = ({
   >()
   return {
     read: async (version, arch) => {
-      const url = releaseUrl(base, version, `sha256sum-${arch}.txt`)
+      const url = k3sReleaseUrl(base, version, `sha256sum-${arch}.txt`)
       const cached = cache.get(url)
       if (cached !== undefined && !(cached.failed && now() - cached.at > FAILURE_CACHE_MS)) return cached.sums
       const entry = { at: now(), sums: fetchChecksums(url, limitMs, proxies), failed: false }

@@ -15,7 +15,7 @@ import { finding } from '../core/planner/finding.ts'
 import { podNetworkOf } from '../core/spec/pod-network.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
-import { probeNetworkPaths, type ProbeResult } from './probe-paths.ts'
+import { probeNetworkPaths, type PathProbeResults } from './probe-paths.ts'
 
 type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
 
@@ -54,7 +54,7 @@ const unprobedReason = (context: Deps, { id, name: host }: ProbeEndpoint): Messa
 const findingsOfHost = (
   context: Deps,
   spec: ClusterSpec,
-  endpoint: ProbeEndpoint & Pick<ProbeResult, 'listening'>,
+  endpoint: ProbeEndpoint & Pick<PathProbeResults, 'listening'>,
 ): readonly Finding[] => {
   const { id, name: host, role, iface, listening } = endpoint
   const report = listening.get(id)

@@ -25,13 +25,13 @@ export type PathProbeOptions = {
  * The results for each network path between two hosts, and the listening ports of each host that answered
  * both before and after the probes.
  */
-export type ProbeResult = {
+export type PathProbeResults = {
   readonly probed: readonly ProbedPath[]
   readonly listening: ReadonlyMap<HostId, ProbeListeners>
 }
 
 type Probe = PathProbeOptions & { readonly key: string }
-type ListeningByHost = ProbeResult['listening']
+type ListeningByHost = PathProbeResults['listening']
 
 /**
  * How long a host may take to report its listening ports, and how long a probe may run past the end of the
@@ -103,7 +103,10 @@ const probeFrom = async (
  * Has the hosts start listening, probe each other and stop listening. Every host must support the probe
  * messages.
  */
-export const probeNetworkPaths = async (context: Deps, options: PathProbeOptions): Promise<ProbeResult> => {
+export const probeNetworkPaths = async (
+  context: Deps,
+  options: PathProbeOptions,
+): Promise<PathProbeResults> => {
   const probe = { ...options, key: randomUUID() }
   const listeners = await listen(
     context,

@@ -88,16 +88,19 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
     return { before, afterwards, others: blocking.filter((name) => name !== rogue.host.name) }
   }
 
-  it.each(OWN_FACT_NAMES)("a forged %s fact from a compromised host doesn't affect other hosts", async (name) => {
-    const { coordinator, rogue } = at()
-    const {
-      before,
-      afterwards,
-      others: named,
-    } = await observeLie(() => reportForgedFacts(coordinator, rogue, { [name]: FORGED_FACTS[name](rogue) }))
-    expect(afterwards).toEqual(before)
-    expect(named).toEqual([])
-  })
+  it.each(OWN_FACT_NAMES)(
+    "a forged %s fact from a compromised host doesn't affect other hosts",
+    async (name) => {
+      const { coordinator, rogue } = at()
+      const {
+        before,
+        afterwards,
+        others: named,
+      } = await observeLie(() => reportForgedFacts(coordinator, rogue, { [name]: FORGED_FACTS[name](rogue) }))
+      expect(afterwards).toEqual(before)
+      expect(named).toEqual([])
+    },
+  )
 
   it.each(Object.keys(TO_COORDINATOR_SCHEMAS) as ToCoordinatorName[])(
     "a forged %s message from a compromised host doesn't affect other hosts",

@@ -15,7 +15,7 @@ import { recordBootAndDetectClone } from './detect-clone.ts'
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub'>
 
 /** Creates the handlers for hosts connecting and disconnecting. */
-export const createSessionEvents = (context: Deps): HubEvents => {
+export const createConnectionHandlers = (context: Deps): HubEvents => {
   // A session may be closed while the lock is held, so the handler must leave that async context to acquire
   // the lock itself.
   const runOutsideLock = AsyncLocalStorage.snapshot()

@@ -2,10 +2,10 @@ import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
 import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
-import { manifestSummaries } from '../core/spec/manifests/manifest-summary.ts'
+import { manifestSummaryCache } from '../core/spec/manifests/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse/parse-spec.ts'
 import { createLock } from '../system/lock.ts'
-import type { SpecJobs } from './spec-worker.ts'
+import type { SpecWorkerJobs } from './spec-worker.ts'
 
 /** The code of spec-worker.ts, inlined by the bundler. Undefined when running from source. */
 declare const BUNDLED_SPEC_WORKER: string | undefined
@@ -41,10 +41,10 @@ const isSmall = (spec: string, files: readonly string[]): boolean => {
   return spec.replaceAll(/^ *#.*/gm, '').length <= MAX_INLINE.spec
 }
 
-type RunJob = <K extends keyof SpecJobs>(
+type RunJob = <K extends keyof SpecWorkerJobs>(
   job: K,
-  input: Parameters<SpecJobs[K]>[0],
-) => Promise<ReturnType<SpecJobs[K]>>
+  input: Parameters<SpecWorkerJobs[K]>[0],
+) => Promise<ReturnType<SpecWorkerJobs[K]>>
 
 /** Runs one job at a time. A thread that fails rejects its job, and the next job starts a new one. */
 const createRunner = (): RunJob => {
@@ -80,7 +80,7 @@ export const createSpecThread = (): SpecThread => {
     parse: async (text, release, files = {}) => {
       if (isSmall(text, Object.values(files))) return parseSpec(text, release, files)
       const { parsed, summaries } = await run('parse', [text, release, files])
-      for (const [manifest, summary] of summaries) manifestSummaries.set(manifest, summary)
+      for (const [manifest, summary] of summaries) manifestSummaryCache.set(manifest, summary)
       return parsed
     },
     renderCharts: async ({ spec, settled: resolved }) => {

@@ -7,7 +7,7 @@ import { validateManifest, type ManifestSummary } from '../core/spec/manifests/m
 import { type ParsedSpec, parseSpec } from '../core/spec/parse/parse-spec.ts'
 
 /** The worker's jobs, with their inputs and results. Results include entries for the planner's caches. */
-export type SpecJobs = {
+export type SpecWorkerJobs = {
   readonly parse: (input: Parameters<typeof parseSpec>) => {
     readonly parsed: ParsedSpec
     readonly summaries: readonly (readonly [string, ManifestSummary])[]
@@ -15,7 +15,7 @@ export type SpecJobs = {
   readonly render: (input: ApprovedConfig) => readonly (readonly [string, string])[]
 }
 
-const JOBS: SpecJobs = {
+const JOBS: SpecWorkerJobs = {
   parse: (input) => {
     const parsed = parseSpec(...input)
     const manifests = (parsed.spec?.addons ?? []).flatMap(({ manifest }) => manifest ?? [])
@@ -27,6 +27,6 @@ const JOBS: SpecJobs = {
   },
 }
 
-parentPort?.on('message', ([job, input]: readonly [keyof SpecJobs, never]) => {
+parentPort?.on('message', ([job, input]: readonly [keyof SpecWorkerJobs, never]) => {
   parentPort?.postMessage(JOBS[job](input))
 })

@@ -9,7 +9,7 @@ import { assignBackupOwners } from '../backups/assign-owners.ts'
 import { withDefaultClusterUid } from '../backups/by-cluster-name.ts'
 import type { BackupStore } from '../backups/backup-store.ts'
 import { createFolderBackupStore } from '../backups/folder-store.ts'
-import { createBackupUploads } from '../backups/uploads.ts'
+import { createUploadTracker } from '../backups/uploads.ts'
 import { freeDiskBytes } from '../system/free-space.ts'
 import { type DataDir, readKeys, readSettings } from '../system/data-dir.ts'
 import { asRemovedHost } from '../enrolment/remove-host.ts'
@@ -114,7 +114,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     channels: createReleaseChannels({ base: channelServerUrlOf(settings), now, proxies }),
     specThread: createSpecThread(),
     questions: new Map(),
-    uploads: createBackupUploads(),
+    uploads: createUploadTracker(),
     withLock: createLock(),
     wake: loop.wake,
     hub: () => {

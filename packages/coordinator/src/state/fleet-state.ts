@@ -8,7 +8,7 @@ import type {
   HostId,
   HostMeasurements,
   NetworkCheck,
-  OpenOrder,
+  InFlightOrder,
   Round,
   RunResponse,
   Schedule,
@@ -248,7 +248,7 @@ export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean =
  * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely
  * read.
  */
-const toOpenOrder = (order: OrderRow): OpenOrder =>
+const toOpenOrder = (order: OrderRow): InFlightOrder =>
   ({
     key: order.actionKey,
     kind: order.kind,
@@ -259,13 +259,13 @@ const toOpenOrder = (order: OrderRow): OpenOrder =>
     class: order.class,
     change: order.change,
     endedAt: order.endedAt,
-  }) as OpenOrder
+  }) as InFlightOrder
 
 /**
  * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
  * until its host has reported newer facts, and an abandoned one only while it may still be running.
  */
-export const openOrders = (fleet: FleetState, cluster: string): OpenOrder[] =>
+export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
   [...fleet.orders.values()]
     .filter(
       (order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackupUploadOrder(order),

@@ -87,9 +87,7 @@ export const readAuditedActions = (
     .limit(limit)
     .execute()
 
-/**
- * Deletes up to `max` audit entries older than `before`, oldest first. The newest such entry is always kept.
- */
+/** Deletes up to `max` audit entries older than `before`, oldest first. The newest such entry is always kept. */
 export const pruneAuditLog = async (db: Db, before: Time, max: number): Promise<number> => {
   const oldest = await db
     .selectFrom('audit')

@@ -9,7 +9,7 @@ import {
   type SigningKey,
   signKeyRotationRecord,
   toBase64Url,
-  writeDurable,
+  writeFileDurably,
 } from '@drover/protocol/node'
 import { type Certificate, makeCertificate } from './tls-certificate.ts'
 import { dataFileError } from './data-file-error.ts'
@@ -66,7 +66,7 @@ export const dataDirAt = (root: string) => ({
   tlsCertificate: join(root, 'keys', 'tls.crt'),
 })
 
-export type Keys = {
+export type CoordinatorKeys = {
   readonly signing: SigningKey
   readonly kek: Uint8Array
   readonly tlsKey: string
@@ -92,10 +92,10 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
       `${home.kek} is missing, but there is a database: restore the key file from a backup`,
     )
   if (!existsSync(home.signing))
-    writeDurable(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
-  if (!existsSync(home.kek)) writeDurable(home.kek, randomBytes(32).toString('hex'))
+    writeFileDurably(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
+  if (!existsSync(home.kek)) writeFileDurably(home.kek, randomBytes(32).toString('hex'))
   await renewCertificate(home, settings)
-  writeDurable(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
+  writeFileDurably(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
 }
 
 /**
@@ -144,15 +144,15 @@ export const createTlsCertificate = ({ advertise }: Settings, keyPem?: string): 
  * mismatched certificate.
  */
 export const writeTlsFiles = (home: DataDir, { keyPem, certificatePem }: Certificate): void => {
-  writeDurable(home.tlsKey, keyPem)
-  writeDurable(home.tlsCertificate, certificatePem)
+  writeFileDurably(home.tlsKey, keyPem)
+  writeFileDurably(home.tlsCertificate, certificatePem)
 }
 
 const renewCertificate = async (home: DataDir, settings: Settings): Promise<void> => {
   const keyPem = existsSync(home.tlsKey) ? readFileSync(home.tlsKey, 'utf8') : undefined
   const made = await createTlsCertificate(settings, keyPem)
-  if (keyPem === undefined) writeDurable(home.tlsKey, made.keyPem)
-  writeDurable(home.tlsCertificate, made.certificatePem)
+  if (keyPem === undefined) writeFileDurably(home.tlsKey, made.keyPem)
+  writeFileDurably(home.tlsCertificate, made.certificatePem)
 }
 
 /** Reads the settings. If they are missing or invalid, the error explains how to fix that. */
@@ -192,7 +192,7 @@ const read32ByteKey = (path: string): Uint8Array => {
 export const readKeyEncryptionKey = ({ kek }: DataDir): Uint8Array => read32ByteKey(kek)
 
 /** Reads all keys. Throws if other users can read a key file or if it holds no valid key. */
-export const readKeys = async (home: DataDir): Promise<Keys> => {
+export const readKeys = async (home: DataDir): Promise<CoordinatorKeys> => {
   const signing = signingKeyFromSeed(read32ByteKey(home.signing))
   const kek = readKeyEncryptionKey(home)
   const tlsKey = readTlsKey(home)
@@ -217,12 +217,12 @@ const namesKey = (record: string, publicKey: Uint8Array): boolean =>
  * Replaces the signing key, and has the old key sign a record that names the new one. `serial` is the epoch
  * of the next startup.
  */
-export const replaceSigningKey = (home: DataDir, keys: Keys, serial: number): void => {
+export const replaceSigningKey = (home: DataDir, keys: CoordinatorKeys, serial: number): void => {
   const next = generateSigningPair()
   const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
   const records = [...keys.succession, signKeyRotationRecord(record, keys.signing)]
-  writeDurable(home.succession, `${records.join('\n')}\n`)
-  writeDurable(home.signing, Buffer.from(next.secret).toString('hex'))
+  writeFileDurably(home.succession, `${records.join('\n')}\n`)
+  writeFileDurably(home.signing, Buffer.from(next.secret).toString('hex'))
 }
 
 const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {
@@ -246,13 +246,13 @@ const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {
 const readCertificate = async (
   home: DataDir,
   tlsKey: string,
-): Promise<Pick<Keys, 'tlsCertificate' | 'pin'>> => {
-  const { pinOf } = await import('./tls-certificate.ts')
-  const read = (): Pick<Keys, 'tlsCertificate' | 'pin'> => {
+): Promise<Pick<CoordinatorKeys, 'tlsCertificate' | 'pin'>> => {
+  const { publicKeyPinOf } = await import('./tls-certificate.ts')
+  const read = (): Pick<CoordinatorKeys, 'tlsCertificate' | 'pin'> => {
     const tlsCertificate = readFileSync(home.tlsCertificate, 'utf8')
     if (!new X509Certificate(tlsCertificate).checkPrivateKey(createPrivateKey(tlsKey)))
       throw new Error('it belongs to another key')
-    return { tlsCertificate, pin: pinOf(tlsCertificate) }
+    return { tlsCertificate, pin: publicKeyPinOf(tlsCertificate) }
   }
   try {
     return read()

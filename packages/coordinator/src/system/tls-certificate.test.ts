@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { makeCertificate, pinOf } from './tls-certificate.ts'
+import { makeCertificate, publicKeyPinOf } from './tls-certificate.ts'
 
 const now = Date.UTC(2027, 0, 15)
 
@@ -32,5 +32,5 @@ it("a certificate's public key pin survives renewal with the same key, and chang
     new X509Certificate(first.certificatePem).serialNumber,
   )
   expect((await makeCertificate({ names: ['10.0.0.5'], now })).pin).not.toBe(first.pin)
-  expect(pinOf(first.certificatePem)).toMatch(/^sha256\/\/[A-Za-z0-9+/]{43}=$/)
+  expect(publicKeyPinOf(first.certificatePem)).toMatch(/^sha256\/\/[A-Za-z0-9+/]{43}=$/)
 })

@@ -53,11 +53,12 @@ export const makeCertificate = async (request: CertificateRequest): Promise<Cert
     webcrypto,
   )
   const certificatePem = `${made.toString('pem').trim()}\n`
-  return { keyPem, certificatePem, pin: pinOf(certificatePem) }
+  return { keyPem, certificatePem, pin: publicKeyPinOf(certificatePem) }
 }
 
 /** Returns a certificate's pin in curl's format: `sha256//` and the base64 SHA-256 of its public key info. */
-export const pinOf = (certificatePem: string): string => certificatePin(new X509Certificate(certificatePem))
+export const publicKeyPinOf = (certificatePem: string): string =>
+  certificatePin(new X509Certificate(certificatePem))
 
 const newKeyPem = (): string =>
   generateKeyPairSync('ec', { namedCurve: 'P-256' })

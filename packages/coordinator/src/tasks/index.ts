@@ -20,7 +20,7 @@ type Deps = ChangeDeps &
 
 const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 
-export const createTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
+export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
   {

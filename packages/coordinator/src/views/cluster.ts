@@ -6,7 +6,7 @@ import { observedClusterOf } from '../state/planner-view.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
-import { findRefusedBackups } from '../health/backups.ts'
+import { findRefusedBackupUploads } from '../health/backups.ts'
 import { schedulesView } from './schedules.ts'
 import { clusterMembersView } from './members.ts'
 import { vipView } from './vip.ts'
@@ -51,7 +51,7 @@ export const clusterView = (
     findings: [
       ...(round?.findings ?? []),
       ...findClusterProblems(state, cluster, { schedules, etcd, addons, now }),
-      ...findRefusedBackups(state, cluster),
+      ...findRefusedBackupUploads(state, cluster),
     ].map((finding) => findingView(state, finding)),
     createdAt: cluster.createdAt,
   }

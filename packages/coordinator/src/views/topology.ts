@@ -3,7 +3,7 @@ import {
   type NetworkSection,
   parseCidr,
   formatMessage,
-  renderAddress,
+  formatIpAddress,
   createMessage,
   type Topology,
 } from '@drover/protocol'
@@ -32,7 +32,7 @@ const interfaceOf = (
     )
     .toSorted((a, b) => a.metric - b.metric)
   return {
-    network: cidr === null ? null : `${renderAddress(cidr.family, cidr.base)}/${String(cidr.prefix)}`,
+    network: cidr === null ? null : `${formatIpAddress(cidr.family, cidr.base)}/${String(cidr.prefix)}`,
     mtu,
     kind: vpn === undefined ? kind : 'vpn',
     gateway: route?.via ?? null,

@@ -1,4 +1,4 @@
-import { compareVersions, datastoreOf, type HostId, type Message, createMessage } from '@drover/protocol'
+import { compareK3sVersions, datastoreOf, type HostId, type Message, createMessage } from '@drover/protocol'
 import { canDowngradeInPlace, preUpgradeSnapshotName } from '../core/planner/upgrade/rollback.ts'
 import { canRetryRun } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -34,7 +34,11 @@ export const upgradeRollbackHint = (
   const preUpgrade = reportedSnapshotsOf(state, cluster).find(({ snapshot }) =>
     snapshot.name.startsWith(namePrefix),
   )?.snapshot
-  if (preUpgrade === undefined || preUpgrade.version === '' || compareVersions(preUpgrade.version, want) >= 0)
+  if (
+    preUpgrade === undefined ||
+    preUpgrade.version === '' ||
+    compareK3sVersions(preUpgrade.version, want) >= 0
+  )
     return null
   if (preUpgrade.at < run.startedAt && !isPartlyUpgraded(state, cluster)) return null
   const have = preUpgrade.version

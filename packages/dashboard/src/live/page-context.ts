@@ -88,7 +88,7 @@ export const useQuery = <K extends CallableRoute>(
  * Returns a function that looks up the suggested fix for each of the given findings (errors and warnings).
  * The texts are fetched on demand, because they would make up an eighth of the page's bundle.
  */
-export const useRemedy = (
+export const useRemedyLookup = (
   all: readonly { readonly said: Message | null }[],
 ): ((message: Message) => string | null) => {
   const codes = [...new Set(all.flatMap(({ said: message }) => message?.code ?? []))].toSorted().join()

@@ -1,7 +1,7 @@
 import { applyOverviewChange } from '@drover/protocol/summary'
 import type { Api } from './api.ts'
 import { elapsedMs, STALE_AFTER_MS, readClocks, type Store } from './store.ts'
-import { readStream, type StreamUpdate } from './stream.ts'
+import { readOverviewStream, type StreamUpdate } from './stream.ts'
 
 const CHANNEL_NAME = 'drover-live'
 /** How long a hidden browser tab keeps reading the coordinator's stream of live updates. */
@@ -77,7 +77,7 @@ export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
     .then(() => new Promise((next) => setTimeout(next, FIRST_RENDER_DELAY_MS)))
   const lock = createStreamLock(async (signal) => {
     await first
-    await readStream({ api, seq: () => store.get().live?.seq ?? null, tell: publish, nudges, signal })
+    await readOverviewStream({ api, seq: () => store.get().live?.seq ?? null, tell: publish, nudges, signal })
   })
   const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
   const shareOverview = (): void => {

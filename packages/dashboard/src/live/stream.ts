@@ -57,7 +57,7 @@ const pause = ({ nudges, signal }: StreamOptions, ms: number): Promise<void> =>
   })
 
 /** Keeps the overview up to date until the signal aborts, reconnecting with exponential backoff. */
-export const readStream = async (options: StreamOptions): Promise<void> => {
+export const readOverviewStream = async (options: StreamOptions): Promise<void> => {
   let [failures, needsFullReload] = [0, false]
   while (!options.signal.aborted) {
     const error: unknown = await readOnce(options, needsFullReload, () => (failures = 0)).catch(

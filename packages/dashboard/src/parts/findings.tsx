@@ -1,6 +1,11 @@
 import type { ClusterOverview } from '@drover/protocol'
-import { ensureFullStop, groupSimilar, formatMessageGroup, isInformational } from '@drover/protocol/summary'
-import { useRemedy } from '../live/page-context.ts'
+import {
+  ensureFullStop,
+  groupSimilar,
+  formatMessageGroup,
+  isInformationalFinding,
+} from '@drover/protocol/summary'
+import { useRemedyLookup } from '../live/page-context.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
 
@@ -13,14 +18,14 @@ type FindingList = ClusterOverview['findings']
 export const useFindingTexts = (
   findings: FindingList,
 ): ((...levels: readonly FindingList[number]['level'][]) => readonly string[]) => {
-  const remedy = useRemedy(findings)
+  const remedy = useRemedyLookup(findings)
   return (...levels) =>
     groupSimilar(
       findings.filter(({ level }) => levels.includes(level)),
       (one) => one,
     ).map((alike) => {
       const next = remedy(alike.said)
-      return `${ensureFullStop(formatMessageGroup(alike))}${next === null || isInformational(alike.said) ? '' : ` Next: ${ensureFullStop(next)}`}`
+      return `${ensureFullStop(formatMessageGroup(alike))}${next === null || isInformationalFinding(alike.said) ? '' : ` Next: ${ensureFullStop(next)}`}`
     })
 }
 

@@ -5,7 +5,7 @@ import {
   describeFailureImpact,
   formatDuration,
   isHostDown,
-  spareVoters,
+  clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
@@ -32,7 +32,7 @@ const useSlide = (cause: unknown) => {
 }
 
 /** A compact quorum indicator for table cells, with one small bar per server. */
-export const VoterBars = ({ of, up }: { readonly of: number; readonly up: number }) => (
+export const QuorumBars = ({ of, up }: { readonly of: number; readonly up: number }) => (
   <span class="votes" aria-hidden="true">
     {Array.from({ length: of }, (_, at) => (
       <i class={at < up ? undefined : 'gone'} />
@@ -125,7 +125,7 @@ export const QuorumDiagram = ({ cluster, servers, details }: Props) => {
             </p>
           ),
       )}
-      <Brackets cluster={cluster} spare={spareVoters(cluster) - (pressed === undefined ? 0 : 1)} />
+      <Brackets cluster={cluster} spare={clusterFaultTolerance(cluster) - (pressed === undefined ? 0 : 1)} />
       <p class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
         <FormattedText>
           {details && pressed

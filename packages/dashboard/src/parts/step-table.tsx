@@ -12,7 +12,7 @@ import { usePage } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
 import { capitalize } from '../format.ts'
 import { StatusIcon } from './status-icon.tsx'
-import { VoterBars } from './quorum.tsx'
+import { QuorumBars } from './quorum.tsx'
 import { Table } from './table.tsx'
 import { FormattedText } from './text.tsx'
 
@@ -84,7 +84,7 @@ const describeProgress = (line: PlanStepGroup, now: number): string => {
 const renderQuorumAfter = ({ after }: PlanStepGroup) =>
   after !== null &&
   after.members > 0 && [
-    <VoterBars of={after.members} up={after.voters} />,
+    <QuorumBars of={after.members} up={after.voters} />,
     formatServerCount(after.members, after.tolerates),
   ]
 

@@ -6,7 +6,7 @@ import {
   pluralize,
   formatMessage,
   type PlanStepGroup,
-  stepRisks,
+  planRiskWarnings,
 } from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
 import { useQuery, usePage } from '../live/page-context.ts'
@@ -37,7 +37,7 @@ const planHeadline = (outline: PlanOutline): string => {
 /** Lists the plan's service interruptions and irreversible steps. */
 const risksOf = ({ plan, lines }: ApprovalProps) => [
   ...plan.findings.flatMap(({ said: message }) => (message.code === 'finding.to-etcd' ? [message] : [])),
-  ...stepRisks(lines),
+  ...planRiskWarnings(lines),
 ]
 
 const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'outline'>) => {

@@ -7,7 +7,7 @@ import {
   pluralize,
   isHostDown,
   isHostUnreachable,
-  spareVoters,
+  clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { compareHosts } from '../host-differences.ts'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
@@ -16,7 +16,7 @@ import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { Section } from '../parts/section.tsx'
-import { VoterBars } from '../parts/quorum.tsx'
+import { QuorumBars } from '../parts/quorum.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { HostLinks, FormattedText } from '../parts/text.tsx'
 import { formatDateTime } from '../format.ts'
@@ -44,16 +44,16 @@ const clusterRow = (
   const tolerance =
     offline.length === hosts.length
       ? 'unknown'
-      : spareVoters(cluster) < 0
+      : clusterFaultTolerance(cluster) < 0
         ? "can't accept writes"
-        : formatFaultTolerance(spareVoters(cluster))
+        : formatFaultTolerance(clusterFaultTolerance(cluster))
   const point = restorePoint === null ? 'none' : formatDateTime(restorePoint, now)
   return {
     key: name,
     from: [cluster, counted, point],
     cells: () => [
       <a href={`/c/${name}`}>{name}</a>,
-      [<VoterBars {...votes} />, votes.of === 0 ? 'none yet' : tolerance],
+      [<QuorumBars {...votes} />, votes.of === 0 ? 'none yet' : tolerance],
       counted,
       [<span class="narrow">restore point </span>, point],
       <span class={cluster.run === null && cluster.pending === null ? 'soft' : undefined}>{status}</span>,

@@ -11,10 +11,10 @@ import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 import { FormattedText } from '../parts/text.tsx'
 import {
-  formatOpeningPorts,
+  formatOpenPorts,
   summarizePublicPorts,
   checkReachability,
-  SOURCE_LABELS,
+  PORT_SOURCE_LABELS,
 } from '../port-reachability.ts'
 import { capitalize } from '../format.ts'
 
@@ -66,12 +66,12 @@ const AccessTable = ({ ports: { openings, admins } }: Props) => {
     const words = open
       .map(
         (one) =>
-          `${formatOpeningPorts(one)}${one.for.startsWith('firewall.') ? '' : ` ${one.for}`}${one.host === null ? '' : ` (only on ${one.host})`}`,
+          `${formatOpenPorts(one)}${one.for.startsWith('firewall.') ? '' : ` ${one.for}`}${one.host === null ? '' : ` (only on ${one.host})`}`,
       )
       .join('; ')
     return [<span class="narrow">{role}: </span>, words || <span class="soft">nothing</span>]
   }
-  const rows = Object.entries(SOURCE_LABELS).map(([key, who]) => ({
+  const rows = Object.entries(PORT_SOURCE_LABELS).map(([key, who]) => ({
     key,
     cells: () => [
       [capitalize(who), ...(key === 'admins' ? admins : [])].join(', '),

@@ -1,4 +1,4 @@
-import type { ClusterOverview, Rotation } from '@drover/protocol'
+import type { ClusterOverview, RotatableCredential } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
@@ -10,7 +10,7 @@ import { SpecEditor } from '../parts/spec-editor.tsx'
 
 type Props = { readonly cluster: ClusterOverview }
 
-const ROTATION_LABELS: Readonly<Record<Rotation, string>> = {
+const ROTATION_LABELS: Readonly<Record<RotatableCredential, string>> = {
   certificates: 'the certificates',
   ca: 'the certificate authority',
   'server-token': 'the server token',
@@ -27,7 +27,10 @@ const MaintenanceActions = ({ cluster: { name } }: Props) => {
     <Section title="Maintenance">
       <p class="does">
         <Select label="Credentials" field={what} among={ROTATION_LABELS} />
-        <ActionButton route="cluster.rotate" ask={{ params, body: { what: what.value as Rotation } }}>
+        <ActionButton
+          route="cluster.rotate"
+          ask={{ params, body: { what: what.value as RotatableCredential } }}
+        >
           Rotate…
         </ActionButton>
       </p>

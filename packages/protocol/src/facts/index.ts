@@ -46,16 +46,19 @@ export const HOST_FACTS = {
 
 type Facts = typeof HOST_FACTS
 /** The name of a fact that a host's agent reports about its own host. */
-export type OwnFactName = keyof Facts
+export type SelfReportedFactName = keyof Facts
 /** A host's facts as its agent reports them. */
-export type ReportedFacts = { readonly [K in OwnFactName]: DeepReadonly<z.infer<Facts[K]['schema']>> }
+export type ReportedFacts = {
+  readonly [K in SelfReportedFactName]: DeepReadonly<z.infer<Facts[K]['schema']>>
+}
 /** A host's self-reported facts as planner rules see them. */
-export type OwnFacts = { readonly [K in OwnFactName]: ReturnType<Facts[K]['view']> }
+export type SelfReportedFacts = { readonly [K in SelfReportedFactName]: ReturnType<Facts[K]['view']> }
 
-const mapFacts = (valueOf: (fact: Facts[OwnFactName], name: OwnFactName) => unknown): unknown =>
-  Object.fromEntries(OWN_FACT_NAMES.map((name) => [name, valueOf(HOST_FACTS[name], name)]))
+const mapFacts = (
+  valueOf: (fact: Facts[SelfReportedFactName], name: SelfReportedFactName) => unknown,
+): unknown => Object.fromEntries(OWN_FACT_NAMES.map((name) => [name, valueOf(HOST_FACTS[name], name)]))
 
-export const OWN_FACT_NAMES = Object.keys(HOST_FACTS) as readonly OwnFactName[]
+export const OWN_FACT_NAMES = Object.keys(HOST_FACTS) as readonly SelfReportedFactName[]
 /** The facts that a fresh host reports. */
 export const DEFAULT_REPORTED_FACTS = mapFacts(({ bare }) => bare) as ReportedFacts
 /**
@@ -64,12 +67,12 @@ export const DEFAULT_REPORTED_FACTS = mapFacts(({ bare }) => bare) as ReportedFa
  */
 export const reportedFactSchemas = () =>
   mapFacts(({ schema, bare }) => (schema as z.ZodType).default(bare)) as {
-    readonly [K in OwnFactName]: z.ZodDefault<Facts[K]['schema']>
+    readonly [K in SelfReportedFactName]: z.ZodDefault<Facts[K]['schema']>
   }
 
 /** Reduces a host's reported facts to what planner rules see. */
-export const toPlannerFacts = (reported: ReportedFacts): OwnFacts =>
-  mapFacts(({ view }, name) => (view as (value: unknown) => unknown)(reported[name])) as OwnFacts
+export const toPlannerFacts = (reported: ReportedFacts): SelfReportedFacts =>
+  mapFacts(({ view }, name) => (view as (value: unknown) => unknown)(reported[name])) as SelfReportedFacts
 
 /** The facts of a fresh host as planner rules see them. */
 export const DEFAULT_OWN_FACTS = toPlannerFacts(DEFAULT_REPORTED_FACTS)

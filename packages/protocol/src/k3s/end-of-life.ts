@@ -1,5 +1,5 @@
 import type { Time } from '../ids.ts'
-import { versionParts } from './version.ts'
+import { parseK3sVersion } from './version.ts'
 
 /**
  * Kubernetes 1.30 reached end of life on 2025-06-28, and each later minor version follows four months after
@@ -13,7 +13,7 @@ const MONTHS_BETWEEN_RELEASES = 4
  * before 1.30, which are all past it.
  */
 export const endOfLifeOf = (version: string): Time | null => {
-  const [major, minor] = versionParts(version)
+  const [major, minor] = parseK3sVersion(version)
   if (major !== 1 || minor < FIRST_KNOWN_EOL.minor) return null
   return Date.UTC(
     FIRST_KNOWN_EOL.year,

@@ -33,21 +33,21 @@ const WatchSchema = z.lazy(() =>
     pods: z.array(resourceRef).max(MAX_WATCHED.pods),
   }),
 )
-export type ManifestWatch = Readonly<z.infer<typeof WatchSchema>>
+export type ManifestReadinessChecks = Readonly<z.infer<typeof WatchSchema>>
 
 const HeaderSchema = z.lazy(() => WatchSchema.unwrap().extend({ sha256: z.string() }))
 
 const HEADER_PREFIX = '# drover '
 const NOTE = '# Drover wrote this file, and writes it again. Change the spec of the cluster instead.\n'
 
-const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
+const digestOf = ({ charts, pods }: ManifestReadinessChecks, rest: string): string =>
   textDigest(`${canonicalJson({ charts: [...charts], pods: [...pods] })}\n${rest}`)
 
 /**
  * Renders a manifest file. Its first line lists the resources to check for readiness, and holds a digest for
  * detecting edits.
  */
-export const renderManifest = (watch: ManifestWatch, body: string): string => {
+export const renderManifest = (watch: ManifestReadinessChecks, body: string): string => {
   const rest = `${NOTE}${body}`
   const watched = {
     charts: watch.charts.slice(0, MAX_WATCHED.charts),
@@ -69,7 +69,7 @@ const tryParseJson = (text: string): unknown => {
  * Reads the resources to check for readiness from a manifest's first line. Returns null if the file was
  * edited.
  */
-export const parseManifestHeader = (text: string): ManifestWatch | null => {
+export const parseManifestHeader = (text: string): ManifestReadinessChecks | null => {
   const end = text.indexOf('\n')
   if (!text.startsWith(HEADER_PREFIX) || end === -1) return null
   const head = HeaderSchema.safeParse(tryParseJson(text.slice(HEADER_PREFIX.length, end)))

@@ -28,11 +28,13 @@ export const ADDON_OS_PACKAGES = {
 } as const satisfies Readonly<Record<string, PackageRequirements>>
 
 /** The name of an add-on that needs packages. */
-export type PackageSet = keyof typeof ADDON_OS_PACKAGES
-export const PackageSetSchema = z.lazy(() => z.enum(Object.keys(ADDON_OS_PACKAGES) as [PackageSet]))
+export type AddonWithPackages = keyof typeof ADDON_OS_PACKAGES
+export const AddonWithPackagesSchema = z.lazy(() =>
+  z.enum(Object.keys(ADDON_OS_PACKAGES) as [AddonWithPackages]),
+)
 
 /**
  * The file that loads the add-on's kernel module at boot. It is written last, so it also marks the
  * installation as complete.
  */
-export const packagesMarkerPath = (set: PackageSet): string => `/etc/modules-load.d/drover-${set}.conf`
+export const packagesMarkerPath = (set: AddonWithPackages): string => `/etc/modules-load.d/drover-${set}.conf`

@@ -8,16 +8,16 @@ export const K3sVersionSchema = z
   .regex(TAG_PATTERN, 'must be a complete release tag such as v1.36.2+k3s1')
 
 /** Parses v1.36.2+k3s1 into [1, 36, 2, 1]. Returns [0, 0, 0, 0] for an invalid tag. */
-export const versionParts = (version: string): readonly [number, number, number, number] => {
+export const parseK3sVersion = (version: string): readonly [number, number, number, number] => {
   const found = TAG_PATTERN.exec(version)
   if (found === null) return [0, 0, 0, 0]
   const [, a, b, c, d] = found.map(Number)
   return [a ?? 0, b ?? 0, c ?? 0, d ?? 0]
 }
 
-export const compareVersions = (a: string, b: string): number => {
-  const right = versionParts(b)
-  for (const [index, part] of versionParts(a).entries()) {
+export const compareK3sVersions = (a: string, b: string): number => {
+  const right = parseK3sVersion(b)
+  for (const [index, part] of parseK3sVersion(a).entries()) {
     const difference = part - (right[index] ?? 0)
     if (difference !== 0) return difference
   }

@@ -21,4 +21,5 @@ export const INFORMATIONAL_REMEDIES = {
 } as const
 
 /** True for a finding whose remedy only says that there is nothing to do. */
-export const isInformational = ({ code }: Message): boolean => Object.hasOwn(INFORMATIONAL_REMEDIES, code)
+export const isInformationalFinding = ({ code }: Message): boolean =>
+  Object.hasOwn(INFORMATIONAL_REMEDIES, code)

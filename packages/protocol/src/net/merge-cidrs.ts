@@ -24,7 +24,7 @@ const renderV6 = (value: bigint): string => {
 }
 
 /** Formats an address as four octets, or in the shortest IPv6 form (RFC 5952). */
-export const renderAddress = (family: 4 | 6, value: bigint): string =>
+export const formatIpAddress = (family: 4 | 6, value: bigint): string =>
   family === 6
     ? renderV6(value)
     : [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.')
@@ -33,14 +33,14 @@ export const renderAddress = (family: 4 | 6, value: bigint): string =>
 export const canonicalAddress = (text: string): string => {
   if (!text.includes(':')) return text // Valid IPv4 addresses have only one form, so only IPv6 needs normalising.
   const cidr = parseCidr(`${text}/128`)
-  return cidr === null ? text : renderAddress(cidr.family, cidr.base)
+  return cidr === null ? text : formatIpAddress(cidr.family, cidr.base)
 }
 
 /**
  * Returns the CIDRs that exactly cover an address range. The result is empty unless both ends are valid
  * addresses of the same family.
  */
-export const cidrsBetween = (first: string, last: string): string[] => {
+export const cidrsForRange = (first: string, last: string): string[] => {
   const [from, to] = [parseAddress(first), parseAddress(last)]
   if (from === null || to === null || from.family !== to.family) return []
   return rangeToCidrs({ family: from.family, first: from.value, last: to.value })
@@ -62,7 +62,7 @@ const rangeToCidrs = ({ family, first, last }: AddressRange): string[] => {
       at + (1n << BigInt(hostBits + 1)) - 1n <= last
     )
       hostBits += 1
-    found.push(`${renderAddress(family, at)}/${String(BITS[family] - hostBits)}`)
+    found.push(`${formatIpAddress(family, at)}/${String(BITS[family] - hostBits)}`)
     at += 1n << BigInt(hostBits)
   }
   return found

@@ -8,7 +8,7 @@ import {
 } from '../backup-layout.ts'
 import { type Snapshot, SnapshotSchema } from '../snapshot.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
-import { readJsonAs } from './json-bytes.ts'
+import { parseJsonBytesAs } from './json-bytes.ts'
 
 const MAGIC = 'drover-snapshot-1 '
 const CIPHER = 'aes-256-gcm'
@@ -33,7 +33,7 @@ export const parseBackupHeader = (
   const end = bytes.subarray(0, MAX_BACKUP_HEADER_BYTES).indexOf(NEWLINE)
   const text = end < 0 ? null : fromUtf8(bytes.subarray(0, end))
   if (text === null || !text.startsWith(MAGIC)) return null
-  const read = readJsonAs(SnapshotSchema, utf8(text.slice(MAGIC.length)))
+  const read = parseJsonBytesAs(SnapshotSchema, utf8(text.slice(MAGIC.length)))
   return read.ok ? { snapshot: read.value, length: end + 1 } : null
 }
 

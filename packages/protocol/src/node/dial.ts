@@ -22,7 +22,7 @@ const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DialResult['outcome']>> = {
  * Creates a function that tests a TCP port by connecting to it. A refused connection also proves that the
  * host is reachable, so its latency is recorded too.
  */
-export const makeDial =
+export const createTcpDialer =
   ({ from, withinMs }: DialOptions): Dial =>
   ({ ip, port }) =>
     new Promise((resolve) => {
@@ -42,4 +42,4 @@ export const makeDial =
     })
 
 /** Dials from any source address, with a 3 s timeout. */
-export const dial: Dial = makeDial({ from: null, withinMs: 3_000 })
+export const dial: Dial = createTcpDialer({ from: null, withinMs: 3_000 })

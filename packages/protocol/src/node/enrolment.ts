@@ -1,7 +1,7 @@
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { enrolmentRecordSchema, type EnrolmentRecord, type SignedEnrolment } from '../wire/handshake.ts'
 import { fromBase64Url, toBase64Url } from './bytes.ts'
-import { jsonBytes, readJsonAs } from './json-bytes.ts'
+import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 /**
@@ -10,7 +10,7 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
  */
 export const signEnrolment = (record: EnrolmentRecord, key: SigningKey): SignedEnrolment => {
   const { nodeId, nodePub, serial, at } = record
-  const bytes = jsonBytes({ nodeId, nodePub, serial, at })
+  const bytes = encodeJsonBytes({ nodeId, nodePub, serial, at })
   return {
     record: toBase64Url(bytes),
     signature: toBase64Url(sign(SIGNATURE_DOMAINS.enrolment, [bytes], key)),
@@ -27,6 +27,6 @@ export const verifyEnrolment = (signed: SignedEnrolment, key: VerifyKey): Enrolm
     !verify(SIGNATURE_DOMAINS.enrolment, [bytes], { signature, key })
   )
     return null
-  const read = readJsonAs(enrolmentRecordSchema, bytes)
+  const read = parseJsonBytesAs(enrolmentRecordSchema, bytes)
   return read.ok ? read.value : null
 }

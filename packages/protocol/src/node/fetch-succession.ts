@@ -1,8 +1,8 @@
 import { connect, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../net/proxy.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
-import { SUCCESSION_PATH } from '../wire/limits.ts'
-import { readJsonAs } from './json-bytes.ts'
+import { KEY_ROTATION_RECORDS_PATH } from '../wire/limits.ts'
+import { parseJsonBytesAs } from './json-bytes.ts'
 import { tunnelIfProxied } from './tunnel.ts'
 
 const MAX_RESPONSE_BYTES = 131_072
@@ -50,8 +50,8 @@ export const fetchKeyRotationRecords = async (
       ca: [],
     })
     const answered = readAll(tls)
-    tls.write(`GET ${SUCCESSION_PATH} HTTP/1.1\r\nHost: ${url.host}\r\nConnection: close\r\n\r\n`)
-    const read = readJsonAs(KeyRotationRecordsSchema, bodyOf(await answered))
+    tls.write(`GET ${KEY_ROTATION_RECORDS_PATH} HTTP/1.1\r\nHost: ${url.host}\r\nConnection: close\r\n\r\n`)
+    const read = parseJsonBytesAs(KeyRotationRecordsSchema, bodyOf(await answered))
     return read.ok ? read.value.succession : []
   } catch {
     return []

@@ -13,7 +13,7 @@ import {
 } from '../wire/frame-layout.ts'
 import { WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, utf8, dataViewOf } from './bytes.ts'
-import { jsonBytes, readJsonAs } from './json-bytes.ts'
+import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 /** A frame's content, excluding its sequence number. `body` is raw bytes. */
@@ -31,7 +31,7 @@ export const encodeFrame = (
   session: FrameSession & { seq: number },
   key: SigningKey,
 ): Uint8Array => {
-  const header = jsonBytes(content.header)
+  const header = encodeJsonBytes(content.header)
   if (header.length > WIRE_LIMITS.header) throw new RangeError('frame header too long')
   if (content.body.length > bodyLimit(content.kind)) throw new RangeError('frame body too long')
   const head = new Uint8Array(FRAME_OFFSETS.header)
@@ -60,7 +60,7 @@ export const decodeFrame = (
   }
   if (head.seq !== BigInt(expected.seq)) return refuse(CLOSE_CODES.badSignature, 'sequence')
   const bodyAt = FRAME_OFFSETS.header + head.headerLength
-  const header = readJsonAs(frameHeaderSchema, unsigned.subarray(FRAME_OFFSETS.header, bodyAt))
+  const header = parseJsonBytesAs(frameHeaderSchema, unsigned.subarray(FRAME_OFFSETS.header, bodyAt))
   if (!header.ok) return refuse(CLOSE_CODES.malformed, `header: ${header.reason}`)
   return { ok: true, frame: { kind: head.kind, header: header.value, body: unsigned.subarray(bodyAt) } }
 }

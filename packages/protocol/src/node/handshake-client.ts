@@ -12,7 +12,7 @@ import { readHandshakeReply, readChallenge } from './handshake-replies.ts'
 import { concatBytes, equalBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { verifyEnrolment } from './enrolment.ts'
 import { encodeHello } from './hello-bytes.ts'
-import { jsonBytes } from './json-bytes.ts'
+import { encodeJsonBytes } from './json-bytes.ts'
 import { sign, type SigningKey, type VerifyKey } from './sign.ts'
 import { tokenSigningKey, type TokenParts } from './token.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
@@ -88,7 +88,7 @@ const unsignedHello = (options: ClientHandshakeOptions, nonceC: Uint8Array): Uin
   const tokenId = entry.mode === 'enrol' ? entry.token.id : null
   return encodeHello(
     { mode: entry.mode, nodePub: node.publicKey, sealPub, tokenId, nonceC, nonceA },
-    jsonBytes(body),
+    encodeJsonBytes(body),
   )
 }
 

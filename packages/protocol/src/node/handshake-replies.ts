@@ -12,7 +12,7 @@ import {
 import { HANDSHAKE_MAGIC } from '../wire/hello-layout.ts'
 import { WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, equalBytes, utf8 } from './bytes.ts'
-import { jsonBytes, readJsonAs, type JsonResult } from './json-bytes.ts'
+import { encodeJsonBytes, parseJsonBytesAs, type JsonResult } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 const MAGIC_LENGTH = 4
@@ -22,18 +22,18 @@ const MAGIC_LENGTH = 4
  * handshake's transcript hash.
  */
 export const encodeChallenge = (challenge: Challenge): Uint8Array =>
-  concatBytes([utf8(HANDSHAKE_MAGIC.challenge), jsonBytes(challenge)])
+  concatBytes([utf8(HANDSHAKE_MAGIC.challenge), encodeJsonBytes(challenge)])
 
 /** Parses the coordinator's CHALLENGE handshake message, and rejects one over 512 bytes. */
 export const readChallenge = (bytes: Uint8Array): JsonResult<Challenge> => {
   if (bytes.length > WIRE_LIMITS.challenge) return { ok: false, reason: 'too long' }
   if (!startsWith(bytes, HANDSHAKE_MAGIC.challenge)) return { ok: false, reason: 'magic' }
-  return readJsonAs(challengeSchema, bytes.subarray(MAGIC_LENGTH))
+  return parseJsonBytesAs(challengeSchema, bytes.subarray(MAGIC_LENGTH))
 }
 
 /** Encodes ACCEPT as magic bytes, JSON, and a signature that also covers the transcript. */
 export const encodeAccept = (accept: AcceptMessage, transcript: Uint8Array, key: SigningKey): Uint8Array =>
-  signed(concatBytes([utf8(HANDSHAKE_MAGIC.accept), jsonBytes(accept)]), {
+  signed(concatBytes([utf8(HANDSHAKE_MAGIC.accept), encodeJsonBytes(accept)]), {
     domain: SIGNATURE_DOMAINS.accept,
     transcript,
     key,
@@ -41,7 +41,7 @@ export const encodeAccept = (accept: AcceptMessage, transcript: Uint8Array, key:
 
 /** Encodes REFUSE, which is signed like ACCEPT. */
 export const encodeRefuse = (refuse: RefuseMessage, transcript: Uint8Array, key: SigningKey): Uint8Array =>
-  signed(concatBytes([utf8(HANDSHAKE_MAGIC.refuse), jsonBytes(refuse)]), {
+  signed(concatBytes([utf8(HANDSHAKE_MAGIC.refuse), encodeJsonBytes(refuse)]), {
     domain: SIGNATURE_DOMAINS.refuse,
     transcript,
     key,
@@ -78,7 +78,7 @@ const answer = <T>(
   body: Uint8Array,
   make: (value: T) => HandshakeReply,
 ): HandshakeReply => {
-  const read = readJsonAs(schema, body)
+  const read = parseJsonBytesAs(schema, body)
   return read.ok ? make(read.value) : bad('malformed', read.reason)
 }
 

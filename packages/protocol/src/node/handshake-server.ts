@@ -13,8 +13,8 @@ import { equalBytes, toBase64Url } from './bytes.ts'
 import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
 import { verifyEnrolment, signEnrolment } from './enrolment.ts'
 import { parseHandshakeHello, type UnverifiedHello } from './hello-bytes.ts'
-import { readJsonAs } from './json-bytes.ts'
-import { validateSealKey } from './points.ts'
+import { parseJsonBytesAs } from './json-bytes.ts'
+import { validateEncryptionKey } from './points.ts'
 import { verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
@@ -22,7 +22,11 @@ import { sessionIdOf, transcriptHash } from './transcript.ts'
  * The coordinator's identity towards agents: its key, its TLS pins, and whether a proxy terminates TLS in
  * front of it.
  */
-export type ServerIdentity = { key: SigningKey; tlsPins: readonly string[]; behindProxy: boolean }
+export type CoordinatorHandshakeIdentity = {
+  key: SigningKey
+  tlsPins: readonly string[]
+  behindProxy: boolean
+}
 
 /**
  * The session parameters that the coordinator sends to every agent in its ACCEPT reply. `serverTime` and
@@ -35,7 +39,7 @@ export type SessionOffer = Pick<AcceptMessage, 'endpoints' | 'epoch' | 'limits' 
  * signatures are checked. If it returns false, the connection is closed with code 4429.
  */
 export type ServerHandshakeOptions = {
-  identity: ServerIdentity
+  identity: CoordinatorHandshakeIdentity
   bootId: string
   nonceC: Uint8Array
   remoteAddress: string
@@ -111,13 +115,14 @@ const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): Verifi
   if (!equalBytes(hello.nonceC, options.nonceC)) return closed(CLOSE_CODES.badSignature, 'nonce')
   if (!options.budget()) return closed(CLOSE_CODES.rate, 'signature budget')
   const nodeKey = toVerifyKey(hello.nodePub)
-  if (nodeKey === null || validateSealKey(hello.sealPub) !== null) return closed(CLOSE_CODES.refused, 'key')
+  if (nodeKey === null || validateEncryptionKey(hello.sealPub) !== null)
+    return closed(CLOSE_CODES.refused, 'key')
   if (
     !verify(SIGNATURE_DOMAINS.helloNode, [hello.unsigned], { signature: hello.nodeSignature, key: nodeKey })
   ) {
     return closed(CLOSE_CODES.badSignature, 'signature')
   }
-  const body = readJsonAs(helloBodySchema, hello.body)
+  const body = parseJsonBytesAs(helloBodySchema, hello.body)
   if (!body.ok) return closed(CLOSE_CODES.malformed, `hello: ${body.reason}`)
   if (body.value.coordinatorPinned !== toBase64Url(options.identity.key.publicKey)) {
     return closed(CLOSE_CODES.refused, 'agent of another coordinator')
@@ -125,7 +130,7 @@ const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): Verifi
   return { do: 'go', hello, nodeKey, body: body.value }
 }
 
-const refusalBeforeDecision = (identity: ServerIdentity, body: HelloBody): Refusal | null => {
+const refusalBeforeDecision = (identity: CoordinatorHandshakeIdentity, body: HelloBody): Refusal | null => {
   if (chosenVersion(body) === null) return { code: 'version', retryAfterMs: 60_000 }
   if (identity.behindProxy || identity.tlsPins.includes(body.tlsPin)) return null
   return { code: 'tls-intercepted', retryAfterMs: 60_000 }

@@ -1,11 +1,11 @@
 export { decodeText } from './decode-text.ts'
 export { concatBytes, equalBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
-export { jsonBytes, readJson, readJsonAs } from './json-bytes.ts'
+export { encodeJsonBytes, parseJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 export { toBase32 } from './base32.ts'
-export { privateKeyObject, rawPublicKey, validateSealKey } from './points.ts'
+export { privateKeyObject, rawPublicKey, validateEncryptionKey } from './points.ts'
 export {
   sign,
-  signedInput,
+  bytesToSign,
   signingKeyFromSeed,
   verify,
   toVerifyKey,
@@ -23,7 +23,7 @@ export {
   type RawKeyPair,
 } from './keys.ts'
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
-export { dial, makeDial, type Dial, type DialResult } from './dial.ts'
+export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
 export { tunnelIfProxied } from './tunnel.ts'
 export { sendHttpRequest } from './http-request.ts'
 export { followRedirects, isInsecureUrl } from './follow-redirects.ts'
@@ -36,7 +36,7 @@ export {
   type BackupDecryptor,
   type BackupEncryptor,
 } from './backup-encryption.ts'
-export { encryptAtRest, decryptAtRest, openSealed, sealSecret } from './seal.ts'
+export { encryptAtRest, decryptAtRest, unsealSecret, sealSecret } from './seal.ts'
 export { verifySignedOrder, signOrder } from './order.ts'
 export { verifyEnrolment, signEnrolment } from './enrolment.ts'
 export {
@@ -75,9 +75,9 @@ export {
   type AdmittedHost,
   type ServerHandshake,
   type ServerHandshakeOptions,
-  type ServerIdentity,
+  type CoordinatorHandshakeIdentity,
   type SessionOffer,
 } from './handshake-server.ts'
 export { serverTokenFingerprint } from './token-fingerprint.ts'
 export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
-export { createDurable, syncFolderSync, syncPath, writeDurable } from './write-durable.ts'
+export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'

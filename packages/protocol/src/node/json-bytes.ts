@@ -10,7 +10,7 @@ export type JsonResult<T> = { ok: true; value: T } | { ok: false; reason: string
  * twice. Truncated text can end in a lone surrogate, which the receiver would reject, so those are replaced
  * with U+FFFD.
  */
-export const jsonBytes = (value: unknown): Uint8Array => {
+export const encodeJsonBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value)
   return utf8(LONE_SURROGATE_ESCAPE.test(text) ? JSON.stringify(value, wellFormedReplacer) : text)
 }
@@ -21,7 +21,7 @@ const wellFormedReplacer = (_key: string, value: unknown): unknown =>
   typeof value === 'string' ? value.toWellFormed() : value
 
 /** Reads strict JSON from UTF-8 bytes. */
-export const readJson = (bytes: Uint8Array): JsonResult<unknown> => {
+export const parseJsonBytes = (bytes: Uint8Array): JsonResult<unknown> => {
   const text = fromUtf8(bytes)
   if (text === null) return { ok: false, reason: 'not UTF-8' }
   const parsed = parseStrictJson(text)
@@ -32,8 +32,8 @@ export const readJson = (bytes: Uint8Array): JsonResult<unknown> => {
  * Parses strict JSON from UTF-8 bytes and validates it against a schema. A validation error names only the
  * path, not the value.
  */
-export const readJsonAs = <T>(schema: z.ZodType<T>, bytes: Uint8Array): JsonResult<T> => {
-  const read = readJson(bytes)
+export const parseJsonBytesAs = <T>(schema: z.ZodType<T>, bytes: Uint8Array): JsonResult<T> => {
+  const read = parseJsonBytes(bytes)
   if (!read.ok) return read
   const checked = schema.safeParse(read.value)
   if (checked.success) return { ok: true, value: checked.data }

@@ -2,7 +2,7 @@ import type * as z from 'zod'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import type { SignedOrderText } from '../wire/signed-bytes.ts'
 import { fromBase64Url, toBase64Url } from './bytes.ts'
-import { readJsonAs } from './json-bytes.ts'
+import { parseJsonBytesAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 /**
@@ -29,6 +29,6 @@ export const verifySignedOrder = <T>(
   const signature = fromBase64Url(signed.signature)
   if (bytes === null || signature === null) return { ok: false, reason: 'encoding' }
   if (!verify(SIGNATURE_DOMAINS.order, [bytes], { signature, key })) return { ok: false, reason: 'signature' }
-  const read = readJsonAs(schema, bytes)
+  const read = parseJsonBytesAs(schema, bytes)
   return read.ok ? { ok: true, order: read.value, bytes, signature } : { ok: false, reason: 'content' }
 }

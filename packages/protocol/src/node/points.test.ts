@@ -2,7 +2,12 @@ import { verify as verifyNative } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import nacl from 'tweetnacl'
 import { generateEncryptionKeyPair, generateSigningPair } from './keys.ts'
-import { publicKeyObject, validateSealKey, validateSigningKey, SMALL_ORDER_ENCODINGS } from './points.ts'
+import {
+  publicKeyObject,
+  validateEncryptionKey,
+  validateSigningKey,
+  SMALL_ORDER_ENCODINGS,
+} from './points.ts'
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
 
@@ -56,21 +61,23 @@ describe('an Ed25519 public key', () => {
 })
 
 describe('an X25519 public key', () => {
-  it.each(LOW_ORDER_X25519)('validateSealKey rejects the low-order X25519 key %s', (hex) => {
-    expect(validateSealKey(bytes(hex))).not.toBeNull()
+  it.each(LOW_ORDER_X25519)('validateEncryptionKey rejects the low-order X25519 key %s', (hex) => {
+    expect(validateEncryptionKey(bytes(hex))).not.toBeNull()
   })
 
-  it('validateSealKey rejects the all-zero X25519 key, which gives every peer the same shared key', () => {
+  it('validateEncryptionKey rejects the all-zero X25519 key, which gives every peer the same shared key', () => {
     const zero = new Uint8Array(32)
     expect(nacl.box.before(zero, nacl.randomBytes(32))).toEqual(nacl.box.before(zero, nacl.randomBytes(32)))
-    expect(validateSealKey(zero)).toBe('small-order')
+    expect(validateEncryptionKey(zero)).toBe('small-order')
   })
 
-  it('validateSealKey rejects an X25519 key with the wrong length or with the top bit set', () => {
+  it('validateEncryptionKey rejects an X25519 key with the wrong length or with the top bit set', () => {
     const good = generateEncryptionKeyPair().publicKey
-    expect(validateSealKey(good)).toBeNull()
-    expect(validateSealKey(good.subarray(1))).toBe('length')
-    expect(validateSealKey(good.map((byte, at) => (at === 31 ? byte | 0x80 : byte)))).toBe('non-canonical')
+    expect(validateEncryptionKey(good)).toBeNull()
+    expect(validateEncryptionKey(good.subarray(1))).toBe('length')
+    expect(validateEncryptionKey(good.map((byte, at) => (at === 31 ? byte | 0x80 : byte)))).toBe(
+      'non-canonical',
+    )
   })
 })
 

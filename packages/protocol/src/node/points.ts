@@ -73,7 +73,7 @@ export const validateSigningKey = (raw: Uint8Array): InvalidKeyReason | null => 
  * Returns the problem with an X25519 public key, or null if it is valid. A test key exchange must not give
  * the all-zero secret.
  */
-export const validateSealKey = (raw: Uint8Array): InvalidKeyReason | null => {
+export const validateEncryptionKey = (raw: Uint8Array): InvalidKeyReason | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (((raw[31] ?? 0) & 0x80) !== 0 || !isBelowPrime(raw)) return 'non-canonical'
   try {

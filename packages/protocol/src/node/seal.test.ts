@@ -4,7 +4,7 @@ import { MAX_SEALED_SECRET_BYTES, type SealContext } from '../wire/signed-bytes.
 import { fromUtf8, utf8 } from './bytes.ts'
 import { generateEncryptionKeyPair } from './keys.ts'
 import { pad, unpad } from './padding.ts'
-import { encryptAtRest, decryptAtRest, openSealed, sealSecret } from './seal.ts'
+import { encryptAtRest, decryptAtRest, unsealSecret, sealSecret } from './seal.ts'
 
 const ctx: SealContext = {
   purpose: 'agent-token',
@@ -19,7 +19,7 @@ const host = generateEncryptionKeyPair()
 describe('a sealed secret', () => {
   it("an encrypted secret decrypts with the recipient host's key and the same context", async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
-    const opened = await openSealed(sealed, ctx, host.secret)
+    const opened = await unsealSecret(sealed, ctx, host.secret)
     expect(opened.ok && fromUtf8(opened.secret)).toBe('s3cret')
   })
 
@@ -28,21 +28,21 @@ describe('a sealed secret', () => {
     async (field) => {
       const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
       const other = { ...ctx, [field]: typeof ctx[field] === 'number' ? 99 : 'other' }
-      expect(await openSealed(sealed, other, host.secret)).toEqual({ ok: false, reason: 'context' })
+      expect(await unsealSecret(sealed, other, host.secret)).toEqual({ ok: false, reason: 'context' })
     },
   )
 
   it('decrypting a secret fails with another key or after any byte is changed', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
-    expect(await openSealed(sealed, ctx, generateEncryptionKeyPair().secret)).toEqual({
+    expect(await unsealSecret(sealed, ctx, generateEncryptionKeyPair().secret)).toEqual({
       ok: false,
       reason: 'not-for-this-key',
     })
     for (const at of [0, 31, 32, 55, 56, 100, sealed.length - 1]) {
       const changed = sealed.map((byte, index) => (index === at ? byte ^ 1 : byte))
-      expect((await openSealed(changed, ctx, host.secret)).ok).toBe(false)
+      expect((await unsealSecret(changed, ctx, host.secret)).ok).toBe(false)
     }
-    expect((await openSealed(sealed.subarray(0, 60), ctx, host.secret)).ok).toBe(false)
+    expect((await unsealSecret(sealed.subarray(0, 60), ctx, host.secret)).ok).toBe(false)
   })
 
   it('a sealed secret opens with plain nacl.box and is padded to a multiple of 256 bytes', async () => {
@@ -68,7 +68,7 @@ describe('a sealed secret', () => {
       sealSecret(new Uint8Array(MAX_SEALED_SECRET_BYTES + 1), ctx, host.publicKey),
     ).rejects.toThrow(RangeError)
     const largest = await sealSecret(new Uint8Array(MAX_SEALED_SECRET_BYTES).fill(7), ctx, host.publicKey)
-    expect((await openSealed(largest, ctx, host.secret)).ok).toBe(true)
+    expect((await unsealSecret(largest, ctx, host.secret)).ok).toBe(true)
   })
 })
 

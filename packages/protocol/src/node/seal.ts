@@ -3,9 +3,9 @@ import * as z from 'zod'
 import { base64UrlUpTo } from '../wire/encoded-schemas.ts'
 import { MAX_SEALED_SECRET_BYTES, sealContextSchema, type SealContext } from '../wire/signed-bytes.ts'
 import { concatBytes, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
-import { jsonBytes, readJsonAs } from './json-bytes.ts'
+import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { pad, unpad } from './padding.ts'
-import { validateSealKey } from './points.ts'
+import { validateEncryptionKey } from './points.ts'
 
 const KEY_BYTES = 32
 const NONCE_BYTES = 24
@@ -30,11 +30,11 @@ export const sealSecret = async (
   recipient: Uint8Array,
 ): Promise<Uint8Array> => {
   if (secret.length > MAX_SEALED_SECRET_BYTES) throw new RangeError('secret too long to seal')
-  if (validateSealKey(recipient) !== null) throw new RangeError('not a key to seal to')
+  if (validateEncryptionKey(recipient) !== null) throw new RangeError('not a key to seal to')
   const { box } = await loadNacl()
   const ephemeral = box.keyPair()
   const nonce = new Uint8Array(randomBytes(NONCE_BYTES))
-  const payload = pad(jsonBytes({ ctx: orderedContext(ctx), secret: toBase64Url(secret) }))
+  const payload = pad(encodeJsonBytes({ ctx: orderedContext(ctx), secret: toBase64Url(secret) }))
   const sealed = concatBytes([
     ephemeral.publicKey,
     nonce,
@@ -45,13 +45,13 @@ export const sealSecret = async (
 }
 
 /** Decrypts a sealed secret, and rejects it unless its context matches the expected one in every field. */
-export const openSealed = async (
+export const unsealSecret = async (
   sealed: Uint8Array,
   ctx: SealContext,
   secretKey: Uint8Array,
 ): Promise<UnsealResult> => {
   const from = sealed.subarray(0, KEY_BYTES)
-  if (sealed.length < KEY_BYTES + NONCE_BYTES + 16 || validateSealKey(from) !== null)
+  if (sealed.length < KEY_BYTES + NONCE_BYTES + 16 || validateEncryptionKey(from) !== null)
     return { ok: false, reason: 'malformed' }
   const { box } = await loadNacl()
   const padded = box.open(
@@ -63,13 +63,16 @@ export const openSealed = async (
   if (padded === null) return { ok: false, reason: 'not-for-this-key' }
   const payload = parsePayload(padded)
   if (payload === null) return { ok: false, reason: 'malformed' }
-  const isSame = equalBytes(jsonBytes(orderedContext(payload.ctx)), jsonBytes(orderedContext(ctx)))
+  const isSame = equalBytes(
+    encodeJsonBytes(orderedContext(payload.ctx)),
+    encodeJsonBytes(orderedContext(ctx)),
+  )
   return isSame ? { ok: true, secret: payload.secret } : { ok: false, reason: 'context' }
 }
 
 const parsePayload = (padded: Uint8Array): { ctx: SealContext; secret: Uint8Array } | null => {
   const bytes = unpad(padded)
-  const read = bytes === null ? null : readJsonAs(payloadSchema, bytes)
+  const read = bytes === null ? null : parseJsonBytesAs(payloadSchema, bytes)
   if (read?.ok !== true) return null
   const secret = fromBase64Url(read.value.secret)
   return secret === null ? null : { ctx: read.value.ctx, secret }

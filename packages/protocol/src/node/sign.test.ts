@@ -3,7 +3,7 @@ import nacl from 'tweetnacl'
 import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
 import { utf8 } from './bytes.ts'
 import { generateSigningPair } from './keys.ts'
-import { sign, signedInput, signingKeyFromSeed, verify, toVerifyKey } from './sign.ts'
+import { sign, bytesToSign, signingKeyFromSeed, verify, toVerifyKey } from './sign.ts'
 
 const domains: readonly SignatureDomain[] = Object.values(SIGNATURE_DOMAINS)
 const seed = new Uint8Array(32).map((_, at) => at)
@@ -39,7 +39,7 @@ describe('node:crypto and tweetnacl', () => {
       const native = signingKeyFromSeed(pair.secret)
       const other = nacl.sign.keyPair.fromSeed(pair.secret)
       expect(other.publicKey).toEqual(native.publicKey)
-      const input = signedInput(SIGNATURE_DOMAINS.accept, [nacl.randomBytes(round * 97)])
+      const input = bytesToSign(SIGNATURE_DOMAINS.accept, [nacl.randomBytes(round * 97)])
       const signature = nacl.sign.detached(input, other.secretKey)
       const rest = [input.subarray(utf8(`${SIGNATURE_DOMAINS.accept}\0`).length)]
       expect(sign(SIGNATURE_DOMAINS.accept, rest, native)).toEqual(signature)
@@ -53,7 +53,7 @@ describe('node:crypto and tweetnacl', () => {
   it('verify rejects a malleated Ed25519 signature (S + L) that tweetnacl would accept', () => {
     const signature = malleated(sign(SIGNATURE_DOMAINS.order, message, key))
     expect(
-      nacl.sign.detached.verify(signedInput(SIGNATURE_DOMAINS.order, message), signature, key.publicKey),
+      nacl.sign.detached.verify(bytesToSign(SIGNATURE_DOMAINS.order, message), signature, key.publicKey),
     ).toBe(true)
     expect(verify(SIGNATURE_DOMAINS.order, message, { signature, key })).toBe(false)
   })

@@ -28,7 +28,7 @@ export const toVerifyKey = (raw: Uint8Array): VerifyKey | null =>
 
 /** Returns the 64-byte Ed25519 signature over the domain separation string, a zero byte and the parts. */
 export const sign = (domain: SignatureDomain, parts: readonly Uint8Array[], key: SigningKey): Uint8Array =>
-  new Uint8Array(signNative(null, signedInput(domain, parts), key.key))
+  new Uint8Array(signNative(null, bytesToSign(domain, parts), key.key))
 
 export type SignatureWithKey = { signature: Uint8Array; key: VerifyKey | SigningKey }
 
@@ -42,10 +42,10 @@ export const verify = (
   by: SignatureWithKey,
 ): boolean => {
   if (by.signature.length !== SIGNATURE_LENGTH) return false
-  return verifyNative(null, signedInput(domain, parts), publicHalf(by.key), by.signature)
+  return verifyNative(null, bytesToSign(domain, parts), publicHalf(by.key), by.signature)
 }
 
-export const signedInput = (domain: SignatureDomain, parts: readonly Uint8Array[]): Uint8Array =>
+export const bytesToSign = (domain: SignatureDomain, parts: readonly Uint8Array[]): Uint8Array =>
   concatBytes([utf8(`${domain}\0`), ...parts])
 
 const publicHalf = (key: VerifyKey | SigningKey): KeyObject =>

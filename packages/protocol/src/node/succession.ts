@@ -2,7 +2,7 @@ import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
 import { keyRotationRecordSchema, type KeyRotationRecord } from '../wire/handshake.ts'
 import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
-import { jsonBytes, readJsonAs } from './json-bytes.ts'
+import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 
 /**
@@ -17,7 +17,7 @@ export type PinnedIdentity = { readonly key: VerifyKey; readonly pin: string; re
  */
 export const signKeyRotationRecord = (record: KeyRotationRecord, key: SigningKey): string => {
   const { serial, key: next, pin } = record
-  const bytes = jsonBytes({ serial, key: next, pin })
+  const bytes = encodeJsonBytes({ serial, key: next, pin })
   return toBase64Url(concatBytes([sign(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
@@ -27,7 +27,7 @@ const verifyKeyRotationRecord = (blob: string, key: VerifyKey): KeyRotationRecor
   if (all === null) return null
   const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]
   if (!verify(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], { signature, key })) return null
-  const read = readJsonAs(keyRotationRecordSchema, bytes)
+  const read = parseJsonBytesAs(keyRotationRecordSchema, bytes)
   return read.ok ? read.value : null
 }
 

@@ -64,12 +64,9 @@ describe('a join token', () => {
     expect(text).toMatch(/^drvj1_abcdefgh23_[a-z2-7]{52}_[a-z2-7]{4}$/)
   })
 
-  it.each(TABLE)(
-    'parseToken returns the expected result for a join token: %s',
-    (_name, input, fault) => {
-      expect(faultOf(input)).toBe(fault)
-    },
-  )
+  it.each(TABLE)('parseToken returns the expected result for a join token: %s', (_name, input, fault) => {
+    expect(faultOf(input)).toBe(fault)
+  })
 
   it('parseToken rejects a token with any single character changed', () => {
     const letters = 'abcdefghijklmnopqrstuvwxyz234567_'.split('')

@@ -7,9 +7,7 @@ import { signingKeyFromSeed, type SigningKey } from './sign.ts'
 
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 
-/**
- * Whether a token is a join token or an API token. The token's prefix encodes this, and parsing checks it.
- */
+/** Whether a token is a join token or an API token. The token's prefix encodes this, and parsing checks it. */
 export type TokenKind = keyof typeof PREFIXES
 
 /** A parsed token: an id of ten base32 characters and a 32-byte secret. */

@@ -12,7 +12,7 @@ const MODULE = new URL('write-durable.ts', import.meta.url).href
  * short and signals that only by its byte count.
  */
 const writeWithSizeLimit = (path: string): void => {
-  const program = `import { writeDurable } from ${JSON.stringify(MODULE)}; writeDurable(${JSON.stringify(path)}, 'x'.repeat(2000), 0o600)`
+  const program = `import { writeFileDurably } from ${JSON.stringify(MODULE)}; writeFileDurably(${JSON.stringify(path)}, 'x'.repeat(2000), 0o600)`
   execFileSync(
     '/bin/sh',
     [

@@ -13,23 +13,23 @@ import { dirname } from 'node:path'
 import { open } from 'node:fs/promises'
 
 /** Replaces a file atomically: a power cut leaves either the old or the new content. */
-export const writeDurable = (path: string, text: string, mode = 0o600): void => {
+export const writeFileDurably = (path: string, text: string, mode = 0o600): void => {
   const tempPath = writeTempFile(path, text, mode)
   renameSync(tempPath, path)
-  syncFolderSync(dirname(path))
+  fsyncFolderSync(dirname(path))
 }
 
 /**
  * Creates a file atomically, and throws EEXIST if it exists. A power cut leaves either the complete file or
  * none.
  */
-export const createDurable = (path: string, text: string, mode: number): void => {
+export const createFileDurably = (path: string, text: string, mode: number): void => {
   const tempPath = writeTempFile(path, text, mode)
   try {
     linkSync(tempPath, path)
   } finally {
     unlinkSync(tempPath)
-    syncFolderSync(dirname(path))
+    fsyncFolderSync(dirname(path))
   }
 }
 
@@ -55,7 +55,7 @@ const writeTempFile = (path: string, text: string, mode: number): string => {
 }
 
 /** Makes changes to the entries of a folder durable. */
-export const syncFolderSync = (path: string): void => {
+export const fsyncFolderSync = (path: string): void => {
   const folder = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
     fsyncSync(folder)
@@ -65,7 +65,7 @@ export const syncFolderSync = (path: string): void => {
 }
 
 /** Makes the content of a file, or the entries of a folder, durable. */
-export const syncPath = async (path: string): Promise<void> => {
+export const fsyncPath = async (path: string): Promise<void> => {
   const handle = await open(path, 'r')
   try {
     await handle.sync()

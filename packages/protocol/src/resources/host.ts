@@ -64,7 +64,7 @@ export type HostResponse = z.infer<typeof HostResponseSchema>
 export const ReplacementBodySchema = z.strictObject({ with: NameSchema.optional() })
 
 /** Query of GET …/logs: the systemd unit, and the number of latest lines to return. */
-export const LogsQuerySchema = z.strictObject({
+export const HostLogsQuerySchema = z.strictObject({
   unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']).default('drover-agent'),
   lines: z
     .string()
@@ -73,4 +73,8 @@ export const LogsQuerySchema = z.strictObject({
     .default('200'),
 })
 /** The latest log lines of a systemd unit on a host. */
-export const LogsSchema = z.strictObject({ host: z.string(), unit: z.string(), lines: z.array(z.string()) })
+export const HostLogsSchema = z.strictObject({
+  host: z.string(),
+  unit: z.string(),
+  lines: z.array(z.string()),
+})

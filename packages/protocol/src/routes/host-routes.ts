@@ -6,7 +6,12 @@ import {
   LogComponentSchema,
 } from '../resources/component-logs.ts'
 import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-checks.ts'
-import { HostResponseSchema, LogsQuerySchema, LogsSchema, ReplacementBodySchema } from '../resources/host.ts'
+import {
+  HostResponseSchema,
+  HostLogsQuerySchema,
+  HostLogsSchema,
+  ReplacementBodySchema,
+} from '../resources/host.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { HostFirewallRulesSchema } from '../resources/ports.ts'
@@ -92,8 +97,8 @@ export const HOST_ROUTES = {
     summary: 'Get the last log lines of a service on a host',
     allowsWebSession: true,
     params: { name: NameSchema },
-    query: LogsQuerySchema,
-    response: LogsSchema,
+    query: HostLogsQuerySchema,
+    response: HostLogsSchema,
     returns: 'The lines, oldest first',
     errors: ['host.offline', 'step.timeout'],
   },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type Cron, parseCron } from './cron.ts'
-import { nextCronTime, previousCronTime, type WallClock } from './cron-times.ts'
+import { nextCronTime, previousCronTime, type LocalTimeConverter } from './cron-times.ts'
 import { wallClockOf } from './wall-clock.ts'
 
 const cronOf = (text: string): Cron => {
@@ -8,7 +8,7 @@ const cronOf = (text: string): Cron => {
   if (cron === null) throw new Error(text)
   return cron
 }
-const zone = (name: string): WallClock => {
+const zone = (name: string): LocalTimeConverter => {
   const clock = wallClockOf(name)
   if (clock === null) throw new Error(name)
   return clock

@@ -2,7 +2,7 @@ import type { Ms, Time } from '../ids.ts'
 import type { Cron } from './cron.ts'
 
 /** Converts an instant to a time zone's local time, expressed in ms since 1970 as if it were UTC. */
-export type WallClock = (at: Time) => Time
+export type LocalTimeConverter = (at: Time) => Time
 
 const MINUTE_MS: Ms = 60_000
 const HOUR_MS: Ms = 3_600_000
@@ -24,16 +24,22 @@ const matchesDay = (cron: Cron, day: Time): boolean => {
 const wallTimes = (cron: Cron, day: Time): readonly Time[] =>
   cron.hours.flatMap((hour) => cron.minutes.map((minute) => day + hour * HOUR_MS + minute * MINUTE_MS))
 
-const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
+const offsetAt = (clock: LocalTimeConverter, at: Time): Ms => clock(at) - at
 
 /**
  * Converts a scheduled local time to UTC instants on a day with a daylight saving change.
+ *
  * - If the time occurs twice, hourly schedules run both times, and others only the first time.
  * - If the time is skipped, hourly schedules don't run, and others use the UTC offset from before the change.
  */
 const instantsOf = (
   wall: Time,
-  options: { readonly clock: WallClock; readonly before: Ms; readonly after: Ms; readonly hourly: boolean },
+  options: {
+    readonly clock: LocalTimeConverter
+    readonly before: Ms
+    readonly after: Ms
+    readonly hourly: boolean
+  },
 ): readonly Time[] => {
   const { clock, before, after, hourly } = options
   const matches = [...new Set([wall - before, wall - after])]
@@ -44,7 +50,7 @@ const instantsOf = (
 }
 
 /** Returns all scheduled instants of one calendar day, in order. */
-const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] => {
+const instantsIn = (cron: Cron, clock: LocalTimeConverter, day: Time): readonly Time[] => {
   if (!matchesDay(cron, day)) return []
   const [before, after] = [offsetAt(clock, day - DAY_MS), offsetAt(clock, day + 2 * DAY_MS)]
   const walls = wallTimes(cron, day)
@@ -58,7 +64,12 @@ const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] =>
  * together, because a clock change can move a time across midnight, and then continues day by day.
  */
 const search = (
-  options: { readonly cron: Cron; readonly clock: WallClock; readonly at: Time; readonly way: 1 | -1 },
+  options: {
+    readonly cron: Cron
+    readonly clock: LocalTimeConverter
+    readonly at: Time
+    readonly way: 1 | -1
+  },
   choose: (instants: readonly Time[]) => Time | undefined,
 ): Time | null => {
   const { cron, clock, at, way } = options
@@ -73,9 +84,9 @@ const search = (
 }
 
 /** Returns the latest scheduled time at or before `at`, or null if there is none within eight years. */
-export const previousCronTime = (cron: Cron, clock: WallClock, at: Time): Time | null =>
+export const previousCronTime = (cron: Cron, clock: LocalTimeConverter, at: Time): Time | null =>
   search({ cron, clock, at, way: -1 }, (instants) => instants.findLast((instant) => instant <= at))
 
 /** Returns the first scheduled time after `at`, or null if there is none within eight years. */
-export const nextCronTime = (cron: Cron, clock: WallClock, at: Time): Time | null =>
+export const nextCronTime = (cron: Cron, clock: LocalTimeConverter, at: Time): Time | null =>
   search({ cron, clock, at, way: 1 }, (instants) => instants.find((instant) => instant > at))

@@ -1,4 +1,4 @@
-import type { WallClock } from './cron-times.ts'
+import type { LocalTimeConverter } from './cron-times.ts'
 
 const FIELDS = {
   year: 'numeric',
@@ -13,7 +13,7 @@ const FIELDS = {
  * Returns the clock of an IANA time zone such as `Europe/Berlin`, or null if the zone is unknown. This loads
  * 8 MB of tables, so the resident agent calls it only in a child process.
  */
-export const wallClockOf = (timeZone: string): WallClock | null => {
+export const wallClockOf = (timeZone: string): LocalTimeConverter | null => {
   const format = formatOf(timeZone)
   if (format === null) return null
   return (at) => {

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Time } from '../ids.ts'
 import { type Cron, parseCron } from './cron.ts'
-import { nextCronTime, previousCronTime, type WallClock } from './cron-times.ts'
+import { nextCronTime, previousCronTime, type LocalTimeConverter } from './cron-times.ts'
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const
 const DAY = `(?:${DAYS.join('|')})`
@@ -50,7 +50,7 @@ export const TimeWindowSchema = z
   )
 
 /** Returns when a window next opens in the given time zone, or null if it is open now. */
-export const nextWindowOpening = (text: string, clock: WallClock, now: Time): Time | null => {
+export const nextWindowOpening = (text: string, clock: LocalTimeConverter, now: Time): Time | null => {
   const window = parseTimeWindow(text)
   if (window === null) return null
   const opened = previousCronTime(window.opens, clock, now)

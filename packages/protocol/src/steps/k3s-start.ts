@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { OwnFacts } from '../facts/index.ts'
+import type { SelfReportedFacts } from '../facts/index.ts'
 import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
@@ -16,8 +16,8 @@ type StartParams = {
 
 const runningK3s = (
   { role, incarnation, datastore, shared, certificates }: StartParams,
-  own?: OwnFacts,
-): OwnFacts['k3s'] => {
+  own?: SelfReportedFacts,
+): SelfReportedFacts['k3s'] => {
   const runs = own?.binary?.version
   const renewed = certificates ?? own?.k3s?.certificates
   return {

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ADDON_OS_PACKAGES, PackageSetSchema, packagesMarkerPath } from '../k3s/packages.ts'
+import { ADDON_OS_PACKAGES, AddonWithPackagesSchema, packagesMarkerPath } from '../k3s/packages.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -9,7 +9,9 @@ export const packagesInstallStep = defineStep({
   summary:
     "Installs the packages that an add-on needs with apt, dnf or zypper, from the host's own sources; enables their service and loads their kernel module.",
   params: () =>
-    z.strictObject({ addon: PackageSetSchema.describe('whose packages; the Drover agent has the list') }),
+    z.strictObject({
+      addon: AddonWithPackagesSchema.describe('whose packages; the Drover agent has the list'),
+    }),
   result: () => z.strictObject({ programs: z.array(z.string()).describe('what the host has now') }),
   class: () => 'prepare',
   consent: 'allow',

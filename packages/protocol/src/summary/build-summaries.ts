@@ -6,7 +6,7 @@ import {
   SUMMARY_KINDS,
   type StatusCheckContext,
   formatServerCount,
-  spareVoters,
+  clusterFaultTolerance,
 } from './concern.ts'
 import { isHostUnreachable } from './host-status.ts'
 import {
@@ -132,7 +132,7 @@ const describeHealthyCluster = (cluster: ClusterOverview, hosts: readonly HostOv
   const ready = nodes.includes(null)
     ? ''
     : `${String(nodes.filter((node) => node === 'ready').length)}/${pluralize(nodes.length, 'node')} Ready, `
-  return `${cluster.name} is healthy: ${ready}${formatServerCount(cluster.votes.of, spareVoters(cluster))}.`
+  return `${cluster.name} is healthy: ${ready}${formatServerCount(cluster.votes.of, clusterFaultTolerance(cluster))}.`
 }
 
 const healthySummary = (

@@ -57,7 +57,8 @@ export type StatusCheckContext = {
 export type ClusterStatusCheck = (context: StatusCheckContext) => readonly Omit<Summary, 'cluster'>[]
 
 /** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */
-export const spareVoters = ({ votes }: Pick<ClusterOverview, 'votes'>): number => votes.up - votes.needed
+export const clusterFaultTolerance = ({ votes }: Pick<ClusterOverview, 'votes'>): number =>
+  votes.up - votes.needed
 
 /** Formats a fault tolerance as `tolerates 1 failure` or `no redundancy`. */
 export const formatFaultTolerance = (spare: number): string =>

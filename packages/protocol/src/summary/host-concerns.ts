@@ -1,7 +1,12 @@
 import type { HostOverview } from '../resources/overview.ts'
 import { ensureFullStop, pluralize } from '../messages/format-text.ts'
 import { type Outage, groupIntoOutages } from './outages.ts'
-import { type Summary, type ClusterStatusCheck, type StatusCheckContext, spareVoters } from './concern.ts'
+import {
+  type Summary,
+  type ClusterStatusCheck,
+  type StatusCheckContext,
+  clusterFaultTolerance,
+} from './concern.ts'
 import { hasK3sFailed, isHostDown, isK3sStillRunning } from './host-status.ts'
 import { formatNameList } from '../messages/host-names.ts'
 
@@ -70,7 +75,7 @@ const describeRemainingServers = (
  */
 export const summarizeLostQuorum: ClusterStatusCheck = (context) => {
   const [{ name }, lost] = [context.cluster, lostServers(context)]
-  if (spareVoters(context.cluster) >= 0 || lost.length === 0 || !hasOnlineServer(context)) return []
+  if (clusterFaultTolerance(context.cluster) >= 0 || lost.length === 0 || !hasOnlineServer(context)) return []
   const gone = lost.filter(
     ({ silentSince, k3s }) => silentSince !== null || k3s === 'stopped' || k3s === 'failed',
   )
@@ -121,7 +126,7 @@ const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOve
 export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const { name, votes } = context.cluster
   const lost = lostServers(context)
-  if (votes.of < 3 || spareVoters(context.cluster) !== 0 || lost.length === 0) return []
+  if (votes.of < 3 || clusterFaultTolerance(context.cluster) !== 0 || lost.length === 0) return []
   return [
     {
       kind: 'no-spare',

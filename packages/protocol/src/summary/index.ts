@@ -12,7 +12,7 @@ export {
   formatServerCount,
   SUMMARY_KINDS,
   type StatusIconKind,
-  spareVoters,
+  clusterFaultTolerance,
 } from './concern.ts'
 export { auditActionOf, formatAuditAction } from '../messages/audit-actions.ts'
 export {
@@ -25,9 +25,9 @@ export {
 export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { fillTemplate, formatMessage, createMessage } from '../messages/format-message.ts'
-export { isInformational } from '../messages/informational-findings.ts'
+export { isInformationalFinding } from '../messages/informational-findings.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
 export { isStepUnsuccessful } from './step-states.ts'
-export { stepRisks } from './step-risks.ts'
+export { planRiskWarnings } from './step-risks.ts'
 export { countDoneSteps, countTotalSteps } from './step-counts.ts'
 export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'

@@ -7,7 +7,7 @@ import type { Message } from '../message.ts'
 import { formatMessage, createMessage } from '../messages/format-message.ts'
 import { formatNameList } from '../messages/host-names.ts'
 import { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
-import { stepRisks } from './step-risks.ts'
+import { planRiskWarnings } from './step-risks.ts'
 
 type Planned = PlanResponse['phases'][number]['lines'][number]
 
@@ -83,8 +83,10 @@ describe('step lines of a plan', () => {
       's: restart the k3s server of cluster home',
       'a: restart the k3s agent of cluster home',
     ])
-    expect(stepRisks(lines).map(formatMessage)).toEqual(['the API is unavailable while k3s restarts on s'])
-    expect(stepRisks(buildPlanStepGroups(THREE, null))).toEqual([])
+    expect(planRiskWarnings(lines).map(formatMessage)).toEqual([
+      'the API is unavailable while k3s restarts on s',
+    ])
+    expect(planRiskWarnings(buildPlanStepGroups(THREE, null))).toEqual([])
   })
 })
 

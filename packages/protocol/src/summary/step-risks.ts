@@ -11,10 +11,8 @@ const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
   'why.delete': 'risk.delete',
 }
 
-/**
- * Returns warnings about a plan's steps that interrupt the API or can't be undone, to show before approval.
- */
-export const stepRisks = (lines: readonly PlanStepGroup[]): readonly Message[] =>
+/** Returns warnings about a plan's steps that interrupt the API or can't be undone, to show before approval. */
+export const planRiskWarnings = (lines: readonly PlanStepGroup[]): readonly Message[] =>
   [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
     const hosts = lines
       .filter(({ why }) => why.some(({ said: message }) => RISK_BY_REASON[message.code] === risk))

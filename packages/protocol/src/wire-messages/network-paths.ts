@@ -15,7 +15,7 @@ const echo = () => z.strictObject({ ip: address(), port: port().port })
  * Tells a host to answer network probes that carry this key. It listens in the pod network, and also on the
  * given ports if k3s has never run on the host.
  */
-export const ListenForProbesSchema = z.lazy(() =>
+export const ProbeListenRequestSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
     key: z.uuid(),
@@ -38,7 +38,7 @@ export const ProbeListenersSchema = z.lazy(() =>
 )
 
 /** Tells a host to probe the network paths from one of its addresses to other hosts. */
-export const ProbePathsSchema = z.lazy(() =>
+export const PathProbeRequestSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
     key: z.uuid(),

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { AuditCheckpointSchema } from './audit-heads.ts'
 import { LogSearchRequestSchema } from './component-logs.ts'
-import { ListenForProbesSchema, ProbePathsSchema } from './network-paths.ts'
+import { ProbeListenRequestSchema, PathProbeRequestSchema } from './network-paths.ts'
 import { ProbeRequestSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
@@ -20,8 +20,8 @@ export const TO_AGENT_SCHEMAS = {
   }),
   probe: ProbeRequestSchema,
   'logs.search': LogSearchRequestSchema,
-  'paths.listen': ListenForProbesSchema,
-  'paths.probe': ProbePathsSchema,
+  'paths.listen': ProbeListenRequestSchema,
+  'paths.probe': PathProbeRequestSchema,
   'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
 } as const

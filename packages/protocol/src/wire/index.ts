@@ -2,8 +2,8 @@
 export { SIGNATURE_DOMAINS } from './domains.ts'
 export { CLOSE_CODES, type CloseCode } from './close-codes.ts'
 export {
-  AGENT_PATH,
-  BODY_LIMITS,
+  AGENT_WEBSOCKET_PATH,
+  MESSAGE_BODY_LIMITS,
   SESSION_TIMEOUTS_MS,
   SUBPROTOCOL,
   WIRE_LIMITS,
@@ -24,4 +24,4 @@ export {
   type SignedEnrolment,
 } from './handshake.ts'
 export { type SignedOrderText } from './signed-bytes.ts'
-export { createTokenBucket, type Rate, type TokenBucket } from './token-bucket.ts'
+export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'

@@ -14,10 +14,15 @@ export const WIRE_LIMITS = {
 } as const
 
 /** The maximum body size of a data message in bytes, for each category of message. */
-export const BODY_LIMITS = { control: 65_536, inventory: 262_144, log: 32_768, plan: 262_144 } as const
+export const MESSAGE_BODY_LIMITS = {
+  control: 65_536,
+  inventory: 262_144,
+  log: 32_768,
+  plan: 262_144,
+} as const
 
 /** A message's category, which determines its size limit and rate-limit bucket. */
-export type MessageLimitCategory = keyof typeof BODY_LIMITS
+export type MessageLimitCategory = keyof typeof MESSAGE_BODY_LIMITS
 
 /** The timeouts and intervals of an agent session, all measured on a monotonic clock. */
 export const SESSION_TIMEOUTS_MS = {
@@ -38,6 +43,6 @@ export const PROTOCOL_VERSIONS: readonly number[] = [PROTOCOL_VERSION]
 /** The WebSocket subprotocol that both sides require. */
 export const SUBPROTOCOL = 'drover1'
 /** Path of the agents' WebSocket on the coordinator. */
-export const AGENT_PATH = '/agent/v1'
+export const AGENT_WEBSOCKET_PATH = '/agent/v1'
 /** The path that serves the coordinator's key rotation records, which prove that a new certificate is its own. */
-export const SUCCESSION_PATH = '/succession'
+export const KEY_ROTATION_RECORDS_PATH = '/succession'

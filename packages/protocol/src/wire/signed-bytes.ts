@@ -1,9 +1,7 @@
 import * as z from 'zod'
 import { base64UrlUpTo, base64UrlOfLength } from './encoded-schemas.ts'
 
-/**
- * A step for a host (an order) as it is sent: its exact JSON bytes and the coordinator's signature over them.
- */
+/** A step for a host (an order) as it is sent: its exact JSON bytes and the coordinator's signature over them. */
 const signedOrderSchema = z.strictObject({
   order: base64UrlUpTo(46_500),
   signature: base64UrlOfLength(64),

@@ -1,5 +1,5 @@
 /** A token bucket's refill rate and capacity. */
-export type Rate = { perSecond: number; burst: number }
+export type TokenBucketRate = { perSecond: number; burst: number }
 
 /** A token bucket; times are milliseconds of a monotonic clock. */
 export type TokenBucket = {
@@ -20,7 +20,7 @@ export type TokenBucket = {
 }
 
 /** A bucket that starts full. */
-export const createTokenBucket = (rate: Rate): TokenBucket => {
+export const createTokenBucket = (rate: TokenBucketRate): TokenBucket => {
   let level = rate.burst
   let at: number | null = null
   const refill = (now: number): void => {

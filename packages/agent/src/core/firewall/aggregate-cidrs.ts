@@ -1,4 +1,4 @@
-import { parseCidr, renderAddress } from '@drover/protocol'
+import { parseCidr, formatIpAddress } from '@drover/protocol'
 
 const BITS = { 4: 32, 6: 128 } as const
 
@@ -8,7 +8,7 @@ const aggregateFamily = (cidrs: readonly string[], family: 4 | 6, max: number): 
     new Set(
       own.map(({ base, prefix }) => {
         const hostBits = BigInt(BITS[family] - Math.min(prefix, longest))
-        return `${renderAddress(family, (base >> hostBits) << hostBits)}/${String(Math.min(prefix, longest))}`
+        return `${formatIpAddress(family, (base >> hostBits) << hostBits)}/${String(Math.min(prefix, longest))}`
       }),
     )
   let longest: number = BITS[family]

@@ -1,4 +1,4 @@
-import { cidrsBetween, type Json, mergeCidrs, mergePorts } from '@drover/protocol'
+import { cidrsForRange, type Json, mergeCidrs, mergePorts } from '@drover/protocol'
 import type { NftExpr } from './nft.ts'
 
 type JsonObject = { readonly [key: string]: Json }
@@ -17,7 +17,7 @@ const networkOf = (value: Json): readonly string[] => {
   const [addr, len] = [jsonField(value, 'prefix', 'addr'), jsonField(value, 'prefix', 'len')]
   if (typeof addr === 'string' && typeof len === 'number') return [`${addr}/${String(len)}`]
   const [first, last] = jsonArray(jsonField(value, 'range'))
-  if (typeof first === 'string' && typeof last === 'string') return cidrsBetween(first, last)
+  if (typeof first === 'string' && typeof last === 'string') return cidrsForRange(first, last)
   return typeof value === 'string' ? [value] : []
 }
 

@@ -14,9 +14,7 @@ export type LoadedGeneration = { readonly digests: RulesetDigests; readonly rule
 
 export type FirewallState = {
   readonly active: LoadedGeneration | null
-  /**
-   * The new rules that are on trial. Null once the trial has timed out, even if they are still in the table.
-   */
+  /** The new rules that are on trial. Null once the trial has timed out, even if they are still in the table. */
   readonly staged: LoadedGeneration | null
   /** True if a firewall trial has timed out and its unused rules are still in the table. */
   readonly expired: boolean

@@ -29,8 +29,7 @@ describe('flannel', () => {
     [both, 'nothing', false],
     ['FLANNEL_SUBNET=10.42.1.1/24\n', '10.42.2.0/24', false],
     ['FLANNEL_NETWORK=10.42.0.0/0\n', '10.42.2.0/24', false],
-  ])(
-    "with flannel's subnet.env %j, \"%s is a node's pod subnet\" is %s",
-    (text, part, is) => expect(isStrictSubnetOf(parseFlannelPodCidrs(text), part)).toBe(is),
+  ])('with flannel\'s subnet.env %j, "%s is a node\'s pod subnet" is %s', (text, part, is) =>
+    expect(isStrictSubnetOf(parseFlannelPodCidrs(text), part)).toBe(is),
   )
 })

@@ -17,7 +17,7 @@ const WAITING = [
   'Failed to test etcd connection: failed to get etcd status: rpc error: dial tcp 127.0.0.1:2379: connect: connection refused',
 ]
 
-describe('findStartFault', () => {
+describe('findK3sStartFault', () => {
   it.each([
     [
       'k3s.token',

@@ -1,6 +1,6 @@
 import type { LogComponent } from '@drover/protocol'
 import type { JournalEntry } from './journal-entry.ts'
-import { componentOfFile } from './source-file.ts'
+import { componentOfSourceFile } from './source-file.ts'
 
 /**
  * Returns the components that may have written a log line, which is just one if the source is known. Info
@@ -12,7 +12,7 @@ export const logComponentsOf = ({ writer, text }: JournalEntry): readonly LogCom
   if (/^time="[^"]*" level=/.test(text)) return ['k3s']
   const [, file] = KLOG_HEADER.exec(text) ?? []
   if (file === undefined) return null
-  const known = componentOfFile(file)
+  const known = componentOfSourceFile(file)
   if (known !== null) return [known]
   if (writer === 'agent') return ['kubelet']
   return text.startsWith('I') ? ['k3s'] : SERVER_COMPONENTS

@@ -58,5 +58,5 @@ const PATTERNS = FILES.map(
  * Returns the Kubernetes component that a Go source file (named without `.go`) belongs to, or null if it
  * could be several.
  */
-export const componentOfFile = (file: string): LogComponent | null =>
+export const componentOfSourceFile = (file: string): LogComponent | null =>
   PATTERNS.find(([, pattern]) => pattern.test(file))?.[0] ?? null

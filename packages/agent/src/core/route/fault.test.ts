@@ -13,7 +13,7 @@ const services: ProcRoute = {
 }
 const real: ProcRoute = { iface: 'eth0', base: 0, mask: 0, metric: 1024 }
 
-describe('findRouteFault', () => {
+describe('findDummyRouteFault', () => {
   it.each<[string, readonly ProcRoute[], ReturnType<typeof findDummyRouteFault>]>([
     ['both there', [ours, services], null],
     ['a real one beside them', [ours, services, real], 'not-needed'],

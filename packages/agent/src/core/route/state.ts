@@ -1,4 +1,4 @@
-import { type HostFacts, FALLBACK_ROUTE, parseAddress, renderAddress } from '@drover/protocol'
+import { type HostFacts, FALLBACK_ROUTE, parseAddress, formatIpAddress } from '@drover/protocol'
 import type { ProcRoute } from '../parse/linux/proc-route.ts'
 
 const isDefault = (route: ProcRoute): boolean => route.mask === 0
@@ -23,7 +23,7 @@ export const isDroverServiceRoute = (route: ProcRoute): boolean =>
 
 /** Formats a route's destination as a CIDR. */
 export const routeCidr = ({ base, mask }: ProcRoute): string =>
-  `${renderAddress(4, BigInt(base))}/${String(mask.toString(2).replaceAll('0', '').length)}`
+  `${formatIpAddress(4, BigInt(base))}/${String(mask.toString(2).replaceAll('0', '').length)}`
 
 /**
  * Describes the first existing route that overlaps the addresses of Drover's dummy interface, or returns

@@ -34,7 +34,8 @@ describe('dummy route unit', () => {
     ['half of all addresses, as a tunnel may have', 'wg0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\n', 0],
     ['one of the host', 'eth0\t00000000\t0100000A\t0003\t0\t0\t1024\t00000000\n', 1],
     ['only an unreachable route', '*\t00000000\t00000000\t0001\t0\t0\t0\t00000000\n', 1],
-  ])("the dummy route's unit is skipped only if the host has a real default route: %s", (_name, table, code) =>
-    expect(condition(table)).toBe(code),
+  ])(
+    "the dummy route's unit is skipped only if the host has a real default route: %s",
+    (_name, table, code) => expect(condition(table)).toBe(code),
   )
 })

@@ -5,7 +5,7 @@ import {
   previousCronTime,
   type Schedule,
   type Time,
-  type WallClock,
+  type LocalTimeConverter,
 } from '@drover/protocol'
 import { jobJitterMs } from './jitter.ts'
 
@@ -25,7 +25,7 @@ export type DueJobsInput = {
   /** The host's ID, which seeds its jitter. */
   readonly host: string
   /** Returns the local-time converter for a time zone, or null if the zone is unknown. */
-  readonly clockOf: (timeZone: string) => WallClock | null
+  readonly clockOf: (timeZone: string) => LocalTimeConverter | null
 }
 
 /**

@@ -5,7 +5,7 @@ import type { FactReader } from './reader.ts'
  * Reports the k3s binary's version and hash as recorded at install time, without hashing it again. Returns
  * null if the file's size or modification time has changed since.
  */
-export const readBinary: FactReader<'binary'> = async (host) => {
+export const readK3sBinaryFact: FactReader<'binary'> = async (host) => {
   const [marker, file] = await Promise.all([
     readK3sInstallRecord(host),
     latestBinaryPath(host).then(host.files.stat),

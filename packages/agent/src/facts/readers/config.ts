@@ -5,7 +5,7 @@ import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.
 import type { HostReader } from '../../host/host.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../../host/read/k3s-markers.ts'
 import { fileSourceOf, readAdoptedConfigDamage } from '../../host/read/k3s-settings.ts'
-import { readRole } from './k3s.ts'
+import { readK3sRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
 type Faults = Pick<NonNullable<ReportedFacts['config']>, 'serviceOverrides' | 'repairable' | 'damaged'>
@@ -36,7 +36,7 @@ export const readK3sConfigFact: FactReader<'config'> = async (host) => {
   const others: readonly DropIn[] = await Promise.all(
     later.map(async (name) => ({ name, text: await files.text(`${K3S_LAYOUT.dropIns}/${name}`) })),
   )
-  const [{ held }, role] = await Promise.all([readCredentialsMarker(host), readRole(host)])
+  const [{ held }, role] = await Promise.all([readCredentialsMarker(host), readK3sRole(host)])
   const faults = role === null ? {} : await readFaults(host, role)
   return { text: text.slice(0, 32_768), overridden: overriddenConfigKeys(ours, others), held, ...faults }
 }

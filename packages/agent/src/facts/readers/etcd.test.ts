@@ -4,7 +4,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { expect, it } from 'vitest'
-import { readEtcd } from './etcd.ts'
+import { readEtcdMemberFact } from './etcd.ts'
 
 const fresh = createPreparedHostFactory()
 const OWN = '11757004636526054976'
@@ -21,7 +21,7 @@ const setLearner = (root: string): void =>
 
 it('reports an etcd voter with its member list', async () => {
   const root = await fresh('etcd.promote')
-  const fact = await readEtcd(fakeHostAt(root))
+  const fact = await readEtcdMemberFact(fakeHostAt(root))
   expect(fact).toEqual({
     id: OWN,
     member: 'voter',
@@ -37,7 +37,7 @@ it('reports an etcd voter with its member list', async () => {
 it('reports an etcd learner without a member list', async () => {
   const root = await fresh('etcd.promote')
   setLearner(root)
-  const fact = await readEtcd(fakeHostAt(root))
+  const fact = await readEtcdMemberFact(fakeHostAt(root))
   expect(fact).toMatchObject({ id: OWN, member: 'learner', members: null })
   expect(HOST_FACTS.etcd.view(fact)).toBe('learner')
 })
@@ -59,7 +59,7 @@ it.each([
   ],
 ] as const)('reports an etcd member as unhealthy when %s', async (_name, url, answer) => {
   const root = await fresh('etcd.promote')
-  const fact = await readEtcd(
+  const fact = await readEtcdMemberFact(
     fakeHostAt(root, (requests) => (requests.url.includes(url) ? answer : undefined)),
   )
   expect(HOST_FACTS.etcd.view(fact)).toBe('unhealthy')
@@ -74,7 +74,7 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
       '/health': { status: 503, body: '{"health":"false"}' },
       '/status': { status: 200, body: full(errors) },
     }
-    const fact = await readEtcd(
+    const fact = await readEtcdMemberFact(
       fakeHostAt(root, ({ url }) => Object.entries(answers).find(([end]) => url.endsWith(end))?.[1]),
     )
     return [fact?.space?.usedMb, HOST_FACTS.etcd.view(fact)]
@@ -85,16 +85,16 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
 
 it("no etcd member is reported when etcd doesn't respond or sends its IDs as JSON numbers", async () => {
   const root = await fresh('etcd.promote')
-  expect(await readEtcd(fakeHostAt(root, () => null))).toBeNull()
+  expect(await readEtcdMemberFact(fakeHostAt(root, () => null))).toBeNull()
   const rounded = { status: 200, body: `{"header":{"member_id":${OWN}},"leader":"${OWN}","raftIndex":"7"}` }
   const rounding = fakeHostAt(root, ({ url }) => (url.endsWith('/status') ? rounded : undefined))
-  expect(await readEtcd(rounding)).toBeNull()
+  expect(await readEtcdMemberFact(rounding)).toBeNull()
 })
 
 it('makes no etcd requests on a host without a member', async () => {
   const root = await fresh('kubeconfig.read')
   mkdirSync(`${root}/var/lib/rancher/k3s/server/db`, { recursive: true })
   const requests: string[] = []
-  expect(await readEtcd(fakeHostAt(root, ({ url }) => (requests.push(url), null)))).toBeNull()
+  expect(await readEtcdMemberFact(fakeHostAt(root, ({ url }) => (requests.push(url), null)))).toBeNull()
   expect(requests).toEqual([])
 })

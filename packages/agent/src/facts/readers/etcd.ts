@@ -14,7 +14,7 @@ const spaceOf = ({ used, disk, quota, full }: EtcdDatabaseSpace): NonNullable<Et
 })
 
 /** Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs only 2 s. */
-export const readEtcd: FactReader<'etcd'> = async (host) => {
+export const readEtcdMemberFact: FactReader<'etcd'> = async (host) => {
   if (!(await host.files.has(DATASTORE_PATHS.member))) return null
   const [status, healthy, members] = await Promise.all([
     host.etcd.status(),

@@ -1,4 +1,4 @@
-import { createReadFirewall } from '../read-firewall.ts'
+import { createFirewallFactReader } from '../read-firewall.ts'
 import type { FactReader } from './reader.ts'
 
 /**
@@ -6,4 +6,4 @@ import type { FactReader } from './reader.ts'
  * often it repaired the rules.
  */
 export const readFirewall: FactReader<'firewall'> = (host) =>
-  createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()
+  createFirewallFactReader({ host, repairs: () => 0, monotonic: () => 0 })()

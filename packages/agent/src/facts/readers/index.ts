@@ -1,17 +1,17 @@
-import type { OwnFactName } from '@drover/protocol'
-import { readBinary } from './binary.ts'
+import type { SelfReportedFactName } from '@drover/protocol'
+import { readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
 import { readK3sConfigFact } from './config.ts'
-import { readEtcd } from './etcd.ts'
+import { readEtcdMemberFact } from './etcd.ts'
 import { readFirewall } from './firewall.ts'
-import { readImages } from './images.ts'
-import { readK3s } from './k3s.ts'
-import { readUnrecoveredPods, watchUnrecoveredPods } from './late-pods.ts'
+import { readImageArchives } from './images.ts'
+import { readK3sFact } from './k3s.ts'
+import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
 import { readInstallablePackages } from '../../host/read/packages.ts'
 import { readSnapshots } from '../../host/read/snapshots.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { readClusterCaHashes } from '../../host/read/tokens.ts'
-import { readManifests, watchManifests } from './manifests.ts'
+import { readManifests, createManifestsReader } from './manifests.ts'
 import { readVip } from '../../host/read/vip.ts'
 import { readReachableEtcdPeers } from './peers.ts'
 import { readCanUpdateNodeLabels } from './relabels.ts'
@@ -20,22 +20,22 @@ import { readSchedule } from './schedule.ts'
 import type { FactReader } from './reader.ts'
 
 /** A reader for each host fact in the protocol. */
-export type FactReaders = { readonly [K in OwnFactName]: FactReader<K> }
+export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> }
 
 /** The default, stateless fact readers. */
 export const FACT_READERS: FactReaders = {
-  binary: readBinary,
-  images: readImages,
+  binary: readK3sBinaryFact,
+  images: readImageArchives,
   config: readK3sConfigFact,
   claim: readClusterMembership,
-  k3s: readK3s,
+  k3s: readK3sFact,
   sysctls: readSysctls,
   route: readDefaultRouteState,
   snapshots: readSnapshots,
   schedule: readSchedule,
   manifests: readManifests,
   firewall: readFirewall,
-  etcd: readEtcd,
+  etcd: readEtcdMemberFact,
   peers: readReachableEtcdPeers,
   trust: readClusterCaHashes,
   relabels: readCanUpdateNodeLabels,
@@ -46,6 +46,6 @@ export const FACT_READERS: FactReaders = {
 
 /** Creates the fact readers that keep state between polls. They replace the stateless defaults. */
 export const createStatefulReaders = (now: () => number): Partial<FactReaders> => ({
-  latePods: watchUnrecoveredPods(now),
-  manifests: watchManifests(),
+  latePods: createUnrecoveredPodsReader(now),
+  manifests: createManifestsReader(),
 })

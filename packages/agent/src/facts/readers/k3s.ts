@@ -5,18 +5,18 @@ import { lastFatalLine } from '../../core/parse/fatal-line.ts'
 import { redactSecrets } from '../../core/redact-secrets.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
-import { readDatastore } from '../../host/read/datastore.ts'
+import { readDatastoresOnDisk } from '../../host/read/datastore.ts'
 import { HOST_PATHS, readK3sStartRecord, k3sSettingsDigests } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
-import { readBinary } from './binary.ts'
+import { readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
 import type { FactReader } from './reader.ts'
 
 type K3sFact = NonNullable<ReportedFacts['k3s']>
 
 /** Returns the k3s role whose unit file exists, or null if there is none. */
-export const readRole = async (host: HostReader): Promise<Role | null> => {
+export const readK3sRole = async (host: HostReader): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
     if (await host.files.has(absolutePath(k3sUnitFileOf(role)))) return role
   }
@@ -43,7 +43,7 @@ const readDatastoreKind = async (
   incarnation: number,
 ): Promise<{ datastore?: K3sFact['datastore'] }> => {
   if (role === 'agent') return {}
-  const { sqlite, etcd } = await readDatastore(host)
+  const { sqlite, etcd } = await readDatastoresOnDisk(host)
   if (!sqlite && etcd) return { datastore: 'etcd' }
   return sqlite || (await host.files.has(absolutePath(sqliteRollbackPath(incarnation))))
     ? { datastore: 'sqlite' }
@@ -70,10 +70,10 @@ const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
  * Reads the state of the Drover-managed k3s. Returns null if the host belongs to no cluster or has no k3s
  * unit file.
  */
-export const readK3s: FactReader<'k3s'> = async (host) => {
-  const [claim, role] = await Promise.all([readClusterMembership(host), readRole(host)])
+export const readK3sFact: FactReader<'k3s'> = async (host) => {
+  const [claim, role] = await Promise.all([readClusterMembership(host), readK3sRole(host)])
   if (claim === null || role === null) return null
-  const binary = (await readBinary(host))?.sha256 ?? null
+  const binary = (await readK3sBinaryFact(host))?.sha256 ?? null
   const [unit, started, settings] = await Promise.all([
     host.units.state(k3sUnitOf(role)),
     readK3sStartRecord(host),

@@ -9,7 +9,7 @@ import type { HostWriter } from '../../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../../host/kube.ts'
 import { absolutePath } from '../../host/path.ts'
 import { startK3sIfNeeded } from '../../steps/k3s/start-k3s.ts'
-import { readUnrecoveredPods, watchUnrecoveredPods } from './late-pods.ts'
+import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
 
 /**
  * Builds a pod Table from rows such as `web 1/1 Running`, optionally followed by a UID that differs from the
@@ -69,7 +69,7 @@ describe('pod recovery after a k3s restart', () => {
   it('pods are watched for 15 minutes after a k3s upgrade, and a failing one until it recovers', async () => {
     await restartWith(K3S_LAYOUT.nextBinary)
     let now = Date.now()
-    const read = watchUnrecoveredPods(() => now)
+    const read = createUnrecoveredPodsReader(() => now)
     api.pods = ['web 0/1 Error']
     expect(await read(host)).toEqual(['shop/web (Error)'])
     now += 3_600_000

@@ -3,7 +3,7 @@ import { EMPTY_MANIFEST, manifestPath, MANIFESTS_DIR, textDigest, renderManifest
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
-import { watchManifests } from './manifests.ts'
+import { createManifestsReader } from './manifests.ts'
 
 const fresh = createPreparedHostFactory()
 
@@ -24,7 +24,7 @@ type ApiResponses = Readonly<Record<string, Table | object | string>>
 const readStatus = async (
   text: string,
   responses: ApiResponses,
-  read = watchManifests(),
+  read = createManifestsReader(),
 ): Promise<unknown> => {
   const name = 'apps'
   const root = await fresh('manifests.set')
@@ -135,7 +135,7 @@ it('an add-on whose manifest was emptied counts as removed once its chart and po
 })
 
 it("helm's error is still reported after its pod is deleted, until a new install job starts", async () => {
-  const read = watchManifests()
+  const read = createManifestsReader()
   const job = (Selector: string, Status: string): ApiResponses => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: '0/1', Status, Selector }],

@@ -1,7 +1,7 @@
 import {
   k3sAddonName,
   EMPTY_MANIFEST,
-  type ManifestWatch,
+  type ManifestReadinessChecks,
   parseManifestHeader,
   type ReportedFacts,
 } from '@drover/protocol'
@@ -136,7 +136,7 @@ const firstReason = async (
 }
 
 /** Returns why a manifest's charts or pods aren't ready, or null if they are. */
-const notReadyReason = async (api: Api, { charts, pods }: ManifestWatch): Promise<string | null> =>
+const notReadyReason = async (api: Api, { charts, pods }: ManifestReadinessChecks): Promise<string | null> =>
   (await firstReason(api, charts, chartNotInstalledReason)) ?? firstReason(api, pods, podsNotReadyReason)
 
 /**
@@ -205,7 +205,7 @@ export const readManifests = async (
  * Creates a manifest status reader that remembers helm's errors, so that they are still reported after k3s
  * has given up on the install job.
  */
-export const watchManifests = (): FactReader<'manifests'> => {
+export const createManifestsReader = (): FactReader<'manifests'> => {
   const helmErrors: HelmErrorCache = new Map()
   return (host) => readManifests(host, helmErrors)
 }

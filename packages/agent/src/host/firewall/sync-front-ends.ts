@@ -34,7 +34,7 @@ export const compareFrontEnds = async (
  * Adds the missing rules to ufw or firewalld. Allowing more traffic can't lock anyone out, so this needs no
  * rollback timer.
  */
-export const openFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+export const allowInFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
     if (lacking.length > 0) await frontEnd.add(host, lacking)
 }

@@ -28,7 +28,7 @@ export const DATASTORE_PATHS = {
 export type DatastoreOnDisk = { readonly sqlite: boolean; readonly etcd: boolean; readonly migrated: boolean }
 
 /** Checks which datastores exist on disk. Both etcd and SQLite means an interrupted migration. */
-export const readDatastore = async (host: HostReader): Promise<DatastoreOnDisk> => {
+export const readDatastoresOnDisk = async (host: HostReader): Promise<DatastoreOnDisk> => {
   const [sqlite, wal, migrated] = await Promise.all(
     [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.wal, DATASTORE_PATHS.migrated].map((path) =>
       host.files.has(path),

@@ -19,7 +19,7 @@ import {
   parseCredentialsMarker,
   type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
-import { toOriginalUnitFormat } from '../../core/k3s/install/unit.ts'
+import { toFirstReleaseUnitText } from '../../core/k3s/install/unit.ts'
 import type { FileStat } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
@@ -99,7 +99,7 @@ const dropInHashes = async (host: HostReader): Promise<readonly (string | null)[
 
 const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | null> => {
   const text = await host.files.text(path)
-  return text === null ? null : sha256(toOriginalUnitFormat(text))
+  return text === null ? null : sha256(toFirstReleaseUnitText(text))
 }
 
 /**

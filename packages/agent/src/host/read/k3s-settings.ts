@@ -10,7 +10,7 @@ import {
   k3sArgumentsOf,
   type FileSource,
   readK3sService,
-  readStartFlags,
+  readK3sStartFlags,
 } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../host.ts'
 import { kubeletIdentity } from '../kube.ts'
@@ -38,7 +38,7 @@ export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource =
 }
 
 /** Reads the settings that k3s is running with from the named Node. Returns null if the API doesn't respond. */
-export const readRunningSettings = async (
+export const readRunningK3sSettings = async (
   host: Pick<HostReader, 'files' | 'kube'>,
   role: Role,
   node: string,
@@ -79,7 +79,7 @@ export const readAdoptedConfigDamage = async (
   const adopted = await files.text(K3S_LAYOUT.adopted)
   if (!mayBeDamagedConfig(adopted)) return findAdoptedConfigDamage(adopted, [])
   const original = originalFiles(files, role)
-  const { flags, unreadable } = await readStartFlags(original, await readK3sService(original, role))
+  const { flags, unreadable } = await readK3sStartFlags(original, await readK3sService(original, role))
   return findAdoptedConfigDamage(
     adopted,
     flags.filter(([name]) => !unreadable.includes(name)),

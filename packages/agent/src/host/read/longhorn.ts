@@ -38,7 +38,7 @@ const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>)
  * Reads Longhorn's objects on a server. The lists are empty if Longhorn isn't installed. Returns null if the
  * API doesn't respond.
  */
-export const readLonghorn = async (kube: KubeReader): Promise<LonghornLists | null> => {
+export const readLonghornObjects = async (kube: KubeReader): Promise<LonghornLists | null> => {
   const replicas = await list(kube, `${LONGHORN_API}/replicas`, LonghornReplicaSchema)
   if (replicas === null) return null
   if (replicas.length === 0) return { replicas, volumes: [], nodes: [] }

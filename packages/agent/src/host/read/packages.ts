@@ -1,4 +1,9 @@
-import { ADDON_OS_PACKAGES, type PackageManager, type PackageSet, packagesMarkerPath } from '@drover/protocol'
+import {
+  ADDON_OS_PACKAGES,
+  type PackageManager,
+  type AddonWithPackages,
+  packagesMarkerPath,
+} from '@drover/protocol'
 import { PACKAGE_MANAGERS } from '../../core/package-commands.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
@@ -15,20 +20,20 @@ export const readPackageManager = async ({ files }: HostReader): Promise<Package
   return null
 }
 
-export const hasAddonPrograms = async ({ tools }: HostReader, set: PackageSet): Promise<boolean> =>
+export const hasAddonPrograms = async ({ tools }: HostReader, set: AddonWithPackages): Promise<boolean> =>
   !(await Promise.all(ADDON_OS_PACKAGES[set].programs.map((name) => tools.which(name)))).includes(null)
 
 /**
  * Returns true if Drover's package install step for an add-on has completed on the host, and the add-on's
  * programs still exist.
  */
-export const isPreparedForAddon = async (host: HostReader, set: PackageSet): Promise<boolean> =>
+export const isPreparedForAddon = async (host: HostReader, set: AddonWithPackages): Promise<boolean> =>
   (await host.files.has(absolutePath(packagesMarkerPath(set)))) && hasAddonPrograms(host, set)
 
 /** Returns the sets of OS packages for add-ons that the host still lacks and that Drover can install. */
-export const readInstallablePackages = async (host: HostReader): Promise<readonly PackageSet[]> => {
+export const readInstallablePackages = async (host: HostReader): Promise<readonly AddonWithPackages[]> => {
   const sets =
-    (await readPackageManager(host)) === null ? [] : (Object.keys(ADDON_OS_PACKAGES) as PackageSet[])
+    (await readPackageManager(host)) === null ? [] : (Object.keys(ADDON_OS_PACKAGES) as AddonWithPackages[])
   const prepared = await Promise.all(sets.map((set) => isPreparedForAddon(host, set)))
   return sets.filter((_, at) => prepared[at] === false)
 }

@@ -2,8 +2,8 @@ import { chmod, open, unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { DroverError } from '@drover/protocol'
-import { syncPath } from '@drover/protocol/node'
-import type { DatabaseCopy } from '../sqlite.ts'
+import { fsyncPath } from '@drover/protocol/node'
+import type { DatabaseCopyRequest } from '../sqlite.ts'
 import { KINE_OBJECT_KEYS_SQL } from '../../core/snapshots/meta.ts'
 import { nullIfMissing } from './errno.ts'
 
@@ -17,7 +17,10 @@ type Sqlite = typeof import('node:sqlite')
  * restart the copy. It then makes the copy self-contained (no WAL), verifies it and runs the count query.
  * `root` is prefixed to every path.
  */
-export const copyDatabase = async (root: string, { from, to, count }: DatabaseCopy): Promise<number> => {
+export const copyDatabase = async (
+  root: string,
+  { from, to, count }: DatabaseCopyRequest,
+): Promise<number> => {
   const sqlite = await import('node:sqlite') // Imported lazily because it costs several MB, and only short-lived processes copy databases.
   const target = `${root}${to}`
   await createEmptyFile(target)
@@ -25,8 +28,8 @@ export const copyDatabase = async (root: string, { from, to, count }: DatabaseCo
     await backUp(sqlite, `${root}${from}`, target)
     const counted = verifyAndCount(sqlite, target, count)
     await chmod(target, 0o600)
-    await syncPath(target)
-    await syncPath(dirname(target))
+    await fsyncPath(target)
+    await fsyncPath(dirname(target))
     return counted
   } catch (error) {
     throw toDroverError(error, from)

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { dirname } from 'node:path'
 import { DroverError } from '@drover/protocol'
-import { syncPath } from '@drover/protocol/node'
+import { fsyncPath } from '@drover/protocol/node'
 import { etcdErrorMessage } from '../../core/parse/etcd/gateway.ts'
 import { parseSnapshotLine } from '../../core/parse/etcd/snapshot-line.ts'
 import type { EtcdSnapshotRequest } from '../etcd.ts'
@@ -38,7 +38,7 @@ export const saveEtcdSnapshot = async (
   try {
     const bytes = await receive(await sendRequest(request, signal), file, onBytes)
     await file.sync()
-    await syncPath(dirname(to))
+    await fsyncPath(dirname(to))
     return bytes
   } catch (error) {
     throw toDroverError(error, to)

@@ -14,7 +14,7 @@ import {
   unlink,
   utimes,
 } from 'node:fs/promises'
-import { syncPath } from '@drover/protocol/node'
+import { fsyncPath } from '@drover/protocol/node'
 import type { FilesReader, FilesWriter } from '../files.ts'
 import { type AbsolutePath, parentFolderOf } from '../path.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
@@ -61,7 +61,7 @@ const copyWithMetadata = async (from: string, to: string): Promise<void> => {
   await chown(to, stats.uid, stats.gid)
   await chmod(to, stats.mode & 0o7777)
   await utimes(to, stats.atime, stats.mtime)
-  await syncPath(to)
+  await fsyncPath(to)
 }
 
 /**
@@ -129,12 +129,12 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     if (path !== '/') await makeFolder(parentFolderOf(path), 0o755)
     await mkdir(at(path), { mode })
     await chmod(at(path), mode)
-    await syncPath(at(parentFolderOf(path)))
+    await fsyncPath(at(parentFolderOf(path)))
   }
   const changeDurably = async (path: AbsolutePath, change: () => Promise<unknown>): Promise<void> => {
     await makeFolder(parentFolderOf(path), 0o755)
     await change()
-    await syncPath(at(parentFolderOf(path)))
+    await fsyncPath(at(parentFolderOf(path)))
   }
   const replace = (path: AbsolutePath, make: (name: string) => Promise<void>): Promise<void> =>
     changeDurably(path, () =>
@@ -165,7 +165,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     rename: (from, to) =>
       changeDurably(to, async () => {
         await rename(at(from), at(to))
-        await syncPath(at(parentFolderOf(from)))
+        await fsyncPath(at(parentFolderOf(from)))
       }),
     symlink: (target, path) => replace(path, (name) => symlink(target, name)),
     setMode: (path, mode) => changeDurably(path, () => chmod(at(path), mode)),

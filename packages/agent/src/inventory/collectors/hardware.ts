@@ -2,7 +2,7 @@ import { cpus, totalmem } from 'node:os'
 import type { HardwareSection } from '@drover/protocol'
 import { cpu, mem } from 'systeminformation'
 import { readDisks } from '../read-disks.ts'
-import { readMachine } from '../read-machine.ts'
+import { readSystemDetails } from '../read-machine.ts'
 import { withTimeoutOrNull } from '../with-timeout.ts'
 import { MIB } from '../../core/disk-space.ts'
 
@@ -12,7 +12,7 @@ import { MIB } from '../../core/disk-space.ts'
  */
 export const collectHardware = async (): Promise<HardwareSection> => {
   const [machine, processor, memory, disks] = await Promise.all([
-    readMachine(),
+    readSystemDetails(),
     withTimeoutOrNull(cpu),
     withTimeoutOrNull(mem),
     readDisks(),

@@ -11,10 +11,10 @@ import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
 import { readDataMount, findReadOnlyInstallFolders } from './mounts.ts'
 import { readOldK3sData } from './old-data.ts'
-import { readRunFolderUsage } from './run-folder.ts'
+import { readRunTmpfsUsage } from './run-folder.ts'
 import { readNmCloudSetupUnits, readHostname, findOtherKubernetesInstalls, readSelinux } from './software.ts'
 import { findReleasePinnedTemplates } from './templates.ts'
-import { readVolumeTools } from './volume-tools.ts'
+import { readLonghornPrerequisites } from './volume-tools.ts'
 import { readLocalPathVolumes } from './volumes.ts'
 
 /**
@@ -40,10 +40,10 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   managers: readOtherK3sManagers,
   pinnedTemplates: findReleasePinnedTemplates,
   stuckCharts: readStuckCharts,
-  run: readRunFolderUsage,
+  run: readRunTmpfsUsage,
   oldData: readOldK3sData,
   editedManifests: readEditedManifests,
-  volumeTools: readVolumeTools,
+  volumeTools: readLonghornPrerequisites,
   dhcpRanges: readDhcpRanges,
   cloud: detectCloudProvider,
   gpus: readGpus,

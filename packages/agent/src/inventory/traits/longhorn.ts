@@ -1,6 +1,6 @@
 import type { HostTraits } from '@drover/protocol'
 import { longhornVolumes } from '../../core/k3s/nodes/longhorn.ts'
-import { readLonghorn } from '../../host/read/longhorn.ts'
+import { readLonghornObjects } from '../../host/read/longhorn.ts'
 import type { CollectorContext } from '../collector.ts'
 
 const MAX = { groups: 64, nodes: 8, names: 5 }
@@ -12,7 +12,7 @@ const MAX = { groups: 64, nodes: 8, names: 5 }
 export const readLonghornVolumes = async ({
   host,
 }: CollectorContext): Promise<NonNullable<HostTraits['longhornVolumes']> | null> => {
-  const lists = await readLonghorn(host.kube)
+  const lists = await readLonghornObjects(host.kube)
   if (lists === null || lists.replicas.length === 0) return null
   return [...Map.groupBy(longhornVolumes(lists), ({ nodes }) => nodes.join(' '))]
     .map(([nodes, volumes]) => ({

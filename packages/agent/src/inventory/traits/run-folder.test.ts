@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { readRunFolderUsageAt } from './run-folder.ts'
+import { readTmpfsUsageAt } from './run-folder.ts'
 
 const run = mkdtempSync(join(tmpdir(), 'drover-run-'))
 afterAll(() => rmSync(run, { recursive: true }))
@@ -22,13 +22,13 @@ const addContainer = (pod: string, mb: number): void => {
 }
 
 it('reports the free space in /run and the pod with the largest runc log', async () => {
-  const bare = await readRunFolderUsageAt(run)
+  const bare = await readTmpfsUsageAt(run)
   expect(bare.log).toBeUndefined()
   expect(bare.mb).toBeGreaterThan(0)
   expect(bare.freeMb).toBeLessThanOrEqual(bare.mb)
   addContainer('quiet', 0)
-  expect((await readRunFolderUsageAt(run)).log).toBeUndefined()
+  expect((await readTmpfsUsageAt(run)).log).toBeUndefined()
   addContainer('web-0', 3)
   addContainer('db-0', 7)
-  expect((await readRunFolderUsageAt(run)).log).toEqual({ pod: 'shop/db-0', mb: 7 })
+  expect((await readTmpfsUsageAt(run)).log).toEqual({ pod: 'shop/db-0', mb: 7 })
 })

@@ -46,7 +46,7 @@ const readLargestRuncLog = async (run: string): Promise<RunFolder['log'] | null>
 }
 
 /** Reads the free space and the largest runc log of the file system at `run`, which is normally /run. */
-export const readRunFolderUsageAt = async (run: string): Promise<RunFolder> => {
+export const readTmpfsUsageAt = async (run: string): Promise<RunFolder> => {
   const { bsize, blocks, bavail, files, ffree } = await statfs(run)
   const log = await readLargestRuncLog(run)
   return {
@@ -62,5 +62,5 @@ export const readRunFolderUsageAt = async (run: string): Promise<RunFolder> => {
  * Reads the usage of `/run`, a small tmpfs that stops containers from starting when it is full. Returns null
  * if it isn't a tmpfs.
  */
-export const readRunFolderUsage = async (): Promise<RunFolder | null> =>
-  (await statfs('/run')).type === TMPFS ? readRunFolderUsageAt('/run') : null
+export const readRunTmpfsUsage = async (): Promise<RunFolder | null> =>
+  (await statfs('/run')).type === TMPFS ? readTmpfsUsageAt('/run') : null

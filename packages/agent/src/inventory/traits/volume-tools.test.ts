@@ -1,15 +1,17 @@
 import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
-import { readVolumeTools } from './volume-tools.ts'
+import { readLonghornPrerequisites } from './volume-tools.ts'
 
 it('reports whether iscsid and multipathd are running, and the free space for Longhorn', async () => {
-  expect(await readVolumeTools(await createCollectorTools({}, 'iscsid.service'))).toMatchObject({
+  expect(await readLonghornPrerequisites(await createCollectorTools({}, 'iscsid.service'))).toMatchObject({
     iscsid: true,
     multipathd: false,
     freeMb: 953_674,
   })
-  expect(await readVolumeTools(await createCollectorTools({}, 'multipathd.service'))).toMatchObject({
-    iscsid: false,
-    multipathd: true,
-  })
+  expect(await readLonghornPrerequisites(await createCollectorTools({}, 'multipathd.service'))).toMatchObject(
+    {
+      iscsid: false,
+      multipathd: true,
+    },
+  )
 })

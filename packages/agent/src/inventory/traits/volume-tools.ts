@@ -7,7 +7,7 @@ import { existingPaths } from '../existing-paths.ts'
 const NFS_MOUNT_HELPERS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
 
 /** Checks the host services and disk space that Longhorn needs, and multipathd, which interferes with it. */
-export const readVolumeTools = async ({
+export const readLonghornPrerequisites = async ({
   host,
 }: CollectorContext): Promise<NonNullable<HostTraits['volumeTools']>> => {
   const runs = async (unit: string): Promise<boolean> => (await host.units.state(unit)).active === 'active'

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
-import { type DialResult, makeDial } from '@drover/protocol/node'
+import { type DialResult, createTcpDialer } from '@drover/protocol/node'
 import { findLargestPacketSize } from '../../core/largest-packet-size.ts'
 import { type EchoClient, type EchoTarget, openEchoClient } from './udp-echo.ts'
 
@@ -11,7 +11,7 @@ type Flow = NonNullable<Path['overlay']>
 /** An address of this host, with the MTU of its interface. */
 export type SourceAddress = { readonly ip: string; readonly mtu: number }
 /** The source addresses of a probe. `overlay` is null if the host has no address in the pod network. */
-export type ProbeSources = {
+export type ProbeSourceAddresses = {
   readonly key: string
   readonly node: SourceAddress
   readonly overlay: SourceAddress | null
@@ -86,12 +86,12 @@ const measureFlow = (target: EchoTarget, mtu: number): Promise<Flow> =>
 
 const dialTcp = (from: string, to: { readonly ip: string; readonly port: number }): Promise<DialResult> =>
   retryOnce(
-    (withinMs) => makeDial({ from, withinMs })(to),
+    (withinMs) => createTcpDialer({ from, withinMs })(to),
     ({ outcome }) => outcome === 'timeout',
   )
 
 const dialPort = async (
-  { key, node }: ProbeSources,
+  { key, node }: ProbeSourceAddresses,
   ip: string,
   { proto, port }: Peer['ports'][number],
 ): Promise<DialResult> =>
@@ -105,7 +105,7 @@ const dialPort = async (
       }
 
 const measureUnderlay = async (
-  sources: ProbeSources,
+  sources: ProbeSourceAddresses,
   { ip, ports }: Peer,
 ): Promise<Pick<Path, 'ports' | 'rttUs' | 'underlay'>> => {
   const { key, node } = sources
@@ -127,7 +127,7 @@ const measureUnderlay = async (
 }
 
 const measureOverlay = async (
-  { key, overlay: start }: ProbeSources,
+  { key, overlay: start }: ProbeSourceAddresses,
   peer: Peer,
 ): Promise<Pick<Path, 'overlay' | 'pod'>> => {
   if (start === null || peer.overlay === null) return { overlay: null, pod: null }
@@ -140,7 +140,7 @@ const measureOverlay = async (
   }
 }
 
-const measureOnce = async (sources: ProbeSources, peer: Peer): Promise<Path> => {
+const measureOnce = async (sources: ProbeSourceAddresses, peer: Peer): Promise<Path> => {
   const [underlay, overlay] = await Promise.all([
     measureUnderlay(sources, peer),
     measureOverlay(sources, peer),
@@ -152,11 +152,11 @@ const measureOnce = async (sources: ProbeSources, peer: Peer): Promise<Path> => 
  * Measures port reachability, round-trip time, loss and MTU to one host, on both the node network and the pod
  * network. Never throws.
  */
-export const measureNetworkPath = async (sources: ProbeSources, peer: Peer): Promise<Path> => {
+export const measureNetworkPath = async (sources: ProbeSourceAddresses, peer: Peer): Promise<Path> => {
   const path = await measureOnce(sources, peer)
   const port = peer.ports.find(({ proto }) => proto === 'tcp')?.port
   if (port === undefined || path.ports.some((outcome) => outcome !== 'timeout')) return path
-  const { outcome } = await makeDial({ from: sources.node.ip, withinMs: TUNNEL_WAKEUP_MS })({
+  const { outcome } = await createTcpDialer({ from: sources.node.ip, withinMs: TUNNEL_WAKEUP_MS })({
     ip: peer.ip,
     port,
   })

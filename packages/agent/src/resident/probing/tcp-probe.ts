@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
-import { type DialResult, makeDial } from '@drover/protocol/node'
+import { type DialResult, createTcpDialer } from '@drover/protocol/node'
 import { mapConcurrently } from '../shared/map-concurrently.ts'
 
 type Target = ToAgentBody<'probe'>['targets'][number]
@@ -15,7 +15,7 @@ const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 }
 const RANKS: Readonly<Record<Result['outcome'], number>> = { open: 0, refused: 1, unreachable: 2, timeout: 3 }
 
 const probeOne = async (target: Target, { from, tries }: ToAgentBody<'probe'>): Promise<Result> => {
-  const dial = makeDial({ from, withinMs: PROBE_LIMITS.tryMs })
+  const dial = createTcpDialer({ from, withinMs: PROBE_LIMITS.tryMs })
   const done: DialResult[] = []
   while (
     done.length < tries &&

@@ -1,11 +1,11 @@
 import { DEFAULT_REPORTED_FACTS, type HostFactsMessage, type NodeListReport } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { HostReading } from '../../facts/read-facts.ts'
+import type { HostPollResult } from '../../facts/read-facts.ts'
 import { type FactsReporter, startFactsReporter } from './facts-reporter.ts'
 
-const none: HostReading & { readonly cluster: null } = { facts: DEFAULT_REPORTED_FACTS, cluster: null }
+const none: HostPollResult & { readonly cluster: null } = { facts: DEFAULT_REPORTED_FACTS, cluster: null }
 const ready = { ...none, cluster: { ready: true, nodes: null } }
-const readingWithNodes = (...names: string[]): HostReading => ({
+const readingWithNodes = (...names: string[]): HostPollResult => ({
   ...none,
   cluster: {
     ready: true,
@@ -14,7 +14,7 @@ const readingWithNodes = (...names: string[]): HostReading => ({
 })
 
 describe('startFactsReporter', () => {
-  let facts: HostReading
+  let facts: HostPollResult
   let hangs: boolean
   let parts: NodeListReport[]
   let failAfterParts: number

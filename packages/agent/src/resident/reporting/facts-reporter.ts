@@ -1,5 +1,5 @@
 import type { ToAgentBody, HostFactsMessage, NodeListReport } from '@drover/protocol'
-import type { HostReading } from '../../facts/read-facts.ts'
+import type { HostPollResult } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
 
@@ -12,7 +12,7 @@ const FACTS_TIMING = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as con
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {
   /** Reads the host's facts. With `bypassCache`, everything is read again even if it was read recently. */
-  readonly read: (bypassCache: boolean) => Promise<HostReading>
+  readonly read: (bypassCache: boolean) => Promise<HostPollResult>
   readonly send: (message: HostFactsMessage) => Promise<void>
   /** Sends one chunk of a server's node list, before the facts that refer to the list. */
   readonly sendNodes: (message: NodeListReport) => Promise<void>
@@ -45,9 +45,7 @@ type ReporterState = {
   timer: NodeJS.Timeout | undefined
 }
 
-/**
- * Starts reporting facts: on change, at least every 30 s, and at any interval that the coordinator requests.
- */
+/** Starts reporting facts: on change, at least every 30 s, and at any interval that the coordinator requests. */
 export const startFactsReporter = (options: FactsReporterOptions): FactsReporter => {
   const reportNodes = createNodesReporter({
     send: options.sendNodes,
@@ -132,7 +130,7 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
  */
 const reportCluster = async (
   state: ReporterState,
-  cluster: NonNullable<HostReading['cluster']>,
+  cluster: NonNullable<HostPollResult['cluster']>,
   forceResend: boolean,
 ): Promise<HostFactsMessage['cluster']> => ({
   ready: cluster.ready,

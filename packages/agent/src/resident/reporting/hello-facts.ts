@@ -29,7 +29,7 @@ const fileDigest = (path: string): string | null => {
 }
 
 /** Inputs of the HELLO message: values fixed for the life of the process, and getters for the rest. */
-export type HelloSources = {
+export type HelloFactSources = {
   readonly version: string
   readonly bundle: string
   readonly policy: string
@@ -42,7 +42,7 @@ export type HelloSources = {
  * Returns a reader of the host details sent in the handshake's HELLO message. It is called for each
  * connection, because the policy file, the step journal and the hardware can change.
  */
-export const createHelloFactsReader = (sources: HelloSources): (() => Promise<HelloFacts>) => {
+export const createHelloFactsReader = (sources: HelloFactSources): (() => Promise<HelloFacts>) => {
   const bundleSha256 = fileDigest(sources.bundle)
   return async () => ({
     agentVersion: sources.version,

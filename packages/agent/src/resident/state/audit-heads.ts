@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { type AuditCheckpoint, AuditCheckpointSchema, AUDIT_CHECKPOINT_RETENTION } from '@drover/protocol'
-import { writeDurable } from '@drover/protocol/node'
+import { writeFileDurably } from '@drover/protocol/node'
 import { readJsonFile } from './read-json-file.ts'
 import { readOrQuarantine } from './quarantine.ts'
 
@@ -55,7 +55,7 @@ export const openAuditHashStore = (
       const heads = read()
       if (heads.some(({ digest }) => digest === head.digest)) return
       const all = applyRetention([...heads, { ...head, day: Math.floor(now() / DAY_MS) }])
-      writeDurable(path, `${JSON.stringify({ heads: all })}\n`, 0o600)
+      writeFileDurably(path, `${JSON.stringify({ heads: all })}\n`, 0o600)
     },
     read: async () => read().map(({ seq, digest, at }) => ({ seq, digest, at })),
   }

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { writeDurable } from '@drover/protocol/node'
-import { counterRestartValue } from '../../runner/counter-restart.ts'
+import { writeFileDurably } from '@drover/protocol/node'
+import { restartedCounterValue } from '../../runner/counter-restart.ts'
 import { readJsonFile } from './read-json-file.ts'
 import { isQuarantined, readOrQuarantine } from './quarantine.ts'
 
@@ -35,7 +35,7 @@ export const countBoot = (paths: BootPaths, log: (line: string) => void = () => 
  */
 const saveBootCount = (paths: BootPaths, boot: BootInfo): void => {
   try {
-    writeDurable(paths.count, `${JSON.stringify(boot)}\n`, 0o600)
+    writeFileDurably(paths.count, `${JSON.stringify(boot)}\n`, 0o600)
     mkdirSync(dirname(paths.marker), { recursive: true, mode: 0o755 })
     writeFileSync(paths.marker, '')
   } catch {
@@ -46,5 +46,5 @@ const saveBootCount = (paths: BootPaths, boot: BootInfo): void => {
 const readLast = (path: string, log: (line: string) => void): BootInfo | null => {
   const read = (): BootInfo => readJsonFile(path, BootSchema, { maxBytes: 1_024, secret: false })
   const last = readOrQuarantine(path, read, { log, instead: 'boots are counted from the time on' })
-  return last === null && isQuarantined(path) ? { bootId: '', count: counterRestartValue() } : last
+  return last === null && isQuarantined(path) ? { bootId: '', count: restartedCounterValue() } : last
 }

@@ -6,7 +6,7 @@ import {
   latestCoordinatorIdentity,
   type PinnedIdentity,
   type VerifyKey,
-  writeDurable,
+  writeFileDurably,
 } from '@drover/protocol/node'
 import * as z from 'zod'
 import { readJsonFile } from './read-json-file.ts'
@@ -81,7 +81,7 @@ export const openCoordinatorIdentity = (
       )
       if (isSame(next, before)) return false
       const content = { pin: next.pin, succession: [...succession] }
-      writeDurable(file, `${JSON.stringify(content)}\n`, 0o600)
+      writeFileDurably(file, `${JSON.stringify(content)}\n`, 0o600)
       all = [...all, next]
       log(`the coordinator has new keys, signed with the one before; its certificate: ${next.pin}`)
       return true

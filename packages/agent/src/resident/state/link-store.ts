@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs'
 import * as z from 'zod'
 import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
-import { verifyEnrolment, parseToken, type TokenParts, writeDurable } from '@drover/protocol/node'
+import { verifyEnrolment, parseToken, type TokenParts, writeFileDurably } from '@drover/protocol/node'
 import type { AcceptedEnrolment, LinkStore } from '../../link/index.ts'
 import type { CoordinatorSigningKeys } from '../../runner/accept-order.ts'
 import { readTrustedFile } from './read-trusted-file.ts'
@@ -55,7 +55,7 @@ export const openEnrolmentStore = (options: EnrolmentStoreOptions): EnrolmentSto
     accepted: async (accepted) => {
       const next = storedOf(accepted, stored)
       if (JSON.stringify(next) !== JSON.stringify(stored))
-        writeDurable(options.record, `${JSON.stringify(next)}\n`, 0o600)
+        writeFileDurably(options.record, `${JSON.stringify(next)}\n`, 0o600)
       stored = next
       token = null
       rmSync(options.token, { force: true })

@@ -8,12 +8,12 @@ import {
   generateSigningPair,
   privateKeyObject,
   rawPublicKey,
-  validateSealKey,
+  validateEncryptionKey,
   signingKeyFromSeed,
   toBase64Url,
   type RawKeyPair,
   type SigningKey,
-  createDurable,
+  createFileDurably,
 } from '@drover/protocol/node'
 import { readJsonFile } from './read-json-file.ts'
 import { StateFileError } from './state-file-error.ts'
@@ -96,7 +96,7 @@ const create = (folder: string, name: string, pair: RawKeyPair): void => {
     public: toBase64Url(pair.publicKey),
     secret: toBase64Url(pair.secret),
   }
-  createDurable(`${folder}/${name}`, `${JSON.stringify(content)}\n`, 0o600)
+  createFileDurably(`${folder}/${name}`, `${JSON.stringify(content)}\n`, 0o600)
   chmodSync(`${folder}/${name}`, 0o600)
 }
 
@@ -109,7 +109,7 @@ const readPair = (path: string, type: KeyType): RawKeyPair => {
   if (secret.every((byte) => byte === 0)) throw new StateFileError(path, 'the secret key is all zeros')
   if (!equalBytes(publicKey, publicOf(type, secret)))
     throw new StateFileError(path, "the public key doesn't match the secret key")
-  if (type === 'x25519' && validateSealKey(publicKey) !== null)
+  if (type === 'x25519' && validateEncryptionKey(publicKey) !== null)
     throw new StateFileError(path, "the public key isn't a valid point")
   return { publicKey, secret }
 }

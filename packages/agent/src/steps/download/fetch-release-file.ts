@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError, releaseUrl } from '@drover/protocol'
+import { DROVER_LAYOUT, DroverError, k3sReleaseUrl } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import type { StepContext } from '../shared/step.ts'
@@ -21,7 +21,7 @@ const sourcesOf = (
   wanted: DownloadSpec,
 ): readonly DownloadSource[] => {
   const cache = coordinatorSources(settings, wanted.sha256)
-  const upstream = { url: releaseUrl(settings.releaseBase, params.version, wanted.releaseName), pin: null }
+  const upstream = { url: k3sReleaseUrl(settings.releaseBase, params.version, wanted.releaseName), pin: null }
   return params.origin === 'release' ? [...cache, upstream] : cache
 }
 

@@ -23,9 +23,7 @@ export const disableAutoStart = async (host: HostWriter): Promise<void> => {
   if ((await host.units.state(UNIT)).enabled) await host.units.disable(UNIT)
 }
 
-/**
- * Undoes `disableAutoStart`: systemd restarts k3s when it exits and, if `enabled` is set, starts it at boot.
- */
+/** Undoes `disableAutoStart`: systemd restarts k3s when it exits and, if `enabled` is set, starts it at boot. */
 export const restoreAutoStart = async (host: HostWriter, enabled: boolean): Promise<void> => {
   await host.files.remove(NO_RESTART_DROP_IN)
   await host.units.reload()

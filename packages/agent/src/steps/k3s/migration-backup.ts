@@ -13,7 +13,7 @@ const CREDENTIAL_PATHS = ['token', 'tls', 'cred'] as const
 const stagingOf = (backupDir: AbsolutePath): AbsolutePath => absolutePath(`${backupDir}.copying`)
 
 /** The path of the self-contained SQLite file in a backup. */
-export const migrationBackupDatabase = (backupDir: AbsolutePath): AbsolutePath =>
+export const migrationBackupDbPath = (backupDir: AbsolutePath): AbsolutePath =>
   joinPath(backupDir, 'db', 'state.db')
 
 const isSame = async (host: HostReader, from: AbsolutePath, to: AbsolutePath): Promise<boolean> => {
@@ -63,7 +63,7 @@ export const finishMigrationBackup = async (host: HostWriter, backupDir: Absolut
   const staging = stagingOf(backupDir)
   await host.sqlite.copy({
     from: DATASTORE_PATHS.sqlite,
-    to: migrationBackupDatabase(staging),
+    to: migrationBackupDbPath(staging),
     count: COUNT_KINE_OBJECTS_SQL,
   })
   await host.files.rename(staging, backupDir)
@@ -81,7 +81,7 @@ export const restoreMigrationBackup = async (host: HostWriter, backupDir: Absolu
     )
   for (const suffix of ['-wal', '-shm'])
     await host.files.remove(absolutePath(`${DATASTORE_PATHS.sqlite}${suffix}`))
-  await host.files.copy(migrationBackupDatabase(backupDir), DATASTORE_PATHS.sqlite)
+  await host.files.copy(migrationBackupDbPath(backupDir), DATASTORE_PATHS.sqlite)
   for (const name of CREDENTIAL_PATHS)
     await copyTree(host, joinPath(backupDir, name), joinPath(K3S_SERVER_FOLDER, name))
   await host.files.remove(DATASTORE_PATHS.migrated)

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync
 import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { activatePreUnpacked, preUnpackK3s } from './pre-unpack.ts'
+import { activatePreUnpackedK3s, preUnpackK3s } from './pre-unpack.ts'
 
 const K3S = '/var/lib/rancher/k3s'
 const DATA = `${K3S}/data`
@@ -37,7 +37,7 @@ it("k3s's symlinks switch to a pre-unpacked release only on activation, and a us
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
   rmSync(`${fixture.root}${DATA}/cni/portmap`)
   writeFileSync(`${fixture.root}${DATA}/cni/portmap`, 'their own')
-  await activatePreUnpacked(fakeHostAt(fixture.root), 'hash')
+  await activatePreUnpackedK3s(fakeHostAt(fixture.root), 'hash')
   expect(['current', 'previous', 'cni/bridge'].map(target)).toEqual([
     `${DATA}/new`,
     `${DATA}/old`,
@@ -55,7 +55,7 @@ it.each([
   ['may have been cut short by a boot', 'hash', () => rmSync(`${fixture.root}/run/drover/k3s-unpacked`)],
 ])('discards a pre-unpacked release that %s', async (_, sha256, happen) => {
   happen()
-  await activatePreUnpacked(fakeHostAt(fixture.root), sha256)
+  await activatePreUnpackedK3s(fakeHostAt(fixture.root), sha256)
   expect(target('current')).toBe(`${DATA}/old`)
   expect([existsSync(`${fixture.root}${DATA}/new`), existsSync(`${fixture.root}${K3S}/drover-next`)]).toEqual(
     [false, false],

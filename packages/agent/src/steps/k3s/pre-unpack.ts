@@ -17,7 +17,7 @@ const STAGING_DIR = joinPath(HOST_PATHS.data, 'drover-next')
 const STAGED_HASH_FILE = absolutePath(DROVER_LAYOUT.unpacked)
 
 /** Removes the files unpacked in advance for an upgrade. */
-export const removePreUnpacked = async (host: HostWriter): Promise<void> => {
+export const removePreUnpackedK3s = async (host: HostWriter): Promise<void> => {
   await host.files.remove(STAGED_HASH_FILE)
   await host.files.removeTree(STAGING_DIR)
 }
@@ -27,7 +27,7 @@ export const removePreUnpacked = async (host: HostWriter): Promise<void> => {
  * fails, k3s unpacks at startup and reports the error then.
  */
 export const preUnpackK3s = async (host: HostWriter, sha256: string): Promise<void> => {
-  await removePreUnpacked(host)
+  await removePreUnpackedK3s(host)
   try {
     await runAsUnit(host.tools, {
       unit: 'drover-k3s-unpack',
@@ -36,7 +36,7 @@ export const preUnpackK3s = async (host: HostWriter, sha256: string): Promise<vo
       command: [HOST_PATHS.nextBinary, 'kubectl', 'version', '--client'],
     })
   } catch {
-    return removePreUnpacked(host)
+    return removePreUnpackedK3s(host)
   }
   if (await host.files.has(STAGING_DIR)) await host.files.write(STAGED_HASH_FILE, sha256, 0o644)
 }
@@ -54,7 +54,7 @@ const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> =>
  * Moves the files unpacked in advance to where k3s expects them, and creates the symlinks that k3s would. The
  * directory is moved last: if this is interrupted before that, k3s unpacks everything itself at startup.
  */
-export const activatePreUnpacked = async (host: HostWriter, sha256: string): Promise<void> => {
+export const activatePreUnpackedK3s = async (host: HostWriter, sha256: string): Promise<void> => {
   const name = (await host.files.readLink(joinPath(STAGING_DIR, 'data', 'current')))?.split('/').at(-1)
   if (
     name !== undefined &&
@@ -68,5 +68,5 @@ export const activatePreUnpacked = async (host: HostWriter, sha256: string): Pro
     await linkPlugins(host, to)
     await host.files.rename(joinPath(STAGING_DIR, 'data', name), to)
   }
-  if (await host.files.has(STAGING_DIR)) await removePreUnpacked(host)
+  if (await host.files.has(STAGING_DIR)) await removePreUnpackedK3s(host)
 }

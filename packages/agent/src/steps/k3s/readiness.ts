@@ -1,6 +1,6 @@
 import { type Role, k3sUnitOf } from '@drover/protocol'
 import { notVotingReason } from '../../core/k3s/etcd/not-voting-reason.ts'
-import { readEtcd } from '../../facts/readers/etcd.ts'
+import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import type { HostReader } from '../../host/host.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 
@@ -19,5 +19,5 @@ export const k3sNotReadyReason = async (
   if (response === null) return "/readyz isn't responding"
   if (response.status !== 200 || response.body.trim() !== 'ok')
     return `/readyz returns ${String(response.status)} ${response.body.slice(0, 200)}`
-  return datastore === 'etcd' ? notVotingReason(await readEtcd(host)) : null
+  return datastore === 'etcd' ? notVotingReason(await readEtcdMemberFact(host)) : null
 }

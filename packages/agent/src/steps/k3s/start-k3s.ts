@@ -2,7 +2,7 @@ import { type OrderId, type Role, k3sUnitOf } from '@drover/protocol'
 import {
   isRunningK3sUpToDate,
   type InstalledK3sState,
-  renderMarker,
+  renderStateFile,
   type RequiredK3sRevisions,
   type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
@@ -16,7 +16,7 @@ import {
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { readLocalPods } from '../../host/read/local-pods.ts'
-import { activatePreUnpacked } from './pre-unpack.ts'
+import { activatePreUnpackedK3s } from './pre-unpack.ts'
 
 /**
  * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
@@ -49,7 +49,7 @@ const readyPodsBeforeUpgrade = async (
 /** Moves a staged binary into place, so that k3s starts with it from now on. */
 const activateStagedBinary = async (host: HostWriter, { binary }: InstalledK3sState): Promise<void> => {
   if ((await latestBinaryPath(host)) !== HOST_PATHS.nextBinary) return
-  await activatePreUnpacked(host, binary ?? '')
+  await activatePreUnpackedK3s(host, binary ?? '')
   await host.files.rename(HOST_PATHS.nextBinary, HOST_PATHS.binary)
 }
 
@@ -79,6 +79,6 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
     ...(shared === undefined ? {} : { shared }),
     ...(certificates === undefined ? {} : { certificates }),
   }
-  await host.files.write(HOST_PATHS.started, renderMarker(record), 0o644)
+  await host.files.write(HOST_PATHS.started, renderStateFile(record), 0o644)
   await host.units[isUnitRunning(unit) ? 'restart' : 'start'](name)
 }

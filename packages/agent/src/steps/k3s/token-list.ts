@@ -88,10 +88,10 @@ const refusedFiles = (error: unknown): readonly string[] => {
 }
 
 /** True if k3s failed to start because of credential files that it can reload from the datastore. */
-export const isNewerCredentialsError = (error: unknown): boolean => refusedFiles(error).length > 0
+export const isCredFilesRejectedError = (error: unknown): boolean => refusedFiles(error).length > 0
 
 /** Removes the credential files that k3s rejected as newer than the datastore. k3s must be stopped. */
-export const removeNewerCredentials = async (host: HostWriter, error: unknown): Promise<void> => {
+export const removeRejectedCredFiles = async (host: HostWriter, error: unknown): Promise<void> => {
   for (const file of refusedFiles(error)) await host.files.remove(absolutePath(file))
 }
 

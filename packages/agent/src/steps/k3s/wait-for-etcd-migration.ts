@@ -4,7 +4,7 @@ import { lastLogMessage } from '../../core/k3s/start-faults.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { isUnitStopped, type UnitState } from '../../host/units.ts'
-import { readDatastore } from '../../host/read/datastore.ts'
+import { readDatastoresOnDisk } from '../../host/read/datastore.ts'
 import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { openStartLog } from './wait-until-up.ts'
 import type { StepContext } from '../shared/step.ts'
@@ -54,6 +54,6 @@ export const waitForEtcdMigration = async (
     report(progressMessage(log.lines))
     return false
   })
-  const { sqlite } = await readDatastore(host)
+  const { sqlite } = await readDatastoresOnDisk(host)
   if (sqlite) throw new DroverError('k3s.to-etcd', "k3s didn't move all objects to etcd")
 }

@@ -8,7 +8,7 @@ import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
-export type StartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
+export type K3sStartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
 
 /** The k3s log from a cursor onwards. `poll` reads new lines and throws if they show that waiting won't help. */
 export type K3sStartLog = {
@@ -60,7 +60,7 @@ const progressMessage = (unit: UnitState, restarts: number, lines: readonly stri
 export const waitUntilK3sUp = async (
   host: HostReader,
   context: Pick<StepContext<StepKind>, 'reportProgress' | 'signal'>,
-  from: StartBaseline,
+  from: K3sStartBaseline,
 ): Promise<void> => {
   const name = k3sUnitOf(from.role)
   const log = openStartLog(host, name, from.cursor)

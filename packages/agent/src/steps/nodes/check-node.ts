@@ -6,7 +6,7 @@ import { blocked, type StepCheckResult } from '../shared/step.ts'
  * The check phase shared by the steps that change a Node. Verifies that this host belongs to the expected
  * cluster, then asks its API server whether the Node exists.
  */
-export const checkNode = async (
+export const checkNodeStepTarget = async (
   host: HostReader,
   params: ExpectedClaim & { readonly node: string },
 ): Promise<StepCheckResult> => {

@@ -1,10 +1,14 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { formatNameList } from '../../core/k3s/nodes/drain-blockers.ts'
-import { lastReplicasOn, type LonghornLists, longhornVolumes } from '../../core/k3s/nodes/longhorn.ts'
+import {
+  volumesWithLastReplicaOn,
+  type LonghornLists,
+  longhornVolumes,
+} from '../../core/k3s/nodes/longhorn.ts'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostWriter } from '../../host/host.ts'
-import { LONGHORN_API, readLonghorn } from '../../host/read/longhorn.ts'
+import { LONGHORN_API, readLonghornObjects } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll } from '../../host/poll.ts'
 
@@ -71,15 +75,15 @@ export const readLastReplicaVolumes = async (
   host: HostWriter,
   node: string,
 ): Promise<readonly string[] | null> => {
-  const lists = await readLonghorn(host.kube)
-  return lists === null ? null : lastReplicasOn(longhornVolumes(lists), node)
+  const lists = await readLonghornObjects(host.kube)
+  return lists === null ? null : volumesWithLastReplicaOn(longhornVolumes(lists), node)
 }
 
 /** Cancels Drover's eviction request, unless Longhorn is still moving a volume's last replica. */
 export const endLonghornEviction = async (host: HostWriter, node: string): Promise<void> => {
-  const lists = await readLonghorn(host.kube)
+  const lists = await readLonghornObjects(host.kube)
   if (lists === null || lists.replicas.length === 0) return
-  if (lastReplicasOn(longhornVolumes(lists), node).length > 0) return
+  if (volumesWithLastReplicaOn(longhornVolumes(lists), node).length > 0) return
   const target = targetOf(lists, node)
   const before = (await readNode(host, target))?.metadata.annotations[EVICTION_ANNOTATION]
   if (before !== undefined)
@@ -90,7 +94,7 @@ export const endLonghornEviction = async (host: HostWriter, node: string): Promi
 type Obstacle = { readonly reason: string; readonly hint: string }
 
 const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | null> => {
-  const lists = await readLonghorn(host.kube)
+  const lists = await readLonghornObjects(host.kube)
   if (lists === null)
     return {
       reason: `the API server isn't listing Longhorn's replicas, so ${node} may have a last one`,
@@ -105,7 +109,10 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
   }
   const target = targetOf(lists, node)
   const refusal = await requestEviction(host, target)
-  const last = lastReplicasOn(longhornVolumes((await readLonghorn(host.kube)) ?? lists), node)
+  const last = volumesWithLastReplicaOn(
+    longhornVolumes((await readLonghornObjects(host.kube)) ?? lists),
+    node,
+  )
   if (last.length === 0) return null
   const reason = `${node} has the last healthy Longhorn replica of ${formatNameList(last)}`
   if (refusal !== '')

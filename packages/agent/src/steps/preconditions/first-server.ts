@@ -12,7 +12,7 @@ const DATASTORES = [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.member]
  * True if the config drop-in names a server. Without local data, k3s then joins that server instead of
  * creating a cluster.
  */
-export const hasJoinServer = async (host: HostReader): Promise<boolean> =>
+export const hasServerToJoin = async (host: HostReader): Promise<boolean> =>
   yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '').includes('server')
 
 const hasData = async (host: HostReader): Promise<boolean> =>

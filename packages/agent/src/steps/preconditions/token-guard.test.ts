@@ -4,7 +4,7 @@ import {
   fromBase64Url,
   fromUtf8,
   generateEncryptionKeyPair,
-  openSealed,
+  unsealSecret,
   toBase64Url,
 } from '@drover/protocol/node'
 import {
@@ -98,7 +98,7 @@ describe('tokens.read', () => {
     const end = await run('tokens.read', { order: { answerTo: toBase64Url(pair.publicKey) } })
     const { sealed } = (end as { result: unknown }).result as { sealed: string }
     const context = clusterTokensSealContext(orderForCase('tokens.read', host.orders))
-    const opened = await openSealed(fromBase64Url(sealed) ?? new Uint8Array(), context, pair.secret)
+    const opened = await unsealSecret(fromBase64Url(sealed) ?? new Uint8Array(), context, pair.secret)
     expect(opened.ok && fromUtf8(opened.secret)).toBe(
       JSON.stringify({ server: STEP_TEST_SECRETS['server-token'], agent: STEP_TEST_SECRETS['agent-token'] }),
     )

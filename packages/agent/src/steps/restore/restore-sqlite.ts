@@ -15,13 +15,13 @@ export const restoreStagingDir = ({ params }: Context): AbsolutePath =>
   joinPath(K3S_SERVER_FOLDER, `db.restoring-${String(params.incarnation)}`)
 
 /** True if k3s hasn't written to the restored database yet. */
-export const isSqliteUntouched = async (host: HostReader): Promise<boolean> =>
+export const isRestoredDbUntouched = async (host: HostReader): Promise<boolean> =>
   !(await host.files.has(DATASTORE_PATHS.sqliteWal))
 
 /** True if the snapshot is in place, untouched by k3s, and the old data has been moved away. */
 const isPlaced = async (host: HostReader, { params }: Context): Promise<boolean> =>
   (await host.files.has(rollbackCopyPath(params.incarnation))) &&
-  (await isSqliteUntouched(host)) &&
+  (await isRestoredDbUntouched(host)) &&
   (await host.files.sha256(DATASTORE_PATHS.sqlite)) === params.sha256
 
 /** The snapshot is copied before k3s is stopped, so that a full disk causes no downtime. */

@@ -1,6 +1,6 @@
 import { k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
-import { renderMarker } from '../../core/k3s/install/markers.ts'
+import { renderStateFile } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { isUnitStopped } from '../../host/units.ts'
@@ -13,7 +13,7 @@ const UNIT = k3sUnitOf('server')
  * What undo needs after a step has changed a server's data: the k3s unit's state, the cluster membership
  * record (claim), and whether a datastore existed.
  */
-export const SavedServerStateSchema = z.strictObject({
+export const ServerUndoStateSchema = z.strictObject({
   active: z.boolean(),
   enabled: z.boolean(),
   claim: z.string().nullable(),
@@ -21,7 +21,7 @@ export const SavedServerStateSchema = z.strictObject({
   /** Whether k3s had ever been up. Records from older agents lack this field, which then means true. */
   wasActive: z.boolean().optional(),
 })
-export type SavedServerState = z.infer<typeof SavedServerStateSchema>
+export type ServerUndoState = z.infer<typeof ServerUndoStateSchema>
 
 /** Stops and disables the server, so that k3s can't start without a datastore after a power cut. */
 export const stopAndDisableServer = async (host: HostWriter): Promise<void> => {
@@ -31,14 +31,14 @@ export const stopAndDisableServer = async (host: HostWriter): Promise<void> => {
 }
 
 type CompleteServerState = {
-  readonly [K in keyof SavedServerState]-?: Exclude<SavedServerState[K], undefined>
+  readonly [K in keyof ServerUndoState]-?: Exclude<ServerUndoState[K], undefined>
 }
 
 /**
  * Captures the state of the k3s unit and the host's cluster membership record (claim), for undo. `db` says
  * whether a datastore exists.
  */
-export const captureServerState = async (host: HostReader, db: boolean): Promise<CompleteServerState> => {
+export const readServerUndoState = async (host: HostReader, db: boolean): Promise<CompleteServerState> => {
   const unit = await host.units.state(UNIT)
   return {
     active: !isUnitStopped(unit),
@@ -54,11 +54,11 @@ export const captureServerState = async (host: HostReader, db: boolean): Promise
  * restore generation marks the step as done.
  */
 export const writeClaim = (host: HostWriter, claim: ClusterClaim): Promise<void> =>
-  host.files.write(HOST_PATHS.claim, renderMarker(claim), 0o644)
+  host.files.write(HOST_PATHS.claim, renderStateFile(claim), 0o644)
 
 const MAX_POLLS = 60
 
-const restoreMarkers = async (host: HostWriter, before: SavedServerState): Promise<void> => {
+const restoreMarkers = async (host: HostWriter, before: ServerUndoState): Promise<void> => {
   if (before.claim !== null && (await host.files.text(HOST_PATHS.claim)) !== before.claim)
     await host.files.write(HOST_PATHS.claim, before.claim, 0o644)
   if (before.wasActive === false) await host.files.remove(HOST_PATHS.wasActive)
@@ -70,9 +70,9 @@ const restoreMarkers = async (host: HostWriter, before: SavedServerState): Promi
  * Restores the host's cluster membership record (claim) and the k3s unit's state. If k3s was running, starts
  * it and waits up to a minute for it.
  */
-export const restoreServerState = async (
+export const applyServerUndoState = async (
   host: HostWriter,
-  before: SavedServerState,
+  before: ServerUndoState,
   reportProgress: (detail: string) => void,
 ): Promise<void> => {
   await restoreMarkers(host, before)

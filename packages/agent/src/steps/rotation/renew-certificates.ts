@@ -13,7 +13,7 @@ const AGENT_SERVICE_FLAGS = ['kubelet', 'kube-proxy', 'k3s-controller'].flatMap(
 ])
 
 /** True if k3s's certificates predate the requested revision. False if k3s has never run. */
-export const hasOldCertificates = async (host: HostReader, wanted = 0): Promise<boolean> => {
+export const needsCertificateRenewal = async (host: HostReader, wanted = 0): Promise<boolean> => {
   const started = await readK3sStartRecord(host)
   return (
     started !== null && (started.certificates ?? 0) < wanted && (await host.files.has(HOST_PATHS.wasActive))

@@ -1,7 +1,7 @@
 import { DroverError, type EtcdFact, isVotingByOwnReport } from '@drover/protocol'
 import type { EtcdCount } from '../../core/parse/etcd/count.ts'
 import { gradeEtcdSnapshot, type EtcdMemberObservation } from '../../core/snapshots/grade-etcd.ts'
-import { readEtcd } from '../../facts/readers/etcd.ts'
+import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { throttleProgress } from '../shared/throttle-progress.ts'
 import type { HostReader } from '../../host/host.ts'
@@ -18,7 +18,7 @@ const toMemberStatus = (fact: EtcdFact | null): EtcdMemberObservation =>
 
 const unavailableReason = async (host: HostReader): Promise<string | null> => {
   if (!(await host.files.has(DATASTORE_PATHS.member))) return 'this host has no etcd member'
-  const fact = await readEtcd(host)
+  const fact = await readEtcdMemberFact(host)
   if (fact === null) return "its etcd member isn't responding"
   return fact.member === 'learner'
     ? "its etcd member is a learner, and a learner can't take a snapshot"
@@ -32,7 +32,7 @@ const unavailableReason = async (host: HostReader): Promise<string | null> => {
 type StateBeforeCopy = { readonly fact: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
 
 const readStateBefore = async (host: HostReader): Promise<StateBeforeCopy> => {
-  const fact = await readEtcd(host)
+  const fact = await readEtcdMemberFact(host)
   const agreed = await host.etcd.countObjects(true)
   const count = agreed ?? (await host.etcd.countObjects(false))
   if (fact === null || count === null)
@@ -44,7 +44,7 @@ const describeSnapshot = async (
   host: HostReader,
   { fact, agreed, count }: StateBeforeCopy,
 ): Promise<SnapshotDetails> => {
-  const [now, status] = await Promise.all([readEtcd(host), host.etcd.status()])
+  const [now, status] = await Promise.all([readEtcdMemberFact(host), host.etcd.status()])
   const revision = { before: count.revision, after: Math.max(count.revision, status?.revision ?? 0) }
   return {
     objects: count.count,

@@ -4,9 +4,7 @@ import { sanitizeText } from '../../sanitize-text.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderTable } from '../text/table.ts'
 
-/**
- * With more than `columns` hosts, the matrix is replaced by a list of at most `faults` faulty network paths.
- */
+/** With more than `columns` hosts, the matrix is replaced by a list of at most `faults` faulty network paths. */
 const LIMITS = { columns: 12, faults: 40 } as const
 
 const timeOf = ({ rttUs }: NetworkPath): string => (rttUs === null ? '-' : `${(rttUs / 1000).toFixed(1)} ms`)

@@ -1,4 +1,4 @@
-import { compareVersions, formatNameList, type VersionResponse } from '@drover/protocol'
+import { compareK3sVersions, formatNameList, type VersionResponse } from '@drover/protocol'
 import type { ResourceListing } from '../text/list-output.ts'
 
 const PROGRAMS: Readonly<Record<VersionResponse['program'], string>> = {
@@ -22,7 +22,7 @@ const noteOf = ({ program, version, wanted, newest, later = [] }: VersionRespons
       : `the coordinator has ${wanted} (to upgrade, run a new join command there)`
   if (program !== 'k3s') return '-'
   if (newest === null) return 'newer release: not known'
-  return compareVersions(newest, version) > 0
+  return compareK3sVersions(newest, version) > 0
     ? `newer release: ${newest} (set k3s.version in the spec and apply it)`
     : 'newest of its minor version'
 }

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { failureOutputLines, indentedColumns, runHeaderLines, runWaitLines } from './run.ts'
+import { failureOutputLines, alignAndIndentRows, runHeaderLines, runWaitLines } from './run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 type View = { readonly now: number; readonly columns: number; readonly steps: boolean }
@@ -56,7 +56,7 @@ export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): s
   return sanitizeText(
     [
       ...wrapLines(runHeaderLines(run, now), columns),
-      ...(steps ? wrapLines(orderLines(run, now), columns) : indentedColumns(rows, columns)),
+      ...(steps ? wrapLines(orderLines(run, now), columns) : alignAndIndentRows(rows, columns)),
       ...wrapLines([...(steps ? [] : failureOutputLines(lines)), ...runWaitLines(run, now)], columns),
       ...(steps ? [] : [`Details: drover describe run ${run.id} --steps`]),
     ]

@@ -6,7 +6,7 @@ import {
   formatNameList,
   type PlanStepGroup,
   buildPlanStepGroups,
-  stepRisks,
+  planRiskWarnings,
   type WaitResponse,
 } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
@@ -99,7 +99,7 @@ const notableWaitsOf = ({ phases }: PlanResponse): readonly WaitResponse[] =>
 /** Returns the plan's findings plus a warning for each risky step. */
 const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanResponse['findings'] => [
   ...plan.findings,
-  ...stepRisks(lines).map(({ code, args }) => ({
+  ...planRiskWarnings(lines).map(({ code, args }) => ({
     level: 'asks' as const,
     said: { code, args: { ...args } },
     on: [],

@@ -111,7 +111,7 @@ export const runWaitLines = ({ waits }: RunResponse, now: number): readonly stri
   waitLines(withoutRunningStepWaits(waits), { now }).map((line) => `  ${line}`)
 
 /** Aligns rows in columns and indents them by two spaces. */
-export const indentedColumns = (rows: readonly Row[], columns: number): readonly string[] =>
+export const alignAndIndentRows = (rows: readonly Row[], columns: number): readonly string[] =>
   alignColumns(rows, Math.max(0, columns - 2)).map((line) => `  ${line}`)
 
 /**
@@ -123,13 +123,13 @@ export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: Ru
   const next = isRunActive(run) ? lines.filter(({ orders, done }) => orders.length === 0 && done === 0) : []
   return [
     ...wrapLines(runHeaderLines(run, now), columns),
-    ...indentedColumns(
+    ...alignAndIndentRows(
       lines.flatMap((line) => unfinishedRows(line, now)),
       columns,
     ),
     ...wrapLines([...failureOutputLines(lines), ...runWaitLines(run, now)], columns),
     ...(next.length === 0 ? [] : ['Next']),
-    ...indentedColumns(
+    ...alignAndIndentRows(
       next.map((line) => [formatNameList(line.hosts), formatMessage(line.does)]),
       columns,
     ),

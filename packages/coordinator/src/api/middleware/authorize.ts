@@ -12,7 +12,7 @@ import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
 import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
-import { createCloseOnTokenEnd } from './close-on-token-end.ts'
+import { createTokenLifetimeGuard } from './close-on-token-end.ts'
 import { createAuthFailureLimit } from './auth-failure-limit.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
 import { RateLimitError } from './rate-error.ts'
@@ -72,7 +72,7 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
 const createAuthorizer = (
   context: Context,
 ): ((request: FastifyRequest, reply: FastifyReply, right: Permission) => Promise<void>) => {
-  const bindToToken = createCloseOnTokenEnd(context)
+  const bindToToken = createTokenLifetimeGuard(context)
   return async (request, reply, right) => {
     const { role, token } = request.principal
     if (!hasPermission(role, right))

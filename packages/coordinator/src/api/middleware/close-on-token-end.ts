@@ -6,16 +6,16 @@ import type { ApiTokenRow } from '../../store/api-tokens.ts'
 const MAX_TIMER_MS = 2 ** 31 - 1
 
 /** Keeps a response open only while the token is valid. */
-export type CloseOnTokenEnd = (token: ApiTokenRow, raw: ServerResponse) => void
+export type TokenLifetimeGuard = (token: ApiTokenRow, raw: ServerResponse) => void
 
 /**
  * Returns a function that ties a long-lived response or upload to its token. The connection is closed when
  * the token is revoked or expires.
  */
-export const createCloseOnTokenEnd = ({
+export const createTokenLifetimeGuard = ({
   listen,
   wallTime,
-}: Pick<Context, 'listen' | 'wallTime'>): CloseOnTokenEnd => {
+}: Pick<Context, 'listen' | 'wallTime'>): TokenLifetimeGuard => {
   const open = new Map<string, Set<ServerResponse>>()
   listen(({ said: message }) => {
     if (message.code !== 'token.ended') return

@@ -1,9 +1,9 @@
 import type { RateLimitClass } from '@drover/protocol'
-import type { Rate } from '@drover/protocol/wire'
+import type { TokenBucketRate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connection-limits.ts'
 
 /** A rate limit, with the description used in its error message. */
-export type RateLimit = Rate & { readonly description: string }
+export type RateLimit = TokenBucketRate & { readonly description: string }
 
 /** The API's limits. They apply per user, or per address before the caller is authenticated. */
 export type ApiLimits = {

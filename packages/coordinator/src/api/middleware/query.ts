@@ -7,7 +7,7 @@ const MAX_ECHOED_CHARS = 64
  * Returns a hook that rejects unknown or repeated query parameters and lists the valid ones, so that a typo
  * causes an error instead of a misleading response.
  */
-export const createQueryCheck = ({ query }: Route): ((request: FastifyRequest) => Promise<void>) => {
+export const createQueryParamValidator = ({ query }: Route): ((request: FastifyRequest) => Promise<void>) => {
   const known = Object.keys(query?.shape ?? {})
   const hint = known.length === 0 ? 'this route has none' : `this route has ${known.join(', ')}`
   return async (request) => {

@@ -48,7 +48,7 @@ const compareAgent = (overrides: Partial<ExistingK3s>): SettingsDiff =>
     },
   })
 
-describe('compareSettings', () => {
+describe('compareK3sSettings', () => {
   it('finds no differences when k3s was installed without flags', () => {
     expect(compare({})).toEqual(NO_DIFFERENCES)
   })

@@ -6,7 +6,7 @@ import {
   serverChangedBy,
   serverBeingChanged,
 } from './cluster-state/server-being-changed.ts'
-import { isSkippedAgentWait, withSkippedAgents } from './waits/wait-skipped-agent.ts'
+import { isSkippedAgentWait, withSkippedAgentWaits } from './waits/wait-skipped-agent.ts'
 import { waitForStepInFlight } from './waits/wait.ts'
 
 /**
@@ -46,7 +46,7 @@ const isAllowed = (
 const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
   const result = rule.decide(input)
   if (result.kind === 'done') return
-  const waits = withSkippedAgents(input, result.waits)
+  const waits = withSkippedAgentWaits(input, result.waits)
   for (const wait of waits) draft.waits.set(wait.key, wait)
   for (const action of result.kind === 'act' ? result.actions : []) {
     if (!isAllowed(input, draft, { rule, action })) continue
@@ -65,7 +65,7 @@ export const applyPlannerRules = (input: PlannerInput, rules: readonly Rule[]): 
   const draft: DraftRound = { actions: new Map(), waits: new Map(), now, next: null, isBlocked: false }
   for (const rule of rules) addRule(input, draft, rule)
   const orders = input.open.map((order) => waitForStepInFlight(order, input.view.hosts[order.host]))
-  for (const wait of withSkippedAgents(input, orders)) draft.waits.set(wait.key, wait)
+  for (const wait of withSkippedAgentWaits(input, orders)) draft.waits.set(wait.key, wait)
   const inFlight = new Set(input.open.map(({ key }) => key))
   return {
     actions: [...draft.actions.values()].filter(({ key }) => !inFlight.has(key)),

@@ -1,6 +1,6 @@
 import {
   type HostFacts,
-  type OpenOrder,
+  type InFlightOrder,
   type PlannerInput,
   formatMessage,
   type Request,
@@ -231,8 +231,8 @@ describe('a spec change', () => {
 
 describe('orders in flight', () => {
   const [install] = planRound(bare).actions
-  const open = (patch: Partial<OpenOrder>): readonly OpenOrder[] =>
-    install === undefined ? [] : [{ ...install, endedAt: null, ...patch } as OpenOrder]
+  const open = (patch: Partial<InFlightOrder>): readonly InFlightOrder[] =>
+    install === undefined ? [] : [{ ...install, endedAt: null, ...patch } as InFlightOrder]
 
   it("a sent step isn't resent: the planner waits for it to end and for the host's next report", () => {
     for (const endedAt of [null, 5]) {

@@ -1,4 +1,4 @@
-import type { OpenOrder } from '@drover/protocol'
+import type { InFlightOrder } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
@@ -30,7 +30,7 @@ describe('requests', () => {
   it.each(['delete-cluster', 'restore'] as const)(
     "a %s request doesn't wait for steps in flight on a permanently lost host",
     (kind) => {
-      const [here, gone] = ['one', 'two'].map((name): OpenOrder => ({
+      const [here, gone] = ['one', 'two'].map((name): InFlightOrder => ({
         key: actionKey('k3s.start', hostIdOf(name), {}),
         kind: 'k3s.start',
         params: {},

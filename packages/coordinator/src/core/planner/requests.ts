@@ -1,7 +1,7 @@
 import {
   type Plan,
   type HostId,
-  type OpenOrder,
+  type InFlightOrder,
   type PlannerInput,
   type Request,
   type RequestKind,
@@ -52,9 +52,9 @@ export const hostsSkippedByDeletion = (
  * restore request declares permanently offline.
  */
 export const awaitedOrders = (
-  open: readonly OpenOrder[],
+  open: readonly InFlightOrder[],
   requests: readonly Request[],
-): readonly OpenOrder[] => {
+): readonly InFlightOrder[] => {
   const gone = new Set([
     ...hostsSkippedByDeletion(deletionRequestOf({ requests })),
     ...hostsSkippedByRestore(restoreRequestOf({ requests })),

@@ -3,7 +3,7 @@ import {
   type Finding,
   type Plan,
   formatMessage,
-  type Rotation,
+  type RotatableCredential,
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -33,7 +33,11 @@ const membersOfUnknownCluster = ({ state }: Deps, plan: NamedClusterConfig): rea
  * If the database doesn't know the cluster, raises the config's restore and rotation counters to those that
  * its hosts report.
  */
-export const withHostHistory = (context: Deps, name: string, chosen: ResolvedConfig): ResolvedConfig => {
+export const withHostReportedCounters = (
+  context: Deps,
+  name: string,
+  chosen: ResolvedConfig,
+): ResolvedConfig => {
   if (context.state.clusters.has(name)) return chosen
   const resolved = withHostIncarnation(context.state, { name, settled: chosen })
   return withReportedRotations(
@@ -109,7 +113,7 @@ const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): 
   const stored = state.clusters.get(cluster)?.settled
   if (stored?.incarnation !== resolved.incarnation) return false
   return Object.entries(stored.rotated ?? {}).some(
-    ([kind, count]) => count > (resolved.rotated?.[kind as Rotation] ?? 0),
+    ([kind, count]) => count > (resolved.rotated?.[kind as RotatableCredential] ?? 0),
   )
 }
 

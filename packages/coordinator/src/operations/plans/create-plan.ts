@@ -27,7 +27,7 @@ import { type PlanRow, insertPlan } from '../../store/plans.ts'
 import { openOrders } from '../../state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../state/planner-view.ts'
-import { withHostHistory, withTokenFindings } from './check-plan-tokens.ts'
+import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
 
@@ -87,7 +87,7 @@ export const resolveSpec = async (
   return {
     ...result,
     settled: withVersionAlias(
-      withHostHistory(context, options.spec.cluster, result.settled),
+      withHostReportedCounters(context, options.spec.cluster, result.settled),
       options.versionWord,
     ),
     input,

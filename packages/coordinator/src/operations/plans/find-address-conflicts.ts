@@ -4,7 +4,7 @@ import {
   type Finding,
   type ToCoordinatorBody,
   type HostId,
-  renderAddress,
+  formatIpAddress,
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -52,7 +52,7 @@ const chooseProbingServer = (
 
 const firstAddressesOf = ({ family, first, last }: AddressPool): readonly string[] =>
   Array.from({ length: family === 4 ? Math.min(MAX_ADDRESSES, Number(last - first) + 1) : 0 }, (_, at) =>
-    renderAddress(4, first + BigInt(at)),
+    formatIpAddress(4, first + BigInt(at)),
   )
 
 /** Has a server probe the addresses. Returns no results if it doesn't respond in time. */

@@ -21,7 +21,7 @@ import { requireHost } from '../../context/require-host.ts'
 type Deps = PlanningDeps
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
-export type RestoreOntoResult = {
+export type PreparedRestoreOntoHost = {
   readonly chosen: ChosenSnapshot
   readonly params: RequestParams<'restore'>
   readonly spec: ClusterSpec
@@ -86,7 +86,7 @@ export const prepareRestoreOntoHost = async (
     readonly snapshot: string | null
     readonly by: string
   },
-): Promise<RestoreOntoResult> => {
+): Promise<PreparedRestoreOntoHost> => {
   const onto = requireFreeHost(context, cluster, options.onto)
   const lost = lostServers(context, cluster)
   const chosen = await chooseSnapshot(context, cluster, {

@@ -2,8 +2,8 @@ import { hkdfSync } from 'node:crypto'
 import { type Order, clusterTokensSealContext } from '@drover/protocol'
 import {
   fromBase64Url,
-  openSealed,
-  readJsonAs,
+  unsealSecret,
+  parseJsonBytesAs,
   deriveEncryptionKeyPair,
   toBase64Url,
   utf8,
@@ -45,12 +45,12 @@ export const unsealReportedTokens = async (
   if (sealed === null) return null
   const header = { id: order.id, cluster: order.cluster, audience: order.host } as Order
   const { secret } = deriveKeyPair(keys.kek, order.id)
-  const opened = await openSealed(
+  const opened = await unsealSecret(
     fromBase64Url(sealed) ?? new Uint8Array(),
     clusterTokensSealContext(header),
     secret,
   )
-  const read = opened.ok ? readJsonAs(TokensSchema, opened.secret) : null
+  const read = opened.ok ? parseJsonBytesAs(TokensSchema, opened.secret) : null
   if (read?.ok === true) return read.value
   log.error({ order: order.id, host: order.host }, 'the tokens that a host has told are unreadable')
   return null

@@ -1,4 +1,4 @@
-import type { Rotation, ResolvedConfig } from '@drover/protocol'
+import type { RotatableCredential, ResolvedConfig } from '@drover/protocol'
 import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { Context } from '../../context/context.ts'
 import { readSecret, readSecretIds, secretId } from '../../store/secrets.ts'
@@ -42,7 +42,7 @@ export const storedTokenRevisions = async (
 export const nextRotationRevision = async (
   context: Pick<Context, 'db'>,
   cluster: string,
-  { what, settled: resolved }: { readonly what: Rotation; readonly settled: ResolvedConfig },
+  { what, settled: resolved }: { readonly what: RotatableCredential; readonly settled: ResolvedConfig },
 ): Promise<number> =>
   Math.max(resolved.rotated?.[what] ?? 0, ...(await storedTokenRevisions(context, cluster, what))) + 1
 

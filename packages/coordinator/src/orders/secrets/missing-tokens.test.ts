@@ -1,5 +1,5 @@
 import { type Order, orderSecretSealContext } from '@drover/protocol'
-import { fromBase64Url, fromUtf8, openSealed, serverTokenFingerprint, utf8 } from '@drover/protocol/node'
+import { fromBase64Url, fromUtf8, unsealSecret, serverTokenFingerprint, utf8 } from '@drover/protocol/node'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
   connectAllHosts,
@@ -30,7 +30,7 @@ const written = async (): Promise<{ server: string; agent: string }> => {
   const [{ ledger, keys }] = fixture.site.hosts
   const order = ledger.findLast(({ kind }) => kind === 'k3s.config') as Order
   const open = async (name: string): Promise<string> => {
-    const opened = await openSealed(
+    const opened = await unsealSecret(
       fromBase64Url(order.sealed[name] ?? '') ?? utf8(''),
       orderSecretSealContext(order, name),
       keys.sealSecret,

@@ -17,7 +17,7 @@ it.each([
 })
 
 it.each(['/api/v1/nosuch', '/api/v1/namespaces/a/nodes', '/apis/made/up'])(
-  'parseTarget returns undefined for the unknown resource path %s',
+  'parseApiTarget returns undefined for the unknown resource path %s',
   (path) => {
     expect(parseApiTarget(path)).toBeUndefined()
   },

@@ -5,12 +5,16 @@ import type { EtcdListMember } from '../../parse/etcd/members.ts'
  * A request to remove the etcd member `id`, run on the member `self`. If `only` is `learner`, a voter must
  * not be removed.
  */
-export type MemberRemoval = { readonly id: string; readonly self: string; readonly only: 'learner' | 'any' }
+export type EtcdMemberRemoval = {
+  readonly id: string
+  readonly self: string
+  readonly only: 'learner' | 'any'
+}
 
 /** Returns why an etcd member can't be removed safely, including the quorum numbers, or null if it can. */
 export const checkMemberRemoval = (
   members: readonly EtcdListMember[],
-  { id, self, only }: MemberRemoval,
+  { id, self, only }: EtcdMemberRemoval,
 ): string | null => {
   const target = members.find((member) => member.id === id)
   if (target === undefined || target.learner) return null

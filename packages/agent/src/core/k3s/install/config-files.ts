@@ -10,7 +10,7 @@ import {
   k3sUnitFileOf,
 } from '@drover/protocol'
 import { renderKillallScript } from './killall-script.ts'
-import { renderCredentialsMarker, renderMarker } from './markers.ts'
+import { renderCredentialsMarker, renderStateFile } from './markers.ts'
 import { toSecureToken } from './token.ts'
 import { renderUninstallScript } from './uninstall-script.ts'
 import { renderK3sUnit } from './unit.ts'
@@ -75,5 +75,5 @@ export const desiredK3sFiles = ({
           mode: 0o600,
         },
       ]),
-  { path: DROVER_LAYOUT.claim, text: renderMarker(claim), mode: 0o644 },
+  { path: DROVER_LAYOUT.claim, text: renderStateFile(claim), mode: 0o644 },
 ]

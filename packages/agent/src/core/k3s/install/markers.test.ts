@@ -6,7 +6,7 @@ import {
   parseClaim,
   parseK3sInstallRecord,
   parseK3sStartRecord,
-  renderMarker,
+  renderStateFile,
   type K3sStartRecord,
 } from './markers.ts'
 
@@ -33,9 +33,9 @@ describe('k3s marker files', () => {
       links: [],
       images: {},
     }
-    expect(parseClaim(renderMarker(claim))).toEqual(claim)
-    expect(parseK3sStartRecord(renderMarker(started))).toEqual(started)
-    expect(parseK3sInstallRecord(renderMarker(installed))).toEqual(installed)
+    expect(parseClaim(renderStateFile(claim))).toEqual(claim)
+    expect(parseK3sStartRecord(renderStateFile(started))).toEqual(started)
+    expect(parseK3sInstallRecord(renderStateFile(installed))).toEqual(installed)
   })
 
   it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])(
@@ -50,7 +50,7 @@ describe('k3s marker files', () => {
   )
 })
 
-describe('isK3sStartCurrent', () => {
+describe('isRunningK3sUpToDate', () => {
   const now = {
     binary: started.binary,
     settings: started.settings,

@@ -83,7 +83,7 @@ export const parseK3sStartRecord = (text: string): K3sStartRecord | null =>
  * Serializes one of the host's state files (cluster membership, k3s install or k3s start) as one line of
  * JSON.
  */
-export const renderMarker = (marker: ClusterClaim | K3sInstallRecord | K3sStartRecord): string =>
+export const renderStateFile = (marker: ClusterClaim | K3sInstallRecord | K3sStartRecord): string =>
   `${JSON.stringify(marker)}\n`
 
 /**
@@ -100,7 +100,8 @@ export type InstalledK3sState = {
 
 /**
  * The minimum revisions that k3s must run with: `shared` for the settings that a k3s agent inherits from the
- * servers, and `certificates` for the number of certificate rotations. An omitted value accepts any revision.
+ * servers, and `certificates` for the number of certificate rotations. An omitted value accepts any
+ * revision.
  */
 export type RequiredK3sRevisions = {
   readonly shared?: number | undefined

@@ -23,7 +23,7 @@ const HEADER = '# The settings of k3s: changes take effect when it is restarted.
  * Renders the config file that replaces Drover's drop-in when a host is released from management. It has the
  * same settings, with k3s's built-in snapshots re-enabled.
  */
-export const renderReleasedConfig = (dropIn: string, role: Role): string => {
+export const renderUnmanagedConfig = (dropIn: string, role: Role): string => {
   const settings = dropIn.replace(/^#.*\n/, '').replaceAll(DROVER_ONLY_KEYS, '')
   const tokens =
     role === 'server'
@@ -33,7 +33,7 @@ export const renderReleasedConfig = (dropIn: string, role: Role): string => {
 }
 
 /** Returns the unit and scripts for a k3s role that Drover no longer manages. */
-export const releasedK3sFiles = (role: Role): readonly DesiredFile[] => [
+export const unmanagedK3sServiceFiles = (role: Role): readonly DesiredFile[] => [
   { path: K3S_LAYOUT.killall, text: stripDroverLines(renderKillallScript()), mode: 0o755 },
   { path: uninstallScriptOf(role), text: stripDroverLines(renderUninstallScript(role)), mode: 0o755 },
   { path: k3sUnitFileOf(role), text: stripDroverLines(renderK3sUnit(role)), mode: 0o644 },

@@ -6,7 +6,7 @@ const TOUCH_WAS_ACTIVE = `/bin/sh -c 'touch ${DROVER_LAYOUT.wasActive}'`
  * Converts a k3s unit to the text that the first Drover release wrote, for comparison. The two forms run k3s
  * the same way, so the difference must not trigger a restart.
  */
-export const toOriginalUnitFormat = (unit: string): string =>
+export const toFirstReleaseUnitText = (unit: string): string =>
   unit.replace(TOUCH_WAS_ACTIVE, `/usr/bin/touch ${DROVER_LAYOUT.wasActive}`)
 
 /** The header line that identifies a unit file or script as written by Drover. */

@@ -86,7 +86,10 @@ export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): re
 }
 
 /** Returns the Longhorn volumes that have data on this Node and on no other available Node. */
-export const lastReplicasOn = (volumes: readonly LonghornVolume[], node: string): readonly string[] =>
+export const volumesWithLastReplicaOn = (
+  volumes: readonly LonghornVolume[],
+  node: string,
+): readonly string[] =>
   volumes
     .filter(({ nodes, available }) => nodes.includes(node) && available.every((other) => other === node))
     .map(({ name }) => name)

@@ -33,8 +33,8 @@ const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
   entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
 
 /**
- * A quick first check of 60-adopted.yaml. Returns true if it looks damaged, so that {@link
- * findAdoptedConfigDamage} should compare it with k3s's original flags.
+ * A quick first check of 60-adopted.yaml. Returns true if it looks damaged, so that
+ * {@link findAdoptedConfigDamage} should compare it with k3s's original flags.
  */
 export const mayBeDamagedConfig = (adopted: string): boolean =>
   parseK3sConfigFile(adopted).some((entry) => isSplitArg(entry) || !FLAG_KINDS.has(entry.key))

@@ -6,7 +6,7 @@ import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
  * edited since k3s started, is unknown to k3s, or is in `ignored`, the trailing arguments that k3s doesn't
  * parse.
  */
-export const unappliedSettings = (
+export const unappliedK3sSettings = (
   running: K3sSettings,
   { flags, unreadable }: ConfigFileFlags,
   ignored: readonly string[],

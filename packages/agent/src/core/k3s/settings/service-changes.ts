@@ -5,7 +5,7 @@ import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
 import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
 
 /** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
-export const readAdoptedService = (files: FileSource, role: Role): Promise<K3sService> => {
+export const readServiceAfterAdoption = (files: FileSource, role: Role): Promise<K3sService> => {
   const unit = k3sUnitFileOf(role)
   const text = async (path: string): Promise<string> => {
     if (path === unit) return renderK3sUnit(role)

@@ -106,7 +106,7 @@ export const k3sArgumentsOf = ({ command: { words } }: K3sService): readonly str
  * Returns the flags that k3s would get from this systemd service: those in its config files, then on its
  * command line, then in environment variables.
  */
-export const readStartFlags = async (files: FileSource, service: K3sService): Promise<ConfigFileFlags> => {
+export const readK3sStartFlags = async (files: FileSource, service: K3sService): Promise<ConfigFileFlags> => {
   const { flags } = parseK3sCommand(k3sArgumentsOf(service))
   const named = [service.env['K3S_CONFIG_FILE'], flags.find(([name]) => name === 'config')?.[1]]
   const main = named.find((path) => path !== undefined && path !== '') ?? K3S_LAYOUT.configFile

@@ -1,7 +1,7 @@
 import type { Action, PlannerInput, RuleResult, Wait } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { ruleResult } from './rule-result.ts'
-import { waitReachable } from '../waits/wait.ts'
+import { waitIfUnreachable } from '../waits/wait.ts'
 
 /** A rule's decision for one host: an action, a wait or nothing. */
 export type HostDecision = { readonly action: Action } | { readonly wait: Wait } | null
@@ -20,7 +20,7 @@ export const decideForEachMember = (
   for (const member of members) {
     const decision = decideHost(member)
     if (decision === null) continue
-    const reachWait = waitReachable(input, member)
+    const reachWait = waitIfUnreachable(input, member)
     if (reachWait !== null) waits.push(reachWait)
     else if ('action' in decision) actions.push(decision.action)
     else waits.push(decision.wait)

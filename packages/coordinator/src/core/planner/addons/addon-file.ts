@@ -1,4 +1,4 @@
-import type { AddonSpec, ClusterSpec, ManifestWatch, ResolvedConfig } from '@drover/protocol'
+import type { AddonSpec, ClusterSpec, ManifestReadinessChecks, ResolvedConfig } from '@drover/protocol'
 
 /**
  * One file of an add-on. A file that depends on another is named `<other>-<suffix>`, except that `-crds`
@@ -7,7 +7,7 @@ import type { AddonSpec, ClusterSpec, ManifestWatch, ResolvedConfig } from '@dro
 export type AddonFile = {
   readonly name: string
   readonly body: string
-  readonly watch: ManifestWatch
+  readonly watch: ManifestReadinessChecks
   readonly isEarly?: true
   /** The SHA-256 of a chart in the coordinator's cache, which servers need along with this file. */
   readonly chart?: string | undefined

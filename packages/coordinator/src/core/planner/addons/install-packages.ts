@@ -1,4 +1,4 @@
-import { type PackageSet, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { type AddonWithPackages, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
@@ -9,7 +9,7 @@ import { type HostDecision, decideForEachMember } from '../actions/per-member.ts
 const missingPackageSets = (
   { spec: { addons = [] } }: PlannerInput,
   { own }: Member,
-): readonly PackageSet[] => own.installable.filter((set) => addons.some(({ name }) => name === set))
+): readonly AddonWithPackages[] => own.installable.filter((set) => addons.some(({ name }) => name === set))
 
 /**
  * Cuts the ordered manifest list off at the first add-on whose OS packages are still missing on some host.

@@ -1,4 +1,4 @@
-import type { OpenOrder, PlannerInput } from '@drover/protocol'
+import type { InFlightOrder, PlannerInput } from '@drover/protocol'
 import { unmanagedK3sAgent, unmanagedK3sServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
@@ -10,7 +10,7 @@ import { planRound } from '../plan-round.ts'
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 
 /** Builds an input in which the server's facts already show it as adopted, with the given open order. */
-const input = (order: Partial<OpenOrder> | null): PlannerInput => {
+const input = (order: Partial<InFlightOrder> | null): PlannerInput => {
   const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
   const hosts = [
     buildHost({
@@ -30,7 +30,7 @@ const input = (order: Partial<OpenOrder> | null): PlannerInput => {
     change: null,
     endedAt: null,
     ...order,
-  } as OpenOrder
+  } as InFlightOrder
   return {
     ...built,
     settled: { ...built.settled, adopts: [ONE, TWO] },

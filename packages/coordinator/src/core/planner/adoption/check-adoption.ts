@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { existingK3sOn, isAdopted, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { checkSettingChanges } from './check-setting-changes.ts'
+import { checkAdoptionChanges } from './check-setting-changes.ts'
 import { finding } from '../finding.ts'
 
 type RunningHost = { readonly id: HostId; readonly name: string; readonly existing: ExistingK3s }
@@ -101,7 +101,7 @@ const checkAdoptedHost = (input: PlannerInput, member: Member): readonly Finding
   const files = listed(exposed)
   return [
     ...adoptionBlockers(input, member, existing).map((message) => finding('fatal', message, [id])),
-    ...(existing.role === member.role ? checkSettingChanges(input, member, existing) : []),
+    ...(existing.role === member.role ? checkAdoptionChanges(input, member, existing) : []),
     ...(exposed.length === 0
       ? []
       : [

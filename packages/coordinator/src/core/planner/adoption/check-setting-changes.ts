@@ -60,7 +60,7 @@ const changeEntry = (host: string, { flag, from, to }: SettingChange): Entry => 
 ]
 
 /** Reports every difference between how k3s runs on a host and how it would start after adoption. */
-export const checkSettingChanges = (
+export const checkAdoptionChanges = (
   input: PlannerInput,
   member: Member,
   existing: ExistingK3s,

@@ -1,7 +1,7 @@
 import {
   Capability,
   ClusterClaimSchema,
-  type OwnFacts,
+  type SelfReportedFacts,
   type PlannerInput,
   formatMessage,
 } from '@drover/protocol'
@@ -13,7 +13,7 @@ import { planRound } from '../plan-round.ts'
 
 const CLAIM = ClusterClaimSchema.parse({ cluster: 'home', incarnation: 1, seed: hostIdOf('one') })
 
-const inputOf = (faults: Partial<NonNullable<OwnFacts['config']>>): PlannerInput =>
+const inputOf = (faults: Partial<NonNullable<SelfReportedFacts['config']>>): PlannerInput =>
   buildPlannerInput({
     hosts: [buildHost({ name: 'one', facts: { config: { text: '', overridden: {}, ...faults } } })],
   }).input

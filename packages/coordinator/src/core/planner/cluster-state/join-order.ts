@@ -27,7 +27,7 @@ export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member
  * Picks the server that promotes or removes the etcd member of `joiner`: the first server, or another voter
  * that isn't leaving. Its own etcd must be responding, because the change is made through it.
  */
-export const serverToChangeEtcdMember = (input: PlannerInput, joiner: HostId): Member | undefined => {
+export const pickEtcdChangeServer = (input: PlannerInput, joiner: HostId): Member | undefined => {
   const candidates = startedServers(input).filter(
     ({ id, membership, own }) =>
       id !== joiner && !isLeaving(input, id) && membership === 'voter' && own.etcd === 'voter',

@@ -1,7 +1,7 @@
 import type { HostTraits, LostHost } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { describe, expect, it } from 'vitest'
-import { isSparedForVolumes, formatVolumes } from './local-volumes.ts'
+import { isKeptForLocalVolumes, formatVolumes } from './local-volumes.ts'
 
 const ONE = { count: 1, names: ['shop/db'] }
 const NONE = { count: 0, names: [] }
@@ -17,12 +17,12 @@ describe('formatVolumes', () => {
   )
 })
 
-describe('isSparedForVolumes', () => {
+describe('isKeptForLocalVolumes', () => {
   /** The host and its inventory were last seen at time 100. */
   const isSparedWith = (volumes: HostTraits['volumes'], lost?: Partial<LostHost>, online = true): boolean => {
     const traits = volumes === undefined ? {} : { volumes }
     const host = buildHost({ name: 'one', now: 100, online, measured: { traits } })
-    return isSparedForVolumes(host, { role: 'server', at: 50, unasked: true, ...lost })
+    return isKeptForLocalVolumes(host, { role: 'server', at: 50, unasked: true, ...lost })
   }
 
   it('an automatically replaced host that comes back with local volumes is not wiped', () => {
@@ -38,6 +38,6 @@ describe('isSparedForVolumes', () => {
 
   it("local volumes don't prevent wiping a host that the operator declared lost", () => {
     const host = buildHost({ name: 'one', now: 100, measured: { traits: { volumes: ONE } } })
-    expect(isSparedForVolumes(host, { role: 'server', at: 50 })).toBe(false)
+    expect(isKeptForLocalVolumes(host, { role: 'server', at: 50 })).toBe(false)
   })
 })

@@ -36,5 +36,5 @@ export const volumesReportedSinceLoss = (
  * True if a host must not be wiped: it came back after being replaced automatically and may have local
  * volumes. Their data exists nowhere else, and no operator agreed to delete it.
  */
-export const isSparedForVolumes = (host: HostView | undefined, lost: LostHost | undefined): boolean =>
+export const isKeptForLocalVolumes = (host: HostView | undefined, lost: LostHost | undefined): boolean =>
   host?.online.value === true && lost?.unasked === true && volumesReportedSinceLoss(host, lost)?.count !== 0

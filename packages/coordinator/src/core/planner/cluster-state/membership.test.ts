@@ -1,4 +1,4 @@
-import type { HostFacts, OpenOrder, PlannerInput } from '@drover/protocol'
+import type { HostFacts, InFlightOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -24,7 +24,7 @@ if (up === null) throw new Error('two has no k3s')
 const first = { ...up, wasActive: false }
 const starting = { ...first, state: 'starting' } as const
 
-const order: OpenOrder = {
+const order: InFlightOrder = {
   key: `k3s.start@${TWO}#{}`,
   kind: 'k3s.start',
   params: {},
@@ -41,7 +41,7 @@ const order: OpenOrder = {
 const withSecondServer = (
   facts: Partial<HostFacts>,
   offlineMs = 0,
-  open: readonly OpenOrder[] = [],
+  open: readonly InFlightOrder[] = [],
 ): PlannerInput => {
   const input = withFacts(converged, { [TWO]: facts })
   const host = input.view.hosts[TWO]

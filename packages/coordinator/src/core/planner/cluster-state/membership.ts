@@ -20,9 +20,7 @@ export type Membership =
   | 'lost'
   /** The server holds data, but its k3s isn't running. */
   | 'stopped'
-  /**
-   * The server votes, according to its own report. During its first start, another member's report is enough.
-   */
+  /** The server votes, according to its own report. During its first start, another member's report is enough. */
   | 'voter'
   /** The server holds data, but there is no current report that it votes. */
   | 'silent'

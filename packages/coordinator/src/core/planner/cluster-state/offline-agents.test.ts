@@ -1,4 +1,4 @@
-import type { HostId, OpenOrder, PlannerInput } from '@drover/protocol'
+import type { HostId, InFlightOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
@@ -37,7 +37,7 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
   const fresh = withFacts(late, k3s ? { [W1]: { k3s: { ...k3s, wasActive: false } } } : {})
   expect(skippable(withHostsOffline(fresh, W1, W2))).toEqual(['w2'])
   expect(skippable({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
-  const order: OpenOrder = {
+  const order: InFlightOrder = {
     key: `k3s.start@${W1}#{}`,
     kind: 'k3s.start',
     params: {},

@@ -1,4 +1,4 @@
-import type { Action, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
+import type { Action, HostId, InFlightOrder, PlannerInput } from '@drover/protocol'
 import { isOfflinePastGrace, membershipOf } from './membership.ts'
 
 /** Returns the server that an action or order changes, or null if it changes none. */
@@ -12,7 +12,11 @@ export const serverChangedBy = (
  * been offline for a while without joining. Restarts and removals still block, because the server votes until
  * it stops.
  */
-const isJoinOver = (input: PlannerInput, { kind, class: stepClass }: OpenOrder, server: HostId): boolean => {
+const isJoinOver = (
+  input: PlannerInput,
+  { kind, class: stepClass }: InFlightOrder,
+  server: HostId,
+): boolean => {
   const host = input.view.hosts[server]
   if (stepClass !== 'membership' || host === undefined) return false
   const membership = membershipOf(input, server)

@@ -17,9 +17,7 @@ const hasLeft = (input: PlannerInput, member: Member): boolean => {
   )
 }
 
-/**
- * Equal results must be the same object, because other caches are keyed by the resolved config's identity.
- */
+/** Equal results must be the same object, because other caches are keyed by the resolved config's identity. */
 const CACHE = new WeakMap<ResolvedConfig, Map<string, ResolvedConfig>>()
 
 type RemovedHosts = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
@@ -41,9 +39,7 @@ const drop = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): Resolv
   }
 }
 
-/**
- * Returns the resolved config without the hosts that have left. The result is cached per set of such hosts.
- */
+/** Returns the resolved config without the hosts that have left. The result is cached per set of such hosts. */
 export const resolvedWithoutRemovedHosts = (input: PlannerInput): ResolvedConfig => {
   if (input.settled.leaving === undefined) return input.settled
   const gone = membersOf(input)

@@ -28,9 +28,7 @@ export const joinUrl = (input: PlannerInput, id: HostId): string | null => {
   return joinServer === null ? null : apiUrl(joinVipOf(input, id) ?? node[joinServer]?.ip ?? apiEndpoint)
 }
 
-/**
- * Returns `server` with the host's join URL, or `cluster-init` for a first server that has no join URL yet.
- */
+/** Returns `server` with the host's join URL, or `cluster-init` for a first server that has no join URL yet. */
 const joinKeys = (input: PlannerInput, id: HostId): K3sConfig => {
   const url = joinUrl(input, id)
   return url === null ? { 'cluster-init': true } : { server: url }

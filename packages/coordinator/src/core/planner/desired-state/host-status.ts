@@ -13,12 +13,12 @@ import { hostConfig, joinUrl } from './host-config.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
-export const artifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
+export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
   input.settled.artifacts[member.arch]
 
 /** True if the host has the binary and images of the resolved config. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
-  const wanted = artifactsOf(input, member)
+  const wanted = k3sArtifactsOf(input, member)
   const { binary, images } = member.own
   return (
     wanted !== undefined &&

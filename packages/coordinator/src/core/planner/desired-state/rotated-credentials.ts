@@ -4,7 +4,7 @@ import {
   KEY_ROTATION_STAGES,
   type PlannerInput,
   type Role,
-  type Rotation,
+  type RotatableCredential,
   type Message,
   type MessageCode,
   createMessage,
@@ -16,7 +16,7 @@ import type { RotationKind } from '../rotation/rotation-kind.ts'
 type CredentialInfo = { readonly roles: readonly Role[]; readonly name: MessageCode }
 
 /** The rotatable credentials that the cluster distributes to its hosts. */
-const CREDENTIALS: { readonly [K in Exclude<Rotation, 'certificates'>]: CredentialInfo } = {
+const CREDENTIALS: { readonly [K in Exclude<RotatableCredential, 'certificates'>]: CredentialInfo } = {
   // Servers read the CAs from the datastore at startup, and agents get them with their certificates.
   ca: { roles: ['server'], name: 'rotation.ca' },
   // Servers join with this token, and it decrypts the datastore and its snapshots.

@@ -2,12 +2,12 @@ import { formatMessage } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { checkPortChanges } from './check-port-changes.ts'
+import { checkFirewallPortChanges } from './check-port-changes.ts'
 
 const roles = { [hostIdOf('one')]: 'server', [hostIdOf('two')]: 'agent' } as const
 const specOf = (more: object) => buildSpec({ firewall: { admins: ['10.0.0.0/24'], ...more } })
 const messagesFor = (before: object, now: object): readonly string[] =>
-  checkPortChanges({ approved: specOf(before), spec: specOf(now) }, { roles }).map((found) =>
+  checkFirewallPortChanges({ approved: specOf(before), spec: specOf(now) }, { roles }).map((found) =>
     formatMessage(found.said).replace(/ \(.*/, ''),
   )
 const WEB = { expose: [{ ports: [80, 443], to: 'anyone' }] }

@@ -52,7 +52,7 @@ const changesOn = (
 }
 
 /** Describes how the spec's firewall differs from the approved one, in the spec's own terms. */
-export const checkPortChanges = (
+export const checkFirewallPortChanges = (
   { spec, approved }: Pick<ResolveInput, 'spec' | 'approved'>,
   resolved: Pick<ResolvedConfig, 'roles'>,
 ): readonly Finding[] => {

@@ -3,12 +3,12 @@ import { makeAction } from '../actions/action.ts'
 import { isFirewallOnTrial, desiredFirewallOf } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { waitFailedProbe, waitFirewallProbe } from './wait-probe.ts'
+import { failedProbeWait, waitFirewallProbe } from './wait-probe.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null || !isFirewallOnTrial(input, member)) return null
-  if (member.doubt !== undefined) return { wait: waitFailedProbe(member, member.doubt) }
+  if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
   if (member.heard.witnessed !== wanted.rules) return { wait: waitFirewallProbe(input, member, wanted) }
   return {
     action: makeAction(

@@ -7,7 +7,7 @@ const probeResult = (
   reached: readonly number[] = asked,
 ): TrialProbeResult<string> => ({ witness, asked, reached })
 
-describe('evaluateTrial', () => {
+describe('evaluateFirewallTrial', () => {
   it('a firewall trial passes once every required port was reached by some probe', () => {
     expect(evaluateFirewallTrial([22, 6443], [probeResult('two', [6443])])).toEqual({ kind: 'open' })
     expect(

@@ -3,9 +3,7 @@ import { portBounds } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
-/**
- * Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host.
- */
+/** Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host. */
 const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
   const others = Object.keys(input.settled.roles).filter((key) => key !== id)
   const has = {

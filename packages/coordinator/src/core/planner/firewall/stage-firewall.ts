@@ -11,7 +11,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import { waitFirewallReadable } from './wait-firewall-readable.ts'
-import { waitFailedProbe } from './wait-probe.ts'
+import { failedProbeWait } from './wait-probe.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**
@@ -41,7 +41,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null) return null
   if (isFirewallUnreadable(member)) return { wait: waitFirewallReadable(member) }
-  if (member.doubt !== undefined) return { wait: waitFailedProbe(member, member.doubt) }
+  if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
   return { action: stage(input, member, wanted) }
 }
 

@@ -4,9 +4,7 @@ import type { DesiredFirewall } from './ruleset.ts'
 import { proberNames } from './probers.ts'
 import type { Member } from '../cluster-state/members.ts'
 
-/**
- * How long to wait for a host's rollback report after its firewall trial expires, before asking the operator.
- */
+/** How long to wait for a host's rollback report after its firewall trial expires, before asking the operator. */
 const GRACE_MS = 30_000
 
 /**
@@ -30,7 +28,7 @@ export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: D
  * The wait used when a firewall probe was blocked on a required port. It times out at once, so that the
  * operator must decide how to continue.
  */
-export const waitFailedProbe = (member: Member, doubt: Message): Wait => ({
+export const failedProbeWait = (member: Member, doubt: Message): Wait => ({
   kind: 'firewall-probe-failed',
   key: `doubt@${member.id}`,
   reason: doubt,

@@ -2,14 +2,14 @@ import { type Action, type PlannerInput, formatMessage, type Rule, createMessage
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { artifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
+import { k3sArtifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
 
 /**
  * Returns the action that installs the resolved binary and images, or null if they are installed or no hashes
  * are known.
  */
 export const installBinaryAction = (input: PlannerInput, member: Member): Action | null => {
-  const wanted = artifactsOf(input, member)
+  const wanted = k3sArtifactsOf(input, member)
   if (wanted === undefined || hasDesiredBinary(input, member)) return null
   const { version, origin } = input.spec.k3s
   const { arch, name } = member

@@ -1,4 +1,4 @@
-import type { ClusterSpec, HostFacts, HostId, OpenOrder, PlannerInput } from '@drover/protocol'
+import type { ClusterSpec, HostFacts, HostId, InFlightOrder, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -64,7 +64,7 @@ const ledBy = (input: PlannerInput, leader: string): PlannerInput => ({
 const starting = (input: PlannerInput, name: string): PlannerInput => {
   const action = planRound(input).actions.find(({ host }) => host === hostIdOf(name))
   if (action === undefined) throw new Error(`${name} is not started`)
-  const order: OpenOrder = { ...action, endedAt: null }
+  const order: InFlightOrder = { ...action, endedAt: null }
   return { ...input, open: [...input.open, order] }
 }
 

@@ -1,6 +1,6 @@
 // This module decides the order of all k3s restarts, for the planner rules that start, join and restart
 // hosts.
-import { type Wait, compareVersions, type PlannerInput } from '@drover/protocol'
+import { type Wait, compareK3sVersions, type PlannerInput } from '@drover/protocol'
 import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
@@ -13,14 +13,14 @@ import { agentRestartBatchOf } from '../upgrade/batch.ts'
 import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
 import { canDowngradeInPlace } from '../upgrade/rollback.ts'
-import { waitSkippedAgent } from '../waits/wait-skipped-agent.ts'
+import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { missingPrerequisites } from './start-prerequisites.ts'
 
 /** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
   const [runs, next] = [server.own.k3s?.runs, agent.own.binary?.version]
-  return runs !== undefined && next !== undefined && compareVersions(next, runs) > 0
+  return runs !== undefined && next !== undefined && compareK3sVersions(next, runs) > 0
 }
 
 /** True if a server isn't yet running with the settings that agents inherit from it. */
@@ -150,7 +150,7 @@ const dueRestarts = (input: PlannerInput): DueRestarts => {
     waits: [
       ...(waitingForWindow.length === 0 ? [] : [waitForMaintenanceWindow(input, waitingForWindow)]),
       ...upgradeWaits,
-      ...offline.map(waitSkippedAgent),
+      ...offline.map(skippedAgentWait),
     ],
   }
 }

@@ -3,7 +3,7 @@ import {
   createMessage,
   type Finding,
   type HostId,
-  type OpenOrder,
+  type InFlightOrder,
   type PlannerInput,
 } from '@drover/protocol'
 import { isOfflinePastGrace, membershipOf } from '../cluster-state/membership.ts'
@@ -16,7 +16,7 @@ import { deletionRequestOf } from '../requests.ts'
  * member and has been offline for a while. This deliberately repeats the planner's own logic, so that a
  * mistake there is caught here.
  */
-const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: OpenOrder): boolean => {
+const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: InFlightOrder): boolean => {
   const host = change === null ? undefined : input.view.hosts[change]
   if (stepClass !== 'membership' || change === null || host === undefined) return false
   const membership = membershipOf(input, change)
@@ -24,7 +24,7 @@ const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: Ope
   return membership === 'voter' && !takesVoteAway(kind, host.own.k3s?.wasActive === true)
 }
 
-const takesVoteAway = (kind: OpenOrder['kind'], hasRun: boolean): boolean =>
+const takesVoteAway = (kind: InFlightOrder['kind'], hasRun: boolean): boolean =>
   kind === 'etcd.remove' || kind === 'node.delete' || (kind === 'k3s.start' && hasRun)
 
 /** Checks that at most one server changes at a time, counting steps in flight. A cluster deletion is exempt. */

@@ -22,9 +22,7 @@ const removedBy = ({ kind, host, params }: Action): HostId | null => {
 const isLearnerOnly = ({ kind, params }: Action): boolean =>
   kind === 'etcd.remove' && params.only === 'learner'
 
-/**
- * True if the action removes the etcd member at a server's old address, and that server no longer has data.
- */
+/** True if the action removes the etcd member at a server's old address, and that server no longer has data. */
 const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'etcd.remove' &&
   params.ip !== resolved.node[params.member]?.ip &&

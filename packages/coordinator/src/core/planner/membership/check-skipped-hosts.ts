@@ -10,7 +10,7 @@ import { membersOf } from '../cluster-state/members.ts'
 import { hostsSkippedByDeletion } from '../requests.ts'
 
 /** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
-export const checkSkippedHosts = (
+export const checkDeletionSkippedHosts = (
   input: PlannerInput,
   deletion: RequestOfKind<'delete-cluster'>,
 ): readonly Finding[] => {

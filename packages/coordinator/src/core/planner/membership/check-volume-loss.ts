@@ -8,7 +8,7 @@ import {
 import { finding } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import {
-  isSparedForVolumes,
+  isKeptForLocalVolumes,
   LOCAL_VOLUMES_DIR,
   volumesReportedSinceLoss,
   formatVolumes,
@@ -46,7 +46,7 @@ const returnedHostsToClean = (
       host?.online.value === true &&
       isOurs &&
       !leaving.includes(id) &&
-      !isSparedForVolumes(host, previous?.lost?.[id])
+      !isKeptForLocalVolumes(host, previous?.lost?.[id])
     )
   })
 

@@ -3,7 +3,7 @@ import { deleteNodeAction, type MemberRemoval, removeEtcdMemberAction } from './
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { waitForApi, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 import type { HostDecision } from '../actions/per-member.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
 
@@ -12,7 +12,7 @@ export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean 
 
 /** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
 export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
-  const reachWait = waitReachable(input, by)
+  const reachWait = waitIfUnreachable(input, by)
   if (reachWait !== null) return { wait: reachWait }
   return isApiUp(input) ? decision : { wait: waitForApi(by) }
 }
@@ -46,6 +46,6 @@ export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
       action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
     })
   if (!hasDroverFirewall(leavingMember)) return null
-  const reachWait = waitReachable(input, leavingMember)
+  const reachWait = waitIfUnreachable(input, leavingMember)
   return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }
 }

@@ -30,7 +30,8 @@ const removalAction = (
 
 /**
  * Uninstalls k3s from all agents and then from the servers, removing each host's firewall after its k3s. All
- * other rules are suspended meanwhile. With `release`, Drover only stops managing the cluster, and k3s stays.
+ * other rules are suspended meanwhile. With `release`, Drover only stops managing the cluster, and k3s
+ * stays.
  */
 export const deleteClusterRule: Rule = {
   independent: false,

@@ -1,7 +1,7 @@
 import {
   type HostFacts,
   type HostId,
-  type OpenOrder,
+  type InFlightOrder,
   type PlannerInput,
   formatMessage,
 } from '@drover/protocol'
@@ -119,7 +119,7 @@ describe('joining servers', () => {
 
   it("the next server joins once the previous one votes, even if that one's start step is unfinished", () => {
     const [start, promote] = planRound(first).actions
-    const open = [start, promote].flatMap((action): OpenOrder[] =>
+    const open = [start, promote].flatMap((action): InFlightOrder[] =>
       action === undefined ? [] : [{ ...action, endedAt: null }],
     )
     expect(

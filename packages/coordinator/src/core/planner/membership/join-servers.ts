@@ -15,7 +15,7 @@ import { restoreRequestOf } from '../requests.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import {
-  serverToChangeEtcdMember,
+  pickEtcdChangeServer,
   serversInJoinOrder,
   startedServers,
   otherNonVoters,
@@ -40,7 +40,7 @@ const remainingServers = (input: PlannerInput): readonly Member[] =>
 
 /** Has a voting server remove a stuck etcd learner that will never be promoted. */
 const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {
-  const by = serverToChangeEtcdMember(input, learner.id)
+  const by = pickEtcdChangeServer(input, learner.id)
   if (by === undefined || !isReachable(input, by)) return []
   const why = createMessage('why.etcd.remove.learner', { host: learner.name })
   const removal = removeEtcdMemberAction({ input, leaver: learner, by }, 'learner', why)
@@ -56,7 +56,7 @@ const start = (input: PlannerInput, server: Member): HostDecision => {
 
 /** Promotes a learner once all other members vote. */
 const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
-  const by = serverToChangeEtcdMember(input, learner.id)
+  const by = pickEtcdChangeServer(input, learner.id)
   return by === undefined || !isApiUp(input) || otherNonVoters(input, learner.id).length > 0
     ? []
     : [promoteEtcdLearnerAction(input, by, learner)]

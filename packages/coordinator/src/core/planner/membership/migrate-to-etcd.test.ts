@@ -1,4 +1,4 @@
-import { type HostFacts, type OpenOrder, type PlannerInput } from '@drover/protocol'
+import { type HostFacts, type InFlightOrder, type PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -90,7 +90,7 @@ describe('migration from SQLite to etcd', () => {
 
   it('makes no other change while the migration runs', () => {
     const [migration] = planRound(withSnapshot).actions.filter(({ kind }) => kind === 'k3s.to-etcd')
-    const open = migration === undefined ? [] : ([{ ...migration, endedAt: null }] satisfies OpenOrder[])
+    const open = migration === undefined ? [] : ([{ ...migration, endedAt: null }] satisfies InFlightOrder[])
     expect(disruptive({ ...withSnapshot, open })).toEqual([])
   })
 

@@ -3,14 +3,14 @@ import { makeAction } from '../actions/action.ts'
 import { removeEtcdMemberAction } from './removal-actions.ts'
 import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
-import { serverToChangeEtcdMember, otherNonVoters } from '../cluster-state/join-order.ts'
+import { pickEtcdChangeServer, otherNonVoters } from '../cluster-state/join-order.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
 
 const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResult => {
-  const by = serverToChangeEtcdMember(input, movedServer.id)
+  const by = pickEtcdChangeServer(input, movedServer.id)
   const [nonVoter] = otherNonVoters(input, movedServer.id).filter(
     (server) => previousEtcdAddressOf(input, server) === null,
   )

@@ -1,6 +1,6 @@
 import { type PlannerInput, quorumOf, type Rule, createMessage } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { serverToChangeEtcdMember, otherNonVoters } from '../cluster-state/join-order.ts'
+import { pickEtcdChangeServer, otherNonVoters } from '../cluster-state/join-order.ts'
 import {
   drainAction,
   type MemberRemoval,
@@ -17,7 +17,7 @@ import {
 import type { HostDecision } from '../actions/per-member.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { asHostRemovalWait, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+import { asHostRemovalWait, waitEtcdVote, waitIfUnreachable } from '../waits/wait.ts'
 import { waitForOtherVoters } from '../waits/wait-quorum.ts'
 import {
   whenServerAvailable,
@@ -61,7 +61,7 @@ const missingVotes = (input: PlannerInput, { id, role, heard }: Member): readonl
 /** Decides the next removal step while k3s is still installed on the host. */
 const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
   const { input, leaver: leavingMember } = removal
-  const reachWait = waitReachable(input, leavingMember)
+  const reachWait = waitIfUnreachable(input, leavingMember)
   if (reachWait !== null) return { wait: asHostRemovalWait(reachWait) }
   const nonVoters = missingVotes(input, leavingMember)
   if (nonVoters.length > 0)
@@ -117,7 +117,7 @@ export const removeMembers: Rule = {
     const firstServer = firstServerOf(input)
     if (leaving.length === 0 || firstServer === undefined) return { kind: 'done' }
     const decisions = leaving.map((leavingMember) => {
-      const by = isOnEtcd(input) ? serverToChangeEtcdMember(input, leavingMember.id) : firstServer
+      const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leavingMember.id) : firstServer
       return by === undefined
         ? { wait: waitEtcdVote(firstServer) }
         : decideHost({ input, leaver: leavingMember, by })

@@ -7,7 +7,7 @@ import {
   type Role,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { isSparedForVolumes } from '../cluster-state/local-volumes.ts'
+import { isKeptForLocalVolumes } from '../cluster-state/local-volumes.ts'
 
 const roleOf = (
   lost: NonNullable<ResolvedConfig['lost']>,
@@ -50,7 +50,7 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
     return host !== undefined && (host.cluster ?? cluster) === cluster
   })
   const isKept = (id: HostId): boolean =>
-    !isClusterDeleted(input) && isSparedForVolumes(view.hosts[id], resolved.lost?.[id])
+    !isClusterDeleted(input) && isKeptForLocalVolumes(view.hosts[id], resolved.lost?.[id])
   const returned = ids.filter((id) => view.hosts[id]?.online.value === true && !isKept(id))
   const offline = new Set(ids.filter((id) => !returned.includes(id)))
   const hosts = Object.entries(view.hosts).map(([id, host]): [string, HostView] => [

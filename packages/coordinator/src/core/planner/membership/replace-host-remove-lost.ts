@@ -2,7 +2,7 @@ import { type HostId, type PlannerInput, type Rule, createMessage, formatCompact
 import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { serverToChangeEtcdMember } from '../cluster-state/join-order.ts'
+import { pickEtcdChangeServer } from '../cluster-state/join-order.ts'
 import { isLeaving, type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
 import type { HostDecision } from '../actions/per-member.ts'
@@ -23,7 +23,7 @@ const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecisi
 
 const decideHost = (input: PlannerInput, leavingMember: Member): HostDecision => {
   const firstServer = firstServerOf(input)
-  const by = isOnEtcd(input) ? serverToChangeEtcdMember(input, leavingMember.id) : firstServer
+  const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leavingMember.id) : firstServer
   if (firstServer === undefined || by === undefined)
     return firstServer === undefined ? null : { wait: waitEtcdVote(firstServer) }
   const snapshot =

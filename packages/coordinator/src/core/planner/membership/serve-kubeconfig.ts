@@ -12,7 +12,7 @@ import { apiUrl } from '../cluster-state/api-url.ts'
 import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
 import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { waitForApi, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 
 type KubeconfigRequest = RequestOfKind<'kubeconfig'>
 
@@ -42,7 +42,7 @@ const serve = (input: PlannerInput, firstServer: Member, request: KubeconfigRequ
       ? preferredServerOf(input, firstServer)
       : membersOf(input, 'server').find(({ id }) => id === wanted)
   if (server === undefined) return { kind: 'done' }
-  const reachWait = waitReachable(input, server)
+  const reachWait = waitIfUnreachable(input, server)
   if (reachWait !== null) return ruleResult([], [reachWait])
   return isApiUp(input)
     ? ruleResult([read(input, server, request)], [])

@@ -13,7 +13,7 @@ import {
   waitEtcdVote,
   waitNodeReady,
   waitForPrerequisites,
-  waitReachable,
+  waitIfUnreachable,
 } from '../waits/wait.ts'
 
 /**
@@ -23,7 +23,7 @@ import {
 const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =>
   (firstServer.membership !== 'none' ? [firstServer] : remainingMembersOf(input, 'server')).flatMap(
     (server) => {
-      const reachWait = waitReachable(input, server)
+      const reachWait = waitIfUnreachable(input, server)
       if (reachWait !== null) return [reachWait]
       return hasCurrentClaim(input, server) ? [] : [waitForMembershipRecord(input, server)]
     },

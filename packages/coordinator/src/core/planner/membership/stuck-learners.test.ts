@@ -1,4 +1,10 @@
-import { type Action, type HostFacts, type HostId, type OpenOrder, type PlannerInput } from '@drover/protocol'
+import {
+  type Action,
+  type HostFacts,
+  type HostId,
+  type InFlightOrder,
+  type PlannerInput,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -54,7 +60,7 @@ const offlineSince = (input: PlannerInput, id: HostId, since: number): PlannerIn
     },
   }
 }
-const open: readonly OpenOrder[] = [
+const open: readonly InFlightOrder[] = [
   {
     key: `k3s.start@${TWO}#{}`,
     kind: 'k3s.start',

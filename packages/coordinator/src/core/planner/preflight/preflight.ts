@@ -5,7 +5,7 @@ import { checkClonedHost } from './cloned-host.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
 import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
 import { checkUfwOrFirewalld } from '../firewall/check-front-end.ts'
-import { checkSkippedHosts } from '../membership/check-skipped-hosts.ts'
+import { checkDeletionSkippedHosts } from '../membership/check-skipped-hosts.ts'
 import { checkHostRequirements } from './check-host.ts'
 import { checkKernelDefaults } from '../host-setup/check-sysctls.ts'
 import { checkImageArchives, checkUnknownNodeNames } from '../host-setup/check-nodes-and-images.ts'
@@ -26,7 +26,9 @@ import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from '../requ
 export const runPreflight = (input: PlannerInput): readonly Finding[] => {
   const deletion = deletionRequestOf(input)
   if (deletion !== undefined)
-    return deletion.params.release === true ? checkClusterRelease(input) : checkSkippedHosts(input, deletion)
+    return deletion.params.release === true
+      ? checkClusterRelease(input)
+      : checkDeletionSkippedHosts(input, deletion)
   const restore = isSnapshotRestored(input) ? undefined : restoreRequestOf(input)
   const hostFindings = remainingMembersOf(input).flatMap((member) => [
     ...checkOwnership(input, member),

@@ -19,7 +19,7 @@ import { resolveFirewall } from '../firewall/resolve-firewall.ts'
 import type { ResolveInput } from './resolve-input.ts'
 import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
 import { checkAnnouncedAddresses } from '../vip/check-announced-addresses.ts'
-import { checkPortChanges } from '../firewall/check-port-changes.ts'
+import { checkFirewallPortChanges } from '../firewall/check-port-changes.ts'
 import { checkHostPortConflicts } from '../addons/check-port-conflicts.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
 import { withoutVipAddress } from '../vip/without-vip-address.ts'
@@ -214,7 +214,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkVipUsable(input, resolved),
     ...checkAnnouncedAddresses(input, resolved),
     ...checkHostPortConflicts(input),
-    ...checkPortChanges(input, resolved),
+    ...checkFirewallPortChanges(input, resolved),
     ...checkLeavingHosts(input, resolved),
     ...checkRemovedAddons(input),
     ...assigned.findings,

@@ -1,4 +1,4 @@
-import type { HostFacts, HostId, PlannerInput, Rotation } from '@drover/protocol'
+import type { HostFacts, HostId, PlannerInput, RotatableCredential } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import {
@@ -52,7 +52,7 @@ describe('checkRotation', () => {
   it('rejects an encryption key rotation while a server Node matches no Drover host', () => {
     const spec = { ...converged.spec, serverOptions: { 'secrets-encryption': true } }
     const encrypted = convergedPlannerInput({ ...converged, spec })
-    const refused = (what: Rotation): unknown =>
+    const refused = (what: RotatableCredential): unknown =>
       checkRotation(encrypted, what, ['old-1', 'old-2']).map(({ said: { code, args } }) => [
         code,
         args['nodes'],

@@ -4,7 +4,7 @@ import {
   type Finding,
   type PlannerInput,
   formatMessage,
-  type Rotation,
+  type RotatableCredential,
   type MessageCode,
   createMessage,
 } from '@drover/protocol'
@@ -36,7 +36,7 @@ const hasPendingChange = (input: PlannerInput, member: Member): boolean =>
  */
 export const checkRotation = (
   input: PlannerInput,
-  kind: Rotation,
+  kind: RotatableCredential,
   hostless: readonly string[] = [],
 ): readonly Finding[] => {
   const { name, roles, waitsForAllServerNodes: asksNodes, precondition: against } = ROTATION_KINDS[kind]

@@ -1,7 +1,7 @@
 import {
   type PlannerInput,
   formatMessage,
-  type Rotation,
+  type RotatableCredential,
   ROTATABLE_CREDENTIALS,
   type Rule,
   createMessage,
@@ -13,7 +13,7 @@ import { decideForEachMember } from '../actions/per-member.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, anyServerHasSnapshot, isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
-import { snapshotServers } from './snapshot-servers.ts'
+import { snapshotCapableServers } from './snapshot-servers.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import { takeSnapshotAction, serverTakingSnapshot, type SnapshotOptions } from './take-snapshot-action.ts'
 import { preUpgradeSnapshotName } from '../upgrade/rollback.ts'
@@ -23,7 +23,7 @@ import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
  * Returns the credential rotation that this server still has to apply. A requested rotation counts until the
  * server restarts, even though the new tokens are on its disk before that.
  */
-const pendingRotationOf = (input: PlannerInput, server: Member): Rotation | undefined => {
+const pendingRotationOf = (input: PlannerInput, server: Member): RotatableCredential | undefined => {
   const request = input.requests.filter(isRequestOfKind('rotate')).find(({ state }) => state === 'open')
   return request !== undefined && needsRestart(input, server)
     ? request.params.what
@@ -76,7 +76,7 @@ const snapshotServerFor = (
   { name }: SnapshotOptions,
 ): Member | undefined =>
   serverTakingSnapshot(input, name) ??
-  (!isOnEtcd(input) || server.membership === 'voter' ? server : snapshotServers(input)[0])
+  (!isOnEtcd(input) || server.membership === 'voter' ? server : snapshotCapableServers(input)[0])
 
 /**
  * Takes a snapshot before any server restarts for an upgrade or rotation. It doesn't wait for the API, since

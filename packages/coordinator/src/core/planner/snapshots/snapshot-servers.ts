@@ -7,7 +7,7 @@ import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.
  * Returns the servers that can take a snapshot now, best first. On SQLite that is the first server, reachable
  * or not. On etcd it is every voter, with the leader last because it is the busiest.
  */
-export const snapshotServers = (input: PlannerInput): readonly Member[] => {
+export const snapshotCapableServers = (input: PlannerInput): readonly Member[] => {
   const firstServer = firstServerOf(input)
   if (!isOnEtcd(input)) return firstServer === undefined ? [] : [firstServer]
   const leader = input.view.facts.leader?.value ?? null

@@ -20,9 +20,9 @@ import {
   restoreRequestOf,
 } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { snapshotServers } from './snapshot-servers.ts'
+import { snapshotCapableServers } from './snapshot-servers.ts'
 import { takeSnapshotAction, type SnapshotOptions } from './take-snapshot-action.ts'
-import { waitForApi, waitEtcdVote, waitReachable } from '../waits/wait.ts'
+import { waitForApi, waitEtcdVote, waitIfUnreachable } from '../waits/wait.ts'
 
 /** A snapshot to take and the server to take it on, or null if no server can right now. */
 type PendingSnapshot = { readonly snapshot: SnapshotOptions; readonly server: Member | null }
@@ -41,7 +41,7 @@ const requestedSnapshots = (input: PlannerInput): readonly PendingSnapshot[] =>
     const snapshot = optionsOf(request)
     return anyServerHasSnapshot(input, snapshot.name)
       ? []
-      : [{ snapshot, server: snapshotServers(input).find(({ id }) => !failed.includes(id)) ?? null }]
+      : [{ snapshot, server: snapshotCapableServers(input).find(({ id }) => !failed.includes(id)) ?? null }]
   })
 
 /**
@@ -62,7 +62,7 @@ const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
   return [
     {
       snapshot: { name, why: createMessage('why.snapshot.after') },
-      server: snapshotServers(input).find(({ id }) => id === firstServer.id) ?? null,
+      server: snapshotCapableServers(input).find(({ id }) => id === firstServer.id) ?? null,
     },
   ]
 }
@@ -71,7 +71,7 @@ const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
 const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null => {
   const awaited = server ?? serversInJoinOrder(input)[0]
   if (awaited === undefined) return null
-  const reachWait = waitReachable(input, awaited)
+  const reachWait = waitIfUnreachable(input, awaited)
   if (reachWait !== null) return reachWait
   if (server === null) return waitEtcdVote(awaited)
   return isOnEtcd(input) || isApiUp(input) ? null : waitForApi(awaited)

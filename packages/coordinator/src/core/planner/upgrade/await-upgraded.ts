@@ -6,7 +6,7 @@ import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.t
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
-export const isUpgraded = ({ spec }: PlannerInput, { own: { k3s } }: Member): boolean =>
+export const runsSpecVersion = ({ spec }: PlannerInput, { own: { k3s } }: Member): boolean =>
   k3s?.runs === spec.k3s.version
 
 /**
@@ -85,7 +85,7 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
   const upgraded = remainingMembersOf(input).filter(
-    (member) => isUpgraded(input, member) && !hasStartOrder(input, member.id),
+    (member) => runsSpecVersion(input, member) && !hasStartOrder(input, member.id),
   )
   const isLate = (member: Member): boolean =>
     isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.heard.drained === true

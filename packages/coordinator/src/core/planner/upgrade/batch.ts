@@ -1,6 +1,6 @@
 import type { PlannerInput } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { isUpgraded } from './await-upgraded.ts'
+import { runsSpecVersion } from './await-upgraded.ts'
 import { hasPendingVersionChange } from './is-upgrade.ts'
 import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
@@ -20,7 +20,7 @@ const needsCanary = (input: PlannerInput, agents: readonly Member[]): boolean =>
   input.spec.upgrade !== undefined &&
   agents.some(hasPendingVersionChange) &&
   !remainingMembersOf(input, 'agent').some(
-    (agent) => isUpgraded(input, agent) && !hasStartOrder(input, agent.id),
+    (agent) => runsSpecVersion(input, agent) && !hasStartOrder(input, agent.id),
   )
 
 /** Returns the agents that may restart together, including those already restarting or draining. */

@@ -1,4 +1,4 @@
-import { compareVersions, type Finding, type PlannerInput, createMessage } from '@drover/protocol'
+import { compareK3sVersions, type Finding, type PlannerInput, createMessage } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { canDowngradeInPlace, preUpgradeSnapshotName } from './rollback.ts'
@@ -27,8 +27,8 @@ const checkPinnedTemplates = ({ id, name, measured }: Member): readonly Finding[
 export const checkUpgrade = (input: PlannerInput): readonly Finding[] => {
   const want = input.spec.k3s.version
   const all = remainingMembersOf(input)
-  const [have] = all.flatMap((member) => runningVersionOf(member) ?? []).toSorted(compareVersions)
-  if (have === undefined || compareVersions(have, want) >= 0) return []
+  const [have] = all.flatMap((member) => runningVersionOf(member) ?? []).toSorted(compareK3sVersions)
+  if (have === undefined || compareK3sVersions(have, want) >= 0) return []
   const message = canDowngradeInPlace({ from: want, to: have }, isOnEtcd(input))
     ? createMessage('finding.way-back', { have, want })
     : createMessage('finding.no-way-back', {

@@ -1,10 +1,10 @@
 import {
-  compareVersions,
+  compareK3sVersions,
   type Finding,
   type PlannerInput,
   type Message,
   createMessage,
-  versionParts,
+  parseK3sVersion,
 } from '@drover/protocol'
 import { restoreRequestOf } from '../requests.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
@@ -22,26 +22,28 @@ const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS
 
 /** Returns the next minor version as a spec may write it, e.g. `v1.35` for v1.34.3+k3s1. */
 const nextMinor = (version: string): string => {
-  const [major, minor] = versionParts(version)
+  const [major, minor] = parseK3sVersion(version)
   return `v${String(major)}.${String(minor + 1)}`
 }
 
 /** Returns the release that an etcd server must run first, or null if it can upgrade directly. */
 const requiredIntermediateVersion = (have: string, want: string): string | null => {
-  const minorOf = (version: string): number => versionParts(version)[1]
+  const minorOf = (version: string): number => parseK3sVersion(version)[1]
   const hasFix =
-    compareVersions(have, MEMBER_LIST_FIX_VERSIONS.find((one) => minorOf(one) === minorOf(have)) ?? OLDEST) >=
-    0
-  return hasFix || compareVersions(want, LAST) <= 0 ? null : LAST
+    compareK3sVersions(
+      have,
+      MEMBER_LIST_FIX_VERSIONS.find((one) => minorOf(one) === minorOf(have)) ?? OLDEST,
+    ) >= 0
+  return hasFix || compareK3sVersions(want, LAST) <= 0 ? null : LAST
 }
 
 /** Returns why a host can't go directly from one release to another, or null if it can. */
 const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean): Message | null => {
-  if (compareVersions(want, have) < 0)
+  if (compareK3sVersions(want, have) < 0)
     return canDowngradeInPlace({ from: have, to: want }, isEtcdMember)
       ? null
       : createMessage('finding.downgrade', { want, have })
-  if (versionParts(want)[1] - versionParts(have)[1] > 1)
+  if (parseK3sVersion(want)[1] - parseK3sVersion(have)[1] > 1)
     return createMessage('finding.skips-minor', { want, have, next: nextMinor(have) })
   const first = isEtcdMember ? requiredIntermediateVersion(have, want) : null
   return first === null ? null : createMessage('finding.etcd-first', { want, have, first })
@@ -61,10 +63,10 @@ export const checkVersionChange = (
   const have = runningVersionOf({ own })
   if (have === undefined || have === want) return []
   // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
-  if (restoreRequestOf(input) !== undefined && compareVersions(want, have) < 0) return []
+  if (restoreRequestOf(input) !== undefined && compareK3sVersions(want, have) < 0) return []
   const message = versionChangeBlocker(have, want, role === 'server' && isOnEtcd(input))
   if (message !== null) return [finding('fatal', message, [id])]
-  return compareVersions(want, have) < 0
+  return compareK3sVersions(want, have) < 0
     ? [finding('asks', createMessage('finding.goes-back', { host: name, have, want }), [id])]
     : []
 }

@@ -1,5 +1,5 @@
 import {
-  compareVersions,
+  compareK3sVersions,
   nextWindowOpening,
   type PlannerInput,
   createMessage,
@@ -45,11 +45,9 @@ const formatDate = (timeZone: string, at: Time): string =>
   new Date(wallClockOf(timeZone)?.(at) ?? at).toISOString().slice(0, 16).replace('T', ' at ')
 
 const isNewer = ({ own: { k3s, binary } }: Member): boolean =>
-  compareVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
+  compareK3sVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
 
-/**
- * True if a host needs a restart only to renew its certificates, and no user requested an immediate rotation.
- */
+/** True if a host needs a restart only to renew its certificates, and no user requested an immediate rotation. */
 const isRenewal = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.current === true &&
   certificateRotation.isBehind(input, member) &&

@@ -3,7 +3,7 @@ import {
   type HostId,
   type HostView,
   parseCidr,
-  renderAddress,
+  formatIpAddress,
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -63,8 +63,8 @@ const checkDhcpLeases = (
       createMessage('finding.dhcp-between', {
         what,
         text,
-        below: renderAddress(4, below.address),
-        above: renderAddress(4, above.address),
+        below: formatIpAddress(4, below.address),
+        above: formatIpAddress(4, above.address),
       }),
     ),
   ]

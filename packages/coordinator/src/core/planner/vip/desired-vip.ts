@@ -23,9 +23,7 @@ export const desiredVip = (
       }
 }
 
-/**
- * Returns the online servers that hold the virtual IP. Offline ones are left out, because they may be down.
- */
+/** Returns the online servers that hold the virtual IP. Offline ones are left out, because they may be down. */
 export const vipHolders = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter(({ own, online }) => own.vip.holds && online.value)
 

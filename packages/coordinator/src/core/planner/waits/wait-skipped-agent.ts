@@ -9,7 +9,7 @@ export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped
  * Builds the non-blocking wait for an offline agent. The agent gets its changes when it is back, and the
  * operator isn't asked meanwhile.
  */
-export const waitSkippedAgent = ({ id, name, own, heard }: Member): Wait => ({
+export const skippedAgentWait = ({ id, name, own, heard }: Member): Wait => ({
   kind: 'skipped-agent',
   key: `away@${id}`,
   reason: createMessage('wait.away', { host: name }),
@@ -23,7 +23,7 @@ export const waitSkippedAgent = ({ id, name, own, heard }: Member): Wait => ({
 const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind === 'order-offline'
 
 /** Replaces the waits for skippable offline agents with non-blocking ones. */
-export const withSkippedAgents = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {
+export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {
   if (!waits.some(isOfflineWait)) return waits
   const skipped = new Map(
     membersOf(input, 'agent').flatMap((agent) =>
@@ -33,7 +33,7 @@ export const withSkippedAgents = (input: PlannerInput, waits: readonly Wait[]): 
   return waits.map((wait) => {
     const [id] = wait.on
     const agent = isOfflineWait(wait) && id !== undefined ? skipped.get(id) : undefined
-    return agent === undefined ? wait : waitSkippedAgent(agent)
+    return agent === undefined ? wait : skippedAgentWait(agent)
   })
 }
 

@@ -1,7 +1,7 @@
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
-import { type OpenOrder, formatMessage } from '@drover/protocol'
+import { type InFlightOrder, formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { planRound } from '../plan-round.ts'
@@ -51,7 +51,7 @@ describe('waits', () => {
       kind: 'k3s.start',
       params: {},
       host: hostIdOf('one'),
-    } as OpenOrder
+    } as InFlightOrder
     const messagesFor = (online: boolean) => {
       const { reason, endsWhen } = waitForStepInFlight(order, {
         ...host,

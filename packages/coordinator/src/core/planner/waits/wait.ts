@@ -4,7 +4,7 @@ import {
   type HostView,
   isStepKind,
   type Ms,
-  type OpenOrder,
+  type InFlightOrder,
   type PlannerInput,
   createMessage,
   type Time,
@@ -110,7 +110,7 @@ export const waitForFreshFacts = ({ id, name, online, own, seenAt, heard }: Memb
  * Returns the wait for a host that is cloned, offline or has stale facts. Null if actions can be planned for
  * it.
  */
-export const waitReachable = (input: PlannerInput, member: Member): Wait | null => {
+export const waitIfUnreachable = (input: PlannerInput, member: Member): Wait | null => {
   if (member.clone === true) return waitForCloneResolution(member)
   if (!member.online.value) return waitForOfflineHost(member)
   return hasFreshReport(member, input.now) ? null : waitForFreshFacts(member, input.now)
@@ -237,7 +237,7 @@ export const waitForServerRestart = (agent: Member, { name }: Member): Wait => (
 })
 
 /** Waits for a step already sent to a host to end, and then for a host report newer than that. */
-export const waitForStepInFlight = (order: OpenOrder, host: HostView | undefined): Wait => {
+export const waitForStepInFlight = (order: InFlightOrder, host: HostView | undefined): Wait => {
   const { kind } = order
   const isOffline = host?.online.value === false
   return {

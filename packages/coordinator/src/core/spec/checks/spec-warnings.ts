@@ -1,4 +1,4 @@
-import { type ClusterSpec, compareVersions, type Finding, createMessage } from '@drover/protocol'
+import { type ClusterSpec, compareK3sVersions, type Finding, createMessage } from '@drover/protocol'
 import { isNewerThanKnown, NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
 
 /**
@@ -10,7 +10,7 @@ const WILDCARDS_FROM = 'v1.36.3+k3s1'
 /** Returns warnings about a valid spec that the operator should see before approving it. */
 export const specWarningsOf = ({ k3s: { version }, tlsSans }: ClusterSpec): readonly Finding[] => {
   const wildcards =
-    compareVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []
+    compareK3sVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []
   return [
     ...(isNewerThanKnown(version)
       ? [createMessage('spec.version-newer', { version, known: NEWEST_KNOWN_K3S_MINOR })]

@@ -1,4 +1,4 @@
-import { compareVersions } from '@drover/protocol'
+import { compareK3sVersions } from '@drover/protocol'
 import type { ClusterSpec } from '@drover/protocol'
 import type { SpecIssue } from '../errors/spec-error.ts'
 
@@ -17,10 +17,10 @@ const KNOWN_BAD: readonly { readonly from: string; readonly to: string; readonly
 export const checkK3sVersion = ({ k3s: { version } }: ClusterSpec): readonly SpecIssue[] => {
   const path = ['k3s', 'version']
   const bad = KNOWN_BAD.find(
-    ({ from, to }) => compareVersions(version, from) >= 0 && compareVersions(version, to) <= 0,
+    ({ from, to }) => compareK3sVersions(version, from) >= 0 && compareK3sVersions(version, to) <= 0,
   )
   if (bad !== undefined) return [{ path, value: version, reason: bad.why }]
-  return compareVersions(version, MIN_K3S_VERSION) < 0
+  return compareK3sVersions(version, MIN_K3S_VERSION) < 0
     ? [
         {
           path,

@@ -1,7 +1,7 @@
 import { textDigest, renderManifest } from '@drover/protocol'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
-import { parseLeniently } from './manifest-yaml.ts'
+import { parseYamlLeniently } from './manifest-yaml.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
 
 /** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
@@ -83,12 +83,12 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
 const CACHE_SIZE = 8_388_608
 
 /** Caches manifest summaries by text. Validation, planning and approval all need the same one. */
-export const manifestSummaries: TextCache<ManifestSummary> = createTextCache(CACHE_SIZE)
+export const manifestSummaryCache: TextCache<ManifestSummary> = createTextCache(CACHE_SIZE)
 const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
 
 /** Validates and summarizes a manifest, using the cache. */
 export const validateManifest = (text: string): ManifestSummary =>
-  manifestSummaries.get(text, () => summarize(parseManifestObjects(text)))
+  manifestSummaryCache.get(text, () => summarize(parseManifestObjects(text)))
 
 /**
  * Summarizes a manifest that was already approved, perhaps by an older Drover. Its objects are returned even
@@ -98,5 +98,5 @@ export const summarizeApprovedManifest = (text: string): ManifestSummary => {
   const summary = validateManifest(text)
   return summary.fault === null
     ? summary
-    : lenientSummaries.get(text, () => summarize(parseManifestObjects(text, parseLeniently)))
+    : lenientSummaries.get(text, () => summarize(parseManifestObjects(text, parseYamlLeniently)))
 }

@@ -131,6 +131,6 @@ export const createDocumentParser = (): DocumentParser => {
  * Parses a document of an approved manifest that {@link createDocumentParser} refuses. Slow, and without
  * limits.
  */
-export const parseLeniently: DocumentParser = (text) => ({
+export const parseYamlLeniently: DocumentParser = (text) => ({
   value: parseDocument(text, { uniqueKeys: false, logLevel: 'silent' }).toJS({ maxAliasCount: 100 }),
 })

@@ -1,4 +1,4 @@
-import { compareVersions } from '@drover/protocol'
+import { compareK3sVersions } from '@drover/protocol'
 
 /**
  * The feature gates that a spec may set, each with the Kubernetes release that locked it to true
@@ -18,7 +18,7 @@ export const lockedGateError = (pairs: string, version: string): string | null =
   for (const pair of pairs.split(',')) {
     const [gate = '', value] = pair.split('=')
     const from = Object.hasOwn(GATE_LOCKED_FROM, gate) ? GATE_LOCKED_FROM[gate] : null
-    const isLocked = typeof from === 'string' && compareVersions(version, `${from}.0+k3s0`) >= 0
+    const isLocked = typeof from === 'string' && compareK3sVersions(version, `${from}.0+k3s0`) >= 0
     if (value === 'false' && isLocked)
       return `${gate} can't be turned off since Kubernetes ${from}: k3s wouldn't start`
   }

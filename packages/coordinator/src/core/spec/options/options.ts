@@ -1,4 +1,10 @@
-import { type ClusterSpec, type ConfigValue, type K3sConfig, type Role, versionParts } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  type ConfigValue,
+  type K3sConfig,
+  type Role,
+  parseK3sVersion,
+} from '@drover/protocol'
 import type { K3sOption, K3sOptionTable } from './option.ts'
 import { componentsReplacedByAddons } from '../known-addons.ts'
 import { OPTIONS_V1_36 } from './options-v1-36.ts'
@@ -8,7 +14,7 @@ export const NEWEST_KNOWN_K3S_MINOR = 'v1.36'
 
 /** True for a k3s version newer than the option table. */
 export const isNewerThanKnown = (version: string): boolean =>
-  versionParts(version)[1] > versionParts(`${NEWEST_KNOWN_K3S_MINOR}.0+k3s0`)[1]
+  parseK3sVersion(version)[1] > parseK3sVersion(`${NEWEST_KNOWN_K3S_MINOR}.0+k3s0`)[1]
 
 /**
  * Returns the option table for a k3s version. One table serves all supported versions, because v1.32.4 and

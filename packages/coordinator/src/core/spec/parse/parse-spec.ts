@@ -14,7 +14,7 @@ import { normalizationNotes } from '../normalize/normalization-notes.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
 import { readYaml, type YamlReadResult } from './read-yaml.ts'
 import type { FoundRelease, ReleaseChoice } from '../release/choose-release.ts'
-import { type VersionAliasQuery, versionAliasIn, withVersion } from '../release/version-alias.ts'
+import { type VersionAliasQuery, versionAliasIn, withK3sVersion } from '../release/version-alias.ts'
 import { schemaErrors } from './schema-errors.ts'
 import { type SpecFiles, inlineSpecFiles } from './inline-files.ts'
 
@@ -79,11 +79,15 @@ const validateWithRelease = (
   if (asked === null) return validate(source, normalized, null)
   if (release === null) return { spec: null, faults: validate(source, normalized, null).faults, asked }
   if (release.version !== null)
-    return validate(source, { ...normalized, value: withVersion(normalized.value, release.version) }, release)
+    return validate(
+      source,
+      { ...normalized, value: withK3sVersion(normalized.value, release.version) },
+      release,
+    )
   const [versionError] = locateIssues(source, [{ path: VERSION, value: asked.typed, reason: release.reason }])
   const others = validate(
     source,
-    { ...normalized, value: withVersion(normalized.value, PLACEHOLDER_VERSION) },
+    { ...normalized, value: withK3sVersion(normalized.value, PLACEHOLDER_VERSION) },
     null,
   ).faults
   return refused([...(versionError === undefined ? [] : [versionError]), ...others])

@@ -1,4 +1,4 @@
-import { compareVersions, type Finding, type Message, createMessage } from '@drover/protocol'
+import { compareK3sVersions, type Finding, type Message, createMessage } from '@drover/protocol'
 import type { VersionAliasQuery } from './version-alias.ts'
 
 /** The release that a version alias resolves to, with the note for the plan. */
@@ -59,7 +59,8 @@ const releaseMessage = (alias: string, version: string): Message => {
 const matchesAlias = (alias: string, version: string): boolean =>
   lineOf(alias) === null || version.startsWith(`${alias}.`) || version.startsWith(`${alias}+`)
 
-const newest = (versions: readonly string[]): string | undefined => versions.toSorted(compareVersions).at(-1)
+const newest = (versions: readonly string[]): string | undefined =>
+  versions.toSorted(compareK3sVersions).at(-1)
 
 /** Explains why no release was found, and which ones are available. */
 const reasonFor = (alias: string, { cached, upstream }: ReleaseSources): string => {
@@ -101,7 +102,7 @@ export const chooseRelease = (
   if (approved !== null && !upgrade)
     return chosen(alias, 'note', createMessage('spec.release.kept', { version: approved, word: alias }))
   const found = find(alias, sources)
-  if (approved === null || (found.version !== null && compareVersions(found.version, approved) >= 0))
+  if (approved === null || (found.version !== null && compareK3sVersions(found.version, approved) >= 0))
     return found
   if (upstream === null || upstream.version !== null)
     return chosen(alias, 'note', createMessage('spec.release.still', { version: approved, word: alias }))

@@ -45,7 +45,7 @@ export const versionAliasIn = (spec: unknown): VersionAliasQuery | null => {
 }
 
 /** Returns the spec with its version alias replaced by a release tag. */
-export const withVersion = (spec: unknown, version: string): unknown => {
+export const withK3sVersion = (spec: unknown, version: string): unknown => {
   const { k3s, ...others } = spec as { readonly k3s: object }
   return { ...others, k3s: { ...k3s, version } }
 }

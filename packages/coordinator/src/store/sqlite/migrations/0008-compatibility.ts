@@ -2,10 +2,11 @@ import { API_LEVEL } from '@drover/protocol'
 
 /**
  * Adds these values and fills them in for existing data:
+ *
  * - The default API level. It is the newest for a new installation, 1 if migrations started before schema 6
- * (`first-schema`), and otherwise 2.
+ *   (`first-schema`), and otherwise 2.
  * - Each Drover agent's capability level. Until its host reconnects, it is taken as 2 if the inventory has
- * `traits`, which level 2 introduced.
+ *   `traits`, which level 2 introduced.
  * - Each API token's level, and the token that it was rotated from.
  * - The role of each join token's creator. It is admin if the creator owns an admin API token.
  */

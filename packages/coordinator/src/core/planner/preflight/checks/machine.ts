@@ -1,4 +1,4 @@
-import { compareVersions, type Role } from '@drover/protocol'
+import { compareK3sVersions, type Role } from '@drover/protocol'
 import { k3sOptionsFor } from '../../../spec/options/options.ts'
 import { podNetworkOf } from '../../../spec/pod-network.ts'
 import type { HostCheck } from './check.ts'
@@ -34,7 +34,7 @@ export const checkCgroupControllers: HostCheck = ({ measured: { traits } }) => {
 export const checkCgroupVersion: HostCheck = ({ measured, role, spec }) => {
   if (measured.cgroup === 'v2') return []
   const isAllowed = [k3sOptionsFor(spec, role)['kubelet-arg'] ?? []].flat().includes('fail-cgroupv1=false')
-  return compareVersions(spec.k3s.version, 'v1.35.0+k3s0') >= 0 && !isAllowed ? [['note']] : []
+  return compareK3sVersions(spec.k3s.version, 'v1.35.0+k3s0') >= 0 && !isAllowed ? [['note']] : []
 }
 
 export const checkMemory: HostCheck = ({ role, measured: { memoryMb: have } }) =>

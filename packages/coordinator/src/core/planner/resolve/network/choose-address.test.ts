@@ -8,7 +8,7 @@ const route = '10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.30'
 const chosen = (addresses: readonly Address[], family: 4 | 6 = 4): ChosenAddress | null =>
   chooseNodeAddress(buildHost({ name: 'one', measured: { addresses } }), { network: undefined, family })
 
-describe('chooseAddress', () => {
+describe('chooseNodeAddress', () => {
   it('the address that a host sends from beats floating and secondary ones, citing the route', () => {
     const found = chosen([
       { ...lan, ip: '10.0.0.5', prefix: 32, source: null },
