@@ -112,6 +112,17 @@ describe('k3s upgrade', () => {
     expect([plannedActions(one), plannedWaits(one)]).toEqual([[], ['member two', 'quorum one']])
   })
 
+  it("an upgrade waits instead of restarting a server while two servers' reports are late", () => {
+    const input = upgrading({})
+    const late = [hostIdOf('two'), hostIdOf('three')].map((id) => [
+      id,
+      { ...input.view.hosts[id], seenAt: input.now - 6_000 },
+    ])
+    const hosts = { ...input.view.hosts, ...Object.fromEntries(late) } as PlannerInput['view']['hosts']
+    const paced = { ...input, isPaced: true as const, view: { ...input.view, hosts } }
+    expect([plannedActions(paced), plannedWaits(paced)]).toEqual([[], ['quorum two']])
+  })
+
   it('an upgrade finishes only when the last Node reports the new version', () => {
     const all = upgrading({}, [...SERVERS, ...AGENTS])
     expect([plannedActions(all), plannedWaits(all)]).toEqual([[], []])
