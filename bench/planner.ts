@@ -102,18 +102,18 @@ const firewallRows = (): readonly BenchRow[] => {
       ...BUDGET,
     },
     {
-      ...row(`planRound, ${HOSTS} hosts with new rules to try`, timeOf(withOutdatedFirewall(bare, false))),
+      ...row(`planRound, ${HOSTS} hosts with new firewall rules`, timeOf(withOutdatedFirewall(bare, false))),
       ...BUDGET,
     },
     {
       ...row(
-        `planRound, ${HOSTS} hosts with other members to let in`,
+        `planRound, ${HOSTS} hosts with changed firewall members`,
         timeOf(withOutdatedFirewall(bare, true)),
       ),
       ...BUDGET,
     },
     {
-      name: `forecast, ${HOSTS} bare hosts with a firewall, as stored`,
+      name: `complete plan, ${HOSTS} bare hosts with a firewall, as stored`,
       value: `${(gzipSync(text).length / 1e6).toFixed(2)} MB (${(text.length / 1e6).toFixed(2)} MB unpacked)`,
       limit: '<= 3 MB',
     },
@@ -153,17 +153,17 @@ export const measurePlanner = async (): Promise<readonly BenchRow[]> => {
     ...firewallRows(),
     {
       ...row(
-        'a spec at its limit of size judged',
+        'checking a spec at the size limit',
         time(11, () => parseSpec(LARGEST_SPEC)),
       ),
       limit: '<= 100 ms',
     },
     row(
-      `forecast, ${HOSTS} bare hosts`,
+      `complete plan, ${HOSTS} bare hosts`,
       time(5, () => buildPlan(bare)),
     ),
     row(
-      `forecast, ${HOSTS} hosts to be restarted`,
+      `complete plan, ${HOSTS} hosts to be restarted`,
       time(5, () => buildPlan(changed)),
     ),
   ]
