@@ -78,18 +78,18 @@ export const measureBackupUpload = async (): Promise<readonly BenchRow[]> => {
     const rest = await runUpload(program, second, () => false)
     return [
       {
-        name: 'copy of 1 GB: extra memory of the step',
+        name: '1 GB backup: extra memory of the step',
         value: formatMegabytes(uninterrupted.peak - uninterrupted.before),
         limit: '<= 32 MB',
       },
       {
-        name: 'copy of 1 GB: time, two readings and the opening included',
+        name: '1 GB backup: time, with two reads and verification',
         value: `${(uninterrupted.ms / 1000).toFixed(1)} s`,
       },
-      { name: 'copy of 1 GB: there when it was killed', value: formatMegabytes(bytesAtKill / 1e6) },
-      { name: 'copy of 1 GB: sent after that', value: formatMegabytes(rest.sent / 1e6), limit: '<= 500 MB' },
+      { name: '1 GB backup: uploaded before the kill', value: formatMegabytes(bytesAtKill / 1e6) },
+      { name: '1 GB backup: sent after that', value: formatMegabytes(rest.sent / 1e6), limit: '<= 500 MB' },
       {
-        name: 'copy of 1 GB: extra memory when it goes on',
+        name: '1 GB backup: extra memory when resuming',
         value: formatMegabytes(rest.peak - rest.before),
         limit: '<= 32 MB',
       },
