@@ -68,15 +68,15 @@ const reportEventLoopDelay = (): void => {
 }
 
 const serve = async (root: string, uses: number, nativeBinding?: string): Promise<void> => {
-  const home = dataDirAt(root)
+  const dataDir = dataDirAt(root)
   const port = await freePort()
-  await initDataDir(home, {
+  await initDataDir(dataDir, {
     version: 1,
     listen: { host: '127.0.0.1', port },
     advertise: [`https://127.0.0.1:${String(port)}`],
   })
   const { context, url } = await start({
-    dataDir: home,
+    dataDir,
     assetsFolder: join(root, 'assets'),
     version: '0.0.0',
     log: createLog('info'),

@@ -15,13 +15,13 @@ const here = dirname(fileURLToPath(import.meta.url))
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
 const serve = async (
-  { dataDir: home, nativeBinding }: DatabaseCommandContext,
+  { dataDir, nativeBinding }: DatabaseCommandContext,
   unlock: () => void,
 ): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
   const begin = () =>
     start({
-      dataDir: home,
+      dataDir,
       assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
       version,
       log,

@@ -31,13 +31,13 @@ const UpdateNotice = ({ version }: { readonly version: string }) =>
     </section>
   )
 
-const SignedOutLayout = ({ session, linkError: linkFault = '', retryAt }: AppState) => (
+const SignedOutLayout = ({ session, linkError = '', retryAt }: AppState) => (
   <>
     <header class="bar">
       <p class="brand">Drover</p>
     </header>
     <main id="main">
-      {session === null ? <SignInScreen fault={linkFault} /> : <LoadingOrError refusal={null} />}
+      {session === null ? <SignInScreen fault={linkError} /> : <LoadingOrError refusal={null} />}
       {session !== null && retryAt !== null && (
         <p class="late">
           It isn't responding. Check its machine: <code>systemctl status drover-coordinator</code>

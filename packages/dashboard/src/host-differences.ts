@@ -62,11 +62,11 @@ const findUnhealthyHosts = (hosts: readonly HostOverview[], now: number): readon
 }
 
 export const compareHosts = (hosts: readonly HostOverview[], now: number): HostComparison => {
-  const fields = FIELDS.map(([field, word, means]) =>
+  const fields = FIELDS.map(([field, word, explanation]) =>
     groupByField(hosts, field).map(([value, some]) => ({
       key: `${field}:${value}`,
       what: `${word}${value}`,
-      explanation: means,
+      explanation,
       hosts: some,
     })),
   )

@@ -18,16 +18,13 @@ export const journalOf = async (host: Host, unit: string): Promise<string> =>
 export type K3sRunOptions = { readonly args: string; readonly until: RegExp | 'its end' }
 
 /** Runs `k3s <args>` without systemd restarts, then kills it and all its child processes. */
-export async function runK3sOnce(
-  host: Host,
-  { args: words, until: wanted }: K3sRunOptions,
-): Promise<K3sRunResult> {
+export async function runK3sOnce(host: Host, { args, until: wanted }: K3sRunOptions): Promise<K3sRunResult> {
   const unit = `trial-${Date.now()}.service`
   await host.must(
-    `systemd-run -q --unit=${unit} -p KillMode=control-group -p RemainAfterExit=yes /usr/local/bin/k3s ${words}`,
+    `systemd-run -q --unit=${unit} -p KillMode=control-group -p RemainAfterExit=yes /usr/local/bin/k3s ${args}`,
   )
   try {
-    const ended = await pollUntil(`${wanted} of k3s ${words}`, async () => {
+    const ended = await pollUntil(`${wanted} of k3s ${args}`, async () => {
       const matched = wanted !== 'its end' && wanted.test(await journalOf(host, unit))
       const { over, code } = await exitStatusOf(host, unit)
       return over || matched ? { over, code } : false

@@ -107,12 +107,12 @@ describe('data directory of release 0d90f54 only', () => {
   })
 
   it('TLS key rotation is refused, naming the hosts whose Drover agents are too old to accept a new key', async () => {
-    const home = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
-    const before = readFileSync(home.tlsKey, 'utf8')
-    await expect(runRotateKeyCommand(['tls'], { dataDir: home, now: Date.now() })).rejects.toThrow(
+    const dataDir = dataDirAt(join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator'))
+    const before = readFileSync(dataDir.tlsKey, 'utf8')
+    await expect(runRotateKeyCommand(['tls'], { dataDir, now: Date.now() })).rejects.toThrow(
       /too old to accept a new key.*: node-1, /,
     )
-    expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)
+    expect(readFileSync(dataDir.tlsKey, 'utf8')).toBe(before)
   })
 
   it('the coordinator finishes a plan that an older release began, without starting any step twice', async () => {

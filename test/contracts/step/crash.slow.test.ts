@@ -8,17 +8,17 @@ const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.r
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it('a step killed before or after any journal append resumes and ends as if uninterrupted', async () => {
-    const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 1)
-    expect(otherwise).toEqual([])
-    expect(places).toBeGreaterThan(8)
+    const { crashPoints, mismatches } = await harness.crashAtEachPoint(kind, 'append', 1)
+    expect(mismatches).toEqual([])
+    expect(crashPoints).toBeGreaterThan(8)
   })
 })
 
 describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
   it('a step killed before or after any change to the host resumes and ends as if uninterrupted', async () => {
-    const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'change', 1)
-    expect(otherwise).toEqual([])
+    const { crashPoints, mismatches } = await harness.crashAtEachPoint(kind, 'change', 1)
+    expect(mismatches).toEqual([])
     // Each change has two crash points, and all other steps make at least two changes.
-    expect(places).toBeGreaterThanOrEqual(ONE_CHANGE.has(kind) ? 2 : 4)
+    expect(crashPoints).toBeGreaterThanOrEqual(ONE_CHANGE.has(kind) ? 2 : 4)
   })
 })

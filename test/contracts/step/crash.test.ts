@@ -12,9 +12,9 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     'a step killed at every fifth journal crash point resumes and ends as if uninterrupted',
     { timeout: 120_000 },
     async () => {
-      const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(kind, 'append', 5)
-      expect(otherwise).toEqual([])
-      expect(places).toBeGreaterThan(2)
+      const { crashPoints, mismatches } = await harness.crashAtEachPoint(kind, 'append', 5)
+      expect(mismatches).toEqual([])
+      expect(crashPoints).toBeGreaterThan(2)
     },
   )
 })
@@ -24,13 +24,9 @@ describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %
     'a step killed at every tenth crash point in its host changes resumes and ends as if uninterrupted',
     { timeout: 120_000 },
     async () => {
-      const { crashPoints: places, mismatches: otherwise } = await harness.crashAtEachPoint(
-        kind,
-        'change',
-        10,
-      )
-      expect(otherwise).toEqual([])
-      expect(places).toBeGreaterThan(2)
+      const { crashPoints, mismatches } = await harness.crashAtEachPoint(kind, 'change', 10)
+      expect(mismatches).toEqual([])
+      expect(crashPoints).toBeGreaterThan(2)
     },
   )
 })

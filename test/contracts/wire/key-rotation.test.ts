@@ -26,9 +26,9 @@ const fixture = {} as { root: string; port: number; running: RunningCoordinator;
 
 const commandOptions = () => ({ dataDir: dataDirAt(join(fixture.root, 'coordinator')), now: Date.now() })
 const startCoordinator = async (): Promise<void> => {
-  const { dataDir: home } = commandOptions()
+  const { dataDir } = commandOptions()
   fixture.running = await start({
-    dataDir: home,
+    dataDir,
     assetsFolder: fixture.root,
     version: '0.1.0',
     log: createMemoryLog().log,

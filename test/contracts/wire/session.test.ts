@@ -97,8 +97,8 @@ describe('an agent session', () => {
 })
 
 describe('batched reads for idle hosts', () => {
-  const quietWithin = (round: number) => ({
-    policy: { times: { ...DEFAULT_HUB_LIMITS.times, idle: -1, batch: round } },
+  const quietWithin = (batch: number) => ({
+    policy: { times: { ...DEFAULT_HUB_LIMITS.times, idle: -1, batch } },
   })
 
   it("the coordinator delivers and acknowledges a host's messages in order when it reads in batches", async () => {

@@ -93,17 +93,17 @@ export const startTestCoordinator = async (
 ): Promise<TestCoordinator> => {
   const root = options.root ?? mkdtempSync(join(tmpdir(), 'drover-coordinator-'))
   const clock = options.clock ?? createTestClock()
-  const home = dataDirAt(root)
+  const dataDir = dataDirAt(root)
   if (options.root === undefined)
-    await initDataDir(home, {
+    await initDataDir(dataDir, {
       version: 1,
       listen: { host: '127.0.0.1', port: 8443 },
       advertise: ['https://10.0.0.1:8443'],
     })
   const { log, lines } = createMemoryLog()
-  const { onCommit, backups: copies } = options
+  const { onCommit, backups } = options
   const opened = await createContext({
-    dataDir: home,
+    dataDir,
     assetsFolder: options.assetsFolder ?? join(root, 'assets'),
     version: '0.1.0',
     log,
@@ -111,7 +111,7 @@ export const startTestCoordinator = async (
     wallTime: clock.wallTime,
     hostWaitTimeoutMs: 300,
     ...(onCommit === undefined ? {} : { onCommit }),
-    ...(copies === undefined ? {} : { backups: copies(home.snapshots) }),
+    ...(backups === undefined ? {} : { backups: backups(dataDir.snapshots) }),
   })
   await opened.loop.stop()
   const hub = createStubHub(clock.now)

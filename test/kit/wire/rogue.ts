@@ -12,16 +12,16 @@ export const startRecordingTlsServer = async (
   certificate: Certificate,
   maxVersion: SecureVersion = 'TLSv1.3',
 ): Promise<RogueServer & { received: Buffer[] }> => {
-  const heard: Buffer[] = []
+  const received: Buffer[] = []
   const server = createTlsServer(
     { key: certificate.keyPem, cert: certificate.certificatePem, maxVersion },
     (socket) => {
-      socket.on('data', (data: Buffer) => heard.push(data))
+      socket.on('data', (data: Buffer) => received.push(data))
       socket.on('error', () => undefined)
     },
   )
   server.on('tlsClientError', () => undefined)
-  return { ...(await listening(server)), received: heard }
+  return { ...(await listening(server)), received }
 }
 
 /** Starts a WebSocket server that passes each connection to `onConnection`. */

@@ -85,8 +85,8 @@ export const detectFirewallDrift = (
 export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Fault> = {
   name: 'the firewall',
   fact: 'firewall',
-  createFactReader: (host, { observe: see, repairs }) =>
-    createFirewallFactReader({ host, repairs, monotonic: () => performance.now(), observe: see }),
+  createFactReader: (host, { observe, repairs }) =>
+    createFirewallFactReader({ host, repairs, monotonic: () => performance.now(), observe }),
   observe,
   detect: (observed) =>
     observed === null ? null : (detectFirewallDrift(observed.state, observed.kept) ?? observed.external),

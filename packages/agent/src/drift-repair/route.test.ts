@@ -25,11 +25,11 @@ const table = (root: string): string => readFileSync(`${root}/proc/net/route`, '
 /** Runs one drift check of the route. Returns true if something was repaired. */
 const repairRoute = async (host: HostWriter, isAtRest = true): Promise<boolean> => {
   const logged: string[] = []
-  const follow = () => () => undefined
+  const monitor = () => () => undefined
   const { read } = watchDrift(routeDriftRepair)({
     host,
     isAtRest: () => isAtRest,
-    monitor: follow,
+    monitor,
     log: (line) => logged.push(line),
   })
   await read()

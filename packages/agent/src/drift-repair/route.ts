@@ -46,9 +46,9 @@ export const routeDriftRepair: DriftRepair<'route', RouteObservation, DummyRoute
   name: "Drover's default route",
   fact: 'route',
   createFactReader:
-    (_host, { observe: look }) =>
+    (_host, { observe }) =>
     async () =>
-      defaultRouteState((await look()).routes),
+      defaultRouteState((await observe()).routes),
   observe: async (host) => ({ routes: await readRoutes(host), desired: await readDesiredServiceRoute(host) }),
   detect: ({ routes, desired }) => findDummyRouteFault(routes, desired),
   repair: async (host, fault, { desired }) => {

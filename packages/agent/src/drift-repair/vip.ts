@@ -24,9 +24,9 @@ export const vipDriftRepair: DriftRepair<'vip', VipObservation, 'left'> = {
   name: 'the shared address',
   fact: 'vip',
   createFactReader:
-    (_host, { observe: look }) =>
+    (_host, { observe }) =>
     async () =>
-      (await look()).fact,
+      (await observe()).fact,
   observe: async (host) => {
     const fact = await readVip(host)
     return { fact, left: fact.holds && !(await hasVipManager(host)) ? await readKubeVipAddress(host) : null }

@@ -26,8 +26,8 @@ const createFixture = () => {
     name: 'the thing',
     fact: 'images',
     createFactReader:
-      (_host, { observe: look, repairs }) =>
-      async () => ({ seen: String(await look()), repairs: String(repairs()) }),
+      (_host, { observe, repairs }) =>
+      async () => ({ seen: String(await observe()), repairs: String(repairs()) }),
     observe: async () => state.fault,
     detect: (seen) => seen,
     repair: async () => {
@@ -50,8 +50,8 @@ const createFixture = () => {
       return () => void (state.followed -= 1)
     },
     log: (line) => state.lines.push(line),
-    schedule: (look, ms) => {
-      state.schedule.push({ observe: look, ms })
+    schedule: (observe, ms) => {
+      state.schedule.push({ observe, ms })
       return () => undefined
     },
   })

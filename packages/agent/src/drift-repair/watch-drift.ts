@@ -41,13 +41,7 @@ export const watchDrift =
   <F extends SelfReportedFactName, Observation, Fault extends string>(
     definition: DriftRepair<F, Observation, Fault>,
   ) =>
-  ({
-    host,
-    isAtRest,
-    monitor: follow,
-    log,
-    schedule = scheduleWithTimer,
-  }: DriftWatchOptions): DriftWatcher => {
+  ({ host, isAtRest, monitor, log, schedule = scheduleWithTimer }: DriftWatchOptions): DriftWatcher => {
     let repairs = 0
     let suspected = false
     let stopped = false
@@ -66,7 +60,7 @@ export const watchDrift =
         unfollow = null
       } else if (unfollow === null && !stopped && definition.monitor !== undefined) {
         const { tool, args } = definition.monitor
-        unfollow = follow(tool, args, { onOutput: checkNow, onEnd: () => (unfollow = null) })
+        unfollow = monitor(tool, args, { onOutput: checkNow, onEnd: () => (unfollow = null) })
         scheduleCheck(0) // Check again, because the monitor program misses changes made before it has started.
       }
     }

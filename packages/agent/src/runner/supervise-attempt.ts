@@ -55,8 +55,8 @@ export const reportAndBackOff = async (
   id: AttemptId,
   { error, failures }: { readonly error: string; readonly failures: number },
 ): Promise<void> => {
-  const { onWarning: onTrouble, onReport } = supervisor.options
-  onTrouble(`${attemptKey(id)}: ${error}; trying again`)
+  const { onWarning, onReport } = supervisor.options
+  onWarning(`${attemptKey(id)}: ${error}; trying again`)
   if (failures === 1)
     onReport({
       ...id,

@@ -24,14 +24,14 @@ export type JobRetries = {
  * Creates the tracker that retries failed scheduled jobs. Its first poll checks every schedule, because a job
  * may have failed before the agent restarted.
  */
-export const createJobRetries = ({ tried, fire, isDeferred: isPutOff }: JobRetryOptions): JobRetries => {
+export const createJobRetries = ({ tried, fire, isDeferred }: JobRetryOptions): JobRetries => {
   const waiting = new Map<string, PendingRetry>()
   let needsCheck = true
   const retryIfDue = async (now: Time, schedule: string, at: Time): Promise<void> => {
     const job: ScheduledJob = { what: 'sched', schedule, at }
     const retry = decideJobRetry({ at, tried: tried(job), waiting: waiting.get(schedule) ?? null, now })
     if (retry.is === 'wait') waiting.set(schedule, retry.waiting)
-    if (retry.is === 'wait' || (retry.is === 'due' && (await isPutOff()))) return
+    if (retry.is === 'wait' || (retry.is === 'due' && (await isDeferred()))) return
     if (retry.is === 'due') await fire(job)
     waiting.delete(schedule)
   }

@@ -124,7 +124,7 @@ export const createScheduler = (options: SchedulerOptions): Scheduler => {
     state.polling = false
     if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state))
   }
-  const ended = (report: OrderReport): void => {
+  const onOrderEnded = (report: OrderReport): void => {
     const job = parseScheduledJobId(report.order)
     if (job?.what === 'sched' && report.state === 'failed') retries.failed()
     poll()
@@ -138,7 +138,7 @@ export const createScheduler = (options: SchedulerOptions): Scheduler => {
   }
   return {
     start: poll,
-    onOrderEnded: ended,
+    onOrderEnded,
     stop: () => {
       state.stopped = true
       clearTimeout(state.timer)
@@ -227,10 +227,15 @@ const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: Scheduler
  * scheduled snapshot or a step from the coordinator, deletes old rollback copies and old automatic
  * snapshots.
  */
-const removeOldSnapshots = async (options: SchedulerOptions, ended: ScheduledJob | null): Promise<void> => {
-  if (ended?.what === 'sched') await prune(options, ended)
+const removeOldSnapshots = async (
+  options: SchedulerOptions,
+  onOrderEnded: ScheduledJob | null,
+): Promise<void> => {
+  if (onOrderEnded?.what === 'sched') await prune(options, onOrderEnded)
   const tidy =
-    ended === null || ended.what === 'sched' ? await nextCleanupJob(options.host, options.now()) : null
+    onOrderEnded === null || onOrderEnded.what === 'sched'
+      ? await nextCleanupJob(options.host, options.now())
+      : null
   if (tidy !== null) await options.fire(tidy)
 }
 

@@ -48,19 +48,19 @@ type DrainBlockers = { readonly waits: string; readonly forced: string }
 
 /** Explains what keeps pods on the Node. Throws if retrying won't help. */
 const explainBlockers = async (host: HostWriter, node: string, ran: RunResult): Promise<DrainBlockers> => {
-  const { withoutController: alone, blocked: held } = parseDrainOutput(ran.stderr)
-  const pods = alone.length + held.length === 0 ? [] : await podsOn(host, node)
+  const { withoutController, blocked } = parseDrainOutput(ran.stderr)
+  const pods = withoutController.length + blocked.length === 0 ? [] : await podsOn(host, node)
   const forced = pods.length === 0 ? '' : describeForcedDrain(pods, await readLastReplicaVolumes(host, node))
-  if (alone.length > 0) {
+  if (withoutController.length > 0) {
     throw new DroverError(
       'node.drain',
-      `no controller would start these pods of ${node} elsewhere: ${alone.join(', ')}. Delete them if you don't need them${forced}`,
+      `no controller would start these pods of ${node} elsewhere: ${withoutController.join(', ')}. Delete them if you don't need them${forced}`,
       { evidence: ran.stderr.slice(-4000) },
     )
   }
-  if (held.length > 0) {
+  if (blocked.length > 0) {
     const budgets = parseExhaustedBudgets(await queryKubectl(host, DRAIN_QUERIES.budgets))
-    return { waits: describeBlockedPods(held, { pods, budgets }), forced }
+    return { waits: describeBlockedPods(blocked, { pods, budgets }), forced }
   }
   const isSlow = /timeout|timed out/i.test(ran.stderr) || ran.timedOut
   const last = ran.stderr.trim().split('\n').at(-1)?.slice(0, 300) ?? ''

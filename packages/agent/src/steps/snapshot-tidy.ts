@@ -27,11 +27,11 @@ const findExpired = async (
   { params }: Pick<Context, 'params'>,
   incarnation: number,
 ): Promise<CleanupSelection> => {
-  const [snapshots, asides] = await Promise.all([
+  const [snapshots, rollbackCopies] = await Promise.all([
     readAllSnapshots(host),
     readRollbackCopies(host, incarnation),
   ])
-  return selectCleanup({ ...params, snapshots, rollbackCopies: asides, now: Date.now() })
+  return selectCleanup({ ...params, snapshots, rollbackCopies, now: Date.now() })
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
@@ -52,8 +52,10 @@ const bytesOf = async (
   incarnation: number,
 ): Promise<number> => {
   const files = await Promise.all(snapshots.map(async (name) => ({ bytes: await snapshotBytes(host, name) })))
-  const asides = (await readRollbackCopies(host, incarnation)).filter(({ name }) => folders.includes(name))
-  return [...files, ...asides].reduce((sum, one) => sum + one.bytes, 0)
+  const rollbackCopies = (await readRollbackCopies(host, incarnation)).filter(({ name }) =>
+    folders.includes(name),
+  )
+  return [...files, ...rollbackCopies].reduce((sum, one) => sum + one.bytes, 0)
 }
 
 /**

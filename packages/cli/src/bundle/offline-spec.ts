@@ -87,7 +87,7 @@ export type BundledFiles = {
  * Rewrites a spec for air-gapped use: points it at the bundled artifacts and inlines its manifests.
  * Everything else is preserved, including comments.
  */
-export const toOfflineSpec = (text: string, { files, manifests: beside }: BundledFiles): string => {
+export const toOfflineSpec = (text: string, { files, manifests }: BundledFiles): string => {
   const document = documentOf(text)
   document.setIn(['k3s', 'origin'], 'cache')
   for (const { arch, name, sha256 } of files.filter(({ kind }) => kind === 'images')) {
@@ -98,7 +98,7 @@ export const toOfflineSpec = (text: string, { files, manifests: beside }: Bundle
     document.setIn(['k3s', 'images', arch], document.createNode([...others, { name, sha256 }]))
   }
   for (const item of addonMaps(document)) {
-    const content = beside[String(item.get('manifest'))]
+    const content = manifests[String(item.get('manifest'))]
     if (content !== undefined) item.set('manifest', content)
     const chart = files.find(({ name }) => name === chartFileName(String(item.get('name'))))
     if (chart !== undefined) item.set('chart', `sha256:${chart.sha256}`)

@@ -41,16 +41,16 @@ const skipIfToolMissing = (
 const collectArtifacts = async (
   io: Io,
   addon: AddonSpec,
-  { folder, k3s, manifests: beside }: PackAddonsOptions,
+  { folder, k3s, manifests }: PackAddonsOptions,
 ): Promise<AddonArtifacts> => {
   const { manifest = '' } = addon
   const known = builtInAddonChart(addon)
   if (known === undefined) {
-    const text = beside[manifest] ?? manifest
-    const left = /\bHelmChart\b/.test(text)
+    const text = manifests[manifest] ?? manifest
+    const skipped = /\bHelmChart\b/.test(text)
       ? [`add-on ${addon.name}: the charts of its HelmChart objects, and their images`]
       : []
-    return { images: findImages(text, 'manifest'), skipped: left }
+    return { images: findImages(text, 'manifest'), skipped }
   }
   if (cachedChartHash(addon) !== undefined)
     return {
@@ -96,6 +96,6 @@ export const packAddons = async (
   const all = [...needs.values(), await skipIfToolMissing(whose, packImageArchives(io, wanted, options))]
   return {
     files: all.flatMap(({ files = [] }) => files),
-    skipped: all.flatMap(({ skipped: left = [] }) => left),
+    skipped: all.flatMap(({ skipped = [] }) => skipped),
   }
 }

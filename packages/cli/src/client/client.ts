@@ -71,9 +71,9 @@ export type ClientHooks = {
 export const createClient = (given: Profile, hooks: ClientHooks): Client => {
   let profile = given
   const send = async (outgoing: OutgoingRequest): Promise<IncomingMessage> => {
-    const { socket, currentProfile: known } = await connectPinned(profile)
-    if (known !== profile) hooks.onPinChange?.(known)
-    profile = known
+    const { socket, currentProfile } = await connectPinned(profile)
+    if (currentProfile !== profile) hooks.onPinChange?.(currentProfile)
+    profile = currentProfile
     return sendOn(socket, profile, outgoing)
   }
   return {
@@ -189,8 +189,8 @@ type PinnedConnection = { readonly socket: TLSSocket; readonly currentProfile: P
 const connectPinned = async (profile: Profile): Promise<PinnedConnection> => {
   const socket = await connectTls(profile)
   const found = pinOf(socket.getPeerX509Certificate())
-  const known = found === profile.pin ? profile : await verifyNewPin(profile, found)
-  if (known !== null) return { socket, currentProfile: known }
+  const currentProfile = found === profile.pin ? profile : await verifyNewPin(profile, found)
+  if (currentProfile !== null) return { socket, currentProfile }
   socket.destroy()
   throw new CliError(
     1,

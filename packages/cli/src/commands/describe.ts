@@ -71,9 +71,9 @@ export const describe: CliCommand = (program, io) => {
     )
     .action(
       async (what: keyof typeof KINDS, name: string, options: PlanDetailOptions & { output: string }) => {
-        const { resource: found, text } = await KINDS[what](io, name, options)
-        if (options.output === 'json') io.out(jsonText(found))
-        else if (options.output === 'yaml') io.out(yamlText(found))
+        const { resource, text } = await KINDS[what](io, name, options)
+        if (options.output === 'json') io.out(jsonText(resource))
+        else if (options.output === 'yaml') io.out(yamlText(resource))
         else io.out(await text())
       },
     )

@@ -23,14 +23,14 @@ export const printComponentLogs = async (io: Io, target: LogTarget, options: Log
   const show = createPrinter(io, options)
   const at = io.now()
   if (options.follow === true) {
-    const { source: place, response: before } = await findLogSource(io, target, RECENT_LOGS_QUERY)
-    const shown = await place.read(query)
+    const { source, response: before } = await findLogSource(io, target, RECENT_LOGS_QUERY)
+    const shown = await source.read(query)
     show(shown)
-    return followLogs(io, place, { before, shown, at, show })
+    return followLogs(io, source, { before, shown, at, show })
   }
-  const { response: answer } = await findLogSource(io, target, query)
-  show(answer)
-  if (answer.lines.length === 0) reportNoLines(io, answer)
+  const { response } = await findLogSource(io, target, query)
+  show(response)
+  if (response.lines.length === 0) reportNoLines(io, response)
 }
 
 const queryOf = ({ since, lines }: LogOptions): RouteInput<'cluster.component'>['query'] =>

@@ -26,14 +26,7 @@ import { finalizeBackupUpload } from './finalize-upload.ts'
 const HOUR_MS = 3_600_000
 const SPEC = SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')
 const fixture = useSite()
-const {
-  takeSnapshot: take,
-  dropSnapshots: forget,
-  advanceSeconds: pass,
-  api,
-  live,
-  overview,
-} = useBackups(fixture)
+const { takeSnapshot, dropSnapshots, advanceSeconds, api, live, overview } = useBackups(fixture)
 
 const server = () => fixture.site.hosts[0]
 const now = (): number => fixture.coordinator.clock.now()
@@ -41,8 +34,8 @@ const now = (): number => fixture.coordinator.clock.now()
 const backUp = async (name: string, aheadMs = 0): Promise<number> => {
   fixture.coordinator.clock.advance(HOUR_MS)
   const at = now() + aheadMs
-  take(name, [server()], at)
-  await pass(3)
+  takeSnapshot(name, [server()], at)
+  await advanceSeconds(3)
   return at
 }
 const fileOf = (name: string): string =>
@@ -79,7 +72,7 @@ describe("when uploads don't arrive", () => {
     expect((await status()).kind).toBe('well')
     failUploads('the disk is full')
     for (const name of ['a', 'b', 'c']) {
-      forget(server(), 'first', 'a', 'b')
+      dropSnapshots(server(), 'first', 'a', 'b')
       await backUp(name)
     }
     const late = await status()
@@ -121,7 +114,7 @@ it("a cluster needs attention once its snapshots are overdue because the server'
       undone: 'undone',
     } as const
     server().outbox.set(order, { order, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
-    await pass(1)
+    await advanceSeconds(1)
   }
   await failSnapshot()
   expect(await findings()).toEqual(['note finding.no-snapshot'])
@@ -152,7 +145,7 @@ describe("after a server's clock was a month ahead", () => {
     await backUp('after-1')
     const at = await backUp('after-2')
     await prune()
-    await pass(3)
+    await advanceSeconds(3)
     expect(await stored()).toEqual(['after-1', 'after-2'])
     expect(await findings()).toEqual(['asks finding.snapshot-future'])
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
@@ -192,7 +185,7 @@ describe('a damaged backup', () => {
       await check()
       expect(await live()).toMatchObject({ backupAt: null })
       expect(await findings()).toContain('asks finding.backup-damaged')
-      await pass(3)
+      await advanceSeconds(3)
       expect(readFileSync(fileOf('a')).equals(intact)).toBe(true)
       expect(await live()).toMatchObject({ backupAt: at })
       expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
@@ -211,8 +204,8 @@ describe('a damaged backup', () => {
 
   it('a restore skips a backup listed as damaged until it is readable again', async () => {
     const [first, second] = [await backUp('a'), await backUp('b')]
-    forget(server(), 'a', 'b')
-    await pass(1)
+    dropSnapshots(server(), 'a', 'b')
+    await advanceSeconds(1)
     renameSync(fileOf('b'), `${fileOf('b')}.away`)
     await check()
     expect(await live()).toMatchObject({ restorePoint: first })
@@ -249,8 +242,8 @@ it("a retried restore fetches the backup when the server's own snapshot is damag
   const run = await fixture.approve(await restoreLatest())
   await fixture.until('asking')
   server().script = () => null
-  forget(server(), 'a')
-  await pass(1)
+  dropSnapshots(server(), 'a')
+  await advanceSeconds(1)
   await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`, {})
   await fixture.until('done')
   const kinds = server().ledger.map(({ kind }) => kind)
@@ -291,8 +284,8 @@ it('a fully received backup upload survives a transient read error and is finali
 describe('removing backups', () => {
   it('refuses to delete the last good backup, even when two deletions race', async () => {
     for (const name of ['a', 'b']) await backUp(name)
-    forget(server(), 'a', 'b')
-    await pass(1)
+    dropSnapshots(server(), 'a', 'b')
+    await advanceSeconds(1)
     const both = await Promise.all([deleteCopy('a'), deleteCopy('b')])
     expect(both.flatMap(({ json }) => json['code'] ?? [])).toEqual(['snapshot.last'])
     expect(await stored()).toHaveLength(1)
@@ -308,8 +301,8 @@ describe('removing backups', () => {
       return remove(...args)
     })
     await prune()
-    forget(server(), 'a', 'b')
-    await pass(1)
+    dropSnapshots(server(), 'a', 'b')
+    await advanceSeconds(1)
     expect((await deleteCopy('b')).status).toBe(200)
     expect(await stored()).toEqual(['c'])
   })

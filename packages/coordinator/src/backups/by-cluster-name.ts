@@ -7,11 +7,11 @@ import type { BackupRef, BackupStore } from './backup-store.ts'
  */
 export const withDefaultClusterUid = (
   store: BackupStore,
-  { backupOwners: copyOwners }: Pick<FleetState, 'backupOwners'>,
+  { backupOwners }: Pick<FleetState, 'backupOwners'>,
 ): BackupStore => {
   const withUid = (backup: BackupRef): BackupRef => ({
     ...backup,
-    uid: backup.uid ?? copyOwners.get(backup.cluster),
+    uid: backup.uid ?? backupOwners.get(backup.cluster),
   })
   return {
     ...store,
@@ -20,6 +20,6 @@ export const withDefaultClusterUid = (
     read: (backup, stage) => store.read(withUid(backup), stage),
     keep: (backup) => store.keep(withUid(backup)),
     remove: (backup, stage) => store.remove(withUid(backup), stage),
-    locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? copyOwners.get(cluster)),
+    locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? backupOwners.get(cluster)),
   }
 }

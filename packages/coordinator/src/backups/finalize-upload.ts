@@ -16,19 +16,19 @@ export const finalizeBackupUpload = async (
   snapshot: Snapshot,
   from: HostId,
 ): Promise<void> => {
-  const { backups: copies } = context
+  const { backups } = context
   try {
     await verifyBackupContent(
-      await copies.read(snapshot, 'begun'),
+      await backups.read(snapshot, 'begun'),
       await backupDecryptionKeys(context, snapshot),
       snapshot,
     )
   } catch (error) {
-    if (error instanceof DroverError && error.code === 'copy.damaged') await copies.remove(snapshot, 'begun')
+    if (error instanceof DroverError && error.code === 'copy.damaged') await backups.remove(snapshot, 'begun')
     throw error
   }
   await context.uploads.withBackupLock(snapshot, async () => {
-    await copies.keep(snapshot)
+    await backups.keep(snapshot)
     await context.withLock(async () => {
       const now = context.now()
       const { cluster, name, bytes } = snapshot

@@ -32,10 +32,8 @@ export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly Ca
     request.kind === 'restore' ? [request.params.snapshot] : [],
   )
   const retention = backupRetentionOf(context, cluster)
-  const copies = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
-  return backupsToPrune({ ...retention, backups: copies }).filter(
-    ({ snapshot }) => !needed.includes(snapshot.name),
-  )
+  const backups = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
+  return backupsToPrune({ ...retention, backups }).filter(({ snapshot }) => !needed.includes(snapshot.name))
 }
 
 /** Removes a cluster's prunable backups. Each is checked again under the lock, against the current spec. */

@@ -25,13 +25,13 @@ const never = new AbortController().signal
 
 const put = async (snapshot: Snapshot, key: Uint8Array): Promise<void> => {
   const { context } = fixture.coordinator
-  const { backups: copies } = context
-  await copies.append(
+  const { backups } = context
+  await backups.append(
     snapshot,
     0,
     Readable.from([encryptBackupFile(createBackupEncryptor(snapshot, key), PLAIN)]),
   )
-  await copies.keep(snapshot)
+  await backups.keep(snapshot)
   await context.withLock(() =>
     commit(context, { backups: [{ snapshot, since: 1, from: null, word: 'alone' }] }),
   )
@@ -107,7 +107,7 @@ it("re-encryption continues past a damaged backup, and doesn't recreate one dele
   await put(damaged, new Uint8Array(randomBytes(32)))
   await put(deleted, SHARED)
   const { read } = context.backups
-  const copies: BackupStore = {
+  const backups: BackupStore = {
     ...context.backups,
     read: async (snapshot, stage) => {
       if (snapshot.name === deleted.name && stage === 'begun') {
@@ -118,7 +118,7 @@ it("re-encryption continues past a damaged backup, and doesn't recreate one dele
       return read(snapshot, stage)
     },
   }
-  await reencryptLegacyBackups({ ...context, backups: copies }, never)
+  await reencryptLegacyBackups({ ...context, backups }, never)
   expect((await open(OLD, [deriveBackupKey(context.keys.kek, OLD)])).equals(PLAIN)).toBe(true)
   expect((await context.backups.list()).map(({ snapshot }) => snapshot.name)).not.toContain(deleted.name)
   expect(fixture.coordinator.lines.filter(({ level }) => level === 'warn')).toHaveLength(1)

@@ -71,11 +71,8 @@ const isStillThere = (context: Deps, { snapshot, uid }: BackupFile): boolean =>
     ? hasCompleteBackup(context, snapshot)
     : context.state.earlierBackups.has(backupKey(uid, snapshot.name))
 
-const usesOwnKey = async (
-  { backups: copies, keys }: Deps,
-  { snapshot, uid }: BackupFile,
-): Promise<boolean> => {
-  const frames = decryptBackupFrames(await copies.read({ ...snapshot, uid }, 'whole'), [
+const usesOwnKey = async ({ backups, keys }: Deps, { snapshot, uid }: BackupFile): Promise<boolean> => {
+  const frames = decryptBackupFrames(await backups.read({ ...snapshot, uid }, 'whole'), [
     deriveBackupKey(keys.kek, snapshot),
   ])
   try {
@@ -88,14 +85,14 @@ const usesOwnKey = async (
 }
 
 const reencrypt = async (context: Deps, backup: BackupFile, signal: AbortSignal): Promise<void> => {
-  const { backups: copies, keys, state } = context
+  const { backups, keys, state } = context
   const { snapshot, uid = state.backupOwners.get(snapshot.cluster) } = backup
   const file = { ...snapshot, uid }
   const key = deriveBackupKey(keys.kek, snapshot)
   const { head, layout, seal } = createBackupEncryptor(snapshot, key)
-  await copies.requireSpace(layout.total)
+  await backups.requireSpace(layout.total)
   const plain = decryptBackupFrames(
-    await copies.read(file, 'whole'),
+    await backups.read(file, 'whole'),
     await backupDecryptionKeys(context, snapshot),
   )
   const sealed = async function* (): AsyncGenerator<Uint8Array> {
@@ -108,14 +105,14 @@ const reencrypt = async (context: Deps, backup: BackupFile, signal: AbortSignal)
     }
   }
   try {
-    await copies.append(file, 0, sealed())
-    await verifyBackupContent(await copies.read(file, 'begun'), [key], snapshot)
+    await backups.append(file, 0, sealed())
+    await verifyBackupContent(await backups.read(file, 'begun'), [key], snapshot)
     // If the backup was deleted meanwhile, don't bring it back.
     await context.uploads.withBackupLock(snapshot, () =>
-      isStillThere(context, backup) ? copies.keep(file) : copies.remove(file, 'begun'),
+      isStillThere(context, backup) ? backups.keep(file) : backups.remove(file, 'begun'),
     )
   } catch (error) {
-    await copies.remove(file, 'begun')
+    await backups.remove(file, 'begun')
     throw error
   }
 }

@@ -49,8 +49,8 @@ export const recordBackupCheck = (
     context.wake(cluster)
   })
 
-const hasRightSize = ({ backups: copies }: Deps, { snapshot }: CachedBackup): Promise<boolean> =>
-  copies.read(snapshot, 'whole').then(
+const hasRightSize = ({ backups }: Deps, { snapshot }: CachedBackup): Promise<boolean> =>
+  backups.read(snapshot, 'whole').then(
     ({ bytes }) => bytes === encryptedSizeOf(snapshot),
     () => false,
   )

@@ -9,9 +9,9 @@ const folder = mkdtempSync(join(tmpdir(), 'drover-init-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const listens = async (...argv: readonly string[]) => {
-  const home = dataDirAt(mkdtempSync(join(folder, 'home-')))
-  await runInitCommand(argv, { dataDir: home, now: 1 })
-  return readSettings(home).listen
+  const dataDir = dataDirAt(mkdtempSync(join(folder, 'home-')))
+  await runInitCommand(argv, { dataDir, now: 1 })
+  return readSettings(dataDir).listen
 }
 
 it.each<[readonly string[], string]>([

@@ -114,7 +114,7 @@ const persistedPartOf = ({
   orders,
   requests,
   waiting,
-  scheduledJobs: firings,
+  scheduledJobs,
 }: FleetState): unknown => ({
   hosts,
   clusters,
@@ -122,13 +122,13 @@ const persistedPartOf = ({
   orders,
   requests,
   waiting: new Map([...waiting].filter(([, since]) => since.size > 0)),
-  scheduledJobs: new Map([...firings].filter(([, rows]) => rows.length > 0)),
+  scheduledJobs: new Map([...scheduledJobs].filter(([, rows]) => rows.length > 0)),
 })
 
 /** Loads the state from the database, as a restarted coordinator would. */
 const read = async (): Promise<unknown> => {
-  const { db, backups: copies, now } = fixture.coordinator.context
-  return persistedPartOf(await loadFleetState(db, now(), copies))
+  const { db, backups, now } = fixture.coordinator.context
+  return persistedPartOf(await loadFleetState(db, now(), backups))
 }
 
 describe('commit', () => {

@@ -23,9 +23,9 @@ export const bufferHostReport = ({ state }: ReportContext, row: HostRow): void =
 }
 
 const unflushedRows = (
-  { hosts, unflushedHosts: unstored }: Context['state'],
+  { hosts, unflushedHosts }: Context['state'],
   ids: readonly HostId[],
-): readonly HostRow[] => ids.flatMap((id) => (unstored.has(id) ? (hosts.get(id) ?? []) : []))
+): readonly HostRow[] => ids.flatMap((id) => (unflushedHosts.has(id) ? (hosts.get(id) ?? []) : []))
 
 /**
  * Stores the reports of the hosts that are queued when it is called, awaiting `pause` between batches. If the
@@ -35,13 +35,13 @@ export const flushHostReports = async (
   context: Deps,
   pause: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<void> => {
-  const { state, withLock: turn } = context
+  const { state, withLock } = context
   const due = [...state.unflushedHosts]
   try {
     for (let from = 0; from < due.length; from += BATCH_SIZE) {
       if (from > 0) await pause()
       const ids = due.slice(from, from + BATCH_SIZE)
-      await turn(() => commit(context, { hosts: unflushedRows(state, ids) }))
+      await withLock(() => commit(context, { hosts: unflushedRows(state, ids) }))
     }
   } catch (error) {
     if (!isDiskFault(error)) throw error

@@ -8,10 +8,10 @@ const POLL_INTERVAL_MS = 100
  * true.
  */
 export const waitUntil = async (
-  { hostWaitTimeoutMs: patienceMs }: Pick<Context, 'hostWaitTimeoutMs'>,
+  { hostWaitTimeoutMs }: Pick<Context, 'hostWaitTimeoutMs'>,
   condition: () => boolean,
 ): Promise<boolean> => {
-  for (let waited = 0; waited < patienceMs && !condition(); waited += POLL_INTERVAL_MS)
+  for (let waited = 0; waited < hostWaitTimeoutMs && !condition(); waited += POLL_INTERVAL_MS)
     await pause(POLL_INTERVAL_MS)
   return condition()
 }

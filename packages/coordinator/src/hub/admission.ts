@@ -38,10 +38,10 @@ export const createHandshakeLimiter = (policy: HubLimits): HandshakeLimiter => {
   }
   const isKnown = (address: string): boolean => sessions.has(address) || policy.isKnownAddress(address)
   const hasRoom = (address: string): boolean => {
-    const { perUnknownAddress: perStranger, perKnownAddress: perKnown, all: max } = policy.sockets
+    const { perUnknownAddress, perKnownAddress, all: max } = policy.sockets
     const known = isKnown(address)
     if (waitingInAll >= (known ? max : max / 2)) return false
-    return (waiting.get(address) ?? 0) < (known ? perKnown : perStranger)
+    return (waiting.get(address) ?? 0) < (known ? perKnownAddress : perUnknownAddress)
   }
   const budgetOf = (address: string, now: number): TokenBucket => {
     const existing = budgets.get(address)

@@ -13,7 +13,7 @@ type Fixture = {
 
 const make = (): Fixture => {
   const batcher = createBatcher(1_000)
-  const heard: string[] = []
+  const processed: string[] = []
   const speaker = { isIdle: true }
   const createQueue = (name: string): FrameQueue =>
     createFrameQueue({
@@ -21,50 +21,50 @@ const make = (): Fixture => {
       monotonic: () => performance.now(),
       isIdle: () => speaker.isIdle,
       onFrame: (frame, at) =>
-        void heard.push(`${name} ${frame.toString()} waited ${String(performance.now() - at)}`),
+        void processed.push(`${name} ${frame.toString()} waited ${String(performance.now() - at)}`),
     })
-  return { processed: heard, speaker, listen: createQueue }
+  return { processed, speaker, listen: createQueue }
 }
 
 test('WebSocket frames from idle hosts are processed in one batch, a second after the first arrives', () => {
-  const { processed: heard, listen: createQueue } = make()
+  const { processed, listen: createQueue } = make()
   const [one, two] = [createQueue('one'), createQueue('two')]
   one.add(Buffer.from('1'))
   vi.advanceTimersByTime(900)
   two.add(Buffer.from('1'))
   one.add(Buffer.from('2'))
-  expect(heard).toEqual([])
+  expect(processed).toEqual([])
   vi.advanceTimersByTime(100)
-  expect(heard).toEqual(['one 1 waited 1000', 'one 2 waited 100', 'two 1 waited 100'])
+  expect(processed).toEqual(['one 1 waited 1000', 'one 2 waited 100', 'two 1 waited 100'])
   two.add(Buffer.from('2'))
   vi.advanceTimersByTime(1_000)
-  expect(heard.slice(3)).toEqual(['two 2 waited 1000'])
+  expect(processed.slice(3)).toEqual(['two 2 waited 1000'])
 })
 
 test('once a host is no longer idle, its new frame is processed immediately, after its queued ones', () => {
-  const { processed: heard, speaker, listen: createQueue } = make()
+  const { processed, speaker, listen: createQueue } = make()
   const one = createQueue('one')
   one.add(Buffer.from('1'))
   speaker.isIdle = false
   one.add(Buffer.from('2'))
-  expect(heard).toEqual(['one 1 waited 0', 'one 2 waited 0'])
+  expect(processed).toEqual(['one 1 waited 0', 'one 2 waited 0'])
   vi.advanceTimersByTime(5_000)
-  expect(heard).toHaveLength(2)
+  expect(processed).toHaveLength(2)
 })
 
 test("an idle host's frame queue is processed immediately once it holds eight frames", () => {
-  const { processed: heard, listen: createQueue } = make()
+  const { processed, listen: createQueue } = make()
   const one = createQueue('one')
   for (let frame = 1; frame <= 8; frame += 1) one.add(Buffer.from(String(frame)))
-  expect(heard).toHaveLength(8)
+  expect(processed).toHaveLength(8)
 })
 
 test('flush() processes the queued frames immediately, as when a session ends', () => {
-  const { processed: heard, listen: createQueue } = make()
+  const { processed, listen: createQueue } = make()
   const one = createQueue('one')
   one.add(Buffer.from('1'))
   one.flush()
-  expect(heard).toEqual(['one 1 waited 0'])
+  expect(processed).toEqual(['one 1 waited 0'])
 })
 
 test('the batcher pauses during a long batch, then also runs the work added in the meantime', () => {

@@ -114,7 +114,7 @@ const connectionContext = <M extends HubMessageSchemas>(
   origin: Origin,
 ): ConnectionContext => {
   const { identity, monotonic, messages } = options
-  const { policy, admission, roster, batcher: rounds } = internals
+  const { policy, admission, roster, batcher } = internals
   const events = options.events ?? {}
   const handshake = {
     identity,
@@ -132,7 +132,7 @@ const connectionContext = <M extends HubMessageSchemas>(
       helloMs: policy.times.hello,
       onRejected: (rejection) => events.onRejected?.(rejection),
     },
-    session: { key: identity.key, messages, handlers, policy, batcher: rounds, events, monotonic },
+    session: { key: identity.key, messages, handlers, policy, batcher, events, monotonic },
     onOpen: roster.add,
     onClosed: roster.remove,
     onAuthenticated: origin.onAuthenticated,

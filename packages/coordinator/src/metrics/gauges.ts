@@ -204,7 +204,6 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   ],
   drover_receiver_failing: [
     "1 if the last alert to a notification channel wasn't delivered.",
-    ({ channels: receivers }) =>
-      receivers.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
+    ({ channels }) => channels.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
   ],
 }

@@ -5,7 +5,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 
 const fixture = useSite()
-const { startRun: begin, ledger, until } = fixture
+const { startRun, ledger, until } = fixture
 
 const controlRun = (run: string, verb: string): Promise<TestResponse> =>
   callApi(fixture.coordinator, `POST /api/v1/runs/${run}/${verb}`, { token: fixture.admin, body: {} })
@@ -15,7 +15,7 @@ const seconds = async (count: number): Promise<void> => {
 }
 
 it('a paused run sends nothing new until it is resumed, even after a coordinator restart', async () => {
-  const run = await begin()
+  const run = await startRun()
   await seconds(2)
   expect(await controlRun(run, 'pause')).toMatchObject({
     status: 200,
@@ -44,7 +44,7 @@ it('a paused run sends nothing new until it is resumed, even after a coordinator
 })
 
 it('a paused run can be cancelled, and a cancelled run can be retried but not resumed', async () => {
-  const run = await begin()
+  const run = await startRun()
   await seconds(1)
   expect(await controlRun(run, 'pause')).toMatchObject({ json: { state: 'paused' } })
   expect(await controlRun(run, 'cancel')).toMatchObject({ json: { state: 'cancelled' } })

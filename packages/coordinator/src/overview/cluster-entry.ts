@@ -59,7 +59,7 @@ export const buildClusterEntry = async (
   observed: ObservedCluster,
   pending: ClusterOverview['pending'],
 ): Promise<ClusterOverview> => {
-  const { row, view: shown } = observed
+  const { row, view } = observed
   return {
     name: row.name,
     datastore: currentDatastoreOf(context, row),
@@ -68,13 +68,13 @@ export const buildClusterEntry = async (
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),
     snapshotDueAt: snapshotDueAt(row),
-    nextSnapshots: shown.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
+    nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
     ),
     run: runEntryOf(context.state.runs.get(row.name)),
     pending,
     differs: driftedHostsOf(context.state, row.name),
-    waits: shown.waits,
-    findings: shown.findings,
+    waits: view.waits,
+    findings: view.findings,
   }
 }

@@ -71,22 +71,22 @@ export const hostMembershipsOf = (
   observed: ObservedCluster,
   steps: ReadonlyMap<HostId, Message>,
 ): ReadonlyMap<HostId, HostMembership> => {
-  const { state, row, view: shown, now } = observed
+  const { state, row, view, now } = observed
   const ids = new Map(memberHostsOf(state, row.settled.roles).map(({ name, id }) => [name, id]))
-  const hasFreshServerReport = shown.members.some(
+  const hasFreshServerReport = view.members.some(
     ({ role, online, stale }) => role === 'server' && online && !stale,
   )
   const hasPeerReports = etcdReportsOf(state, row, now).some(
     (report) => isCurrentVoter(report) && report.peers !== null,
   )
   const inEtcd = ({ host, online }: Member) => {
-    const own = shown.etcd?.members.find((member) => member.host === host)
+    const own = view.etcd?.members.find((member) => member.host === host)
     if (own === undefined) return { member: null, leads: false, reached: null }
     const reached = (online && hasActiveRun(observed)) || (own.healthy ?? (hasPeerReports ? false : null))
     return { member: own.member, leads: own.leader, reached }
   }
   return new Map(
-    shown.members.flatMap((member) => {
+    view.members.flatMap((member) => {
       const id = ids.get(member.host)
       if (id === undefined) return []
       const { reached, ...etcd } = inEtcd(member)

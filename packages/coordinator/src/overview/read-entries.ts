@@ -34,16 +34,16 @@ const refreshClusters = async (
   }
   const [now, steps] = [context.now(), runningStepsByHost(state)]
   const entries = [...state.clusters].map(async ([name, row]): Promise<readonly [string, CachedCluster]> => {
-    const shown = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
+    const view = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
     const cached = before.get(name)
-    if (cached?.view === shown) return [name, cached]
-    const observed = { state, row, view: shown, now }
-    const parts = hostMembershipsOf(observed, steps)
+    if (cached?.view === view) return [name, cached]
+    const observed = { state, row, view, now }
+    const memberships = hostMembershipsOf(observed, steps)
     return [
       name,
       {
-        view: shown,
-        memberships: parts,
+        view,
+        memberships,
         entry: await buildClusterEntry(context, observed, plans.get(name) ?? null),
       },
     ]
@@ -60,14 +60,14 @@ export const createOverviewEntryReader = (
 ): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
   const hostsWith = createHostEntryCache(context.state)
   let clusters: ReadonlyMap<string, CachedCluster> = new Map()
-  let parts: ReadonlyMap<HostId, HostMembership> = new Map()
+  let memberships: ReadonlyMap<HostId, HostMembership> = new Map()
   let entries: readonly ClusterOverview[] = []
   return async (only) => {
     if (only === undefined) {
       clusters = await refreshClusters(context, clusters)
-      parts = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
+      memberships = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
       entries = [...clusters.values()].map(({ entry }) => entry)
     }
-    return { clusters: entries, hosts: hostsWith(parts, only) }
+    return { clusters: entries, hosts: hostsWith(memberships, only) }
   }
 }

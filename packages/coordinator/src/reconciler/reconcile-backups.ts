@@ -52,9 +52,9 @@ const inputOf = async (context: Deps, cluster: ClusterRow): Promise<BackupSelect
 /** Marks backups as confirmed once a second server has reported the same snapshot. */
 const newlyConfirmedBackups = (
   state: FleetState,
-  { backups: copies }: BackupSelectionInput,
+  { backups }: BackupSelectionInput,
 ): readonly CachedBackup[] =>
-  copies
+  backups
     .filter(({ word, snapshot }) => word === 'alone' && countServersWithSnapshot(state, snapshot) > 1)
     .map((backup) => ({ ...backup, word: 'shared' }))
 
@@ -91,18 +91,15 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
 const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
 
 /** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
-export const recordUploadResult = (
-  { backupRefusals: copyRefusals, backupErrors: copyErrors }: FleetState,
-  order: OrderRow,
-): void => {
+export const recordUploadResult = ({ backupRefusals, backupErrors }: FleetState, order: OrderRow): void => {
   const { cluster, host, state, endedAt } = order
-  if (state.kind === 'refused' || state.kind === 'failed') copyErrors.set(cluster, state.message)
-  else copyErrors.delete(cluster)
+  if (state.kind === 'refused' || state.kind === 'failed') backupErrors.set(cluster, state.message)
+  else backupErrors.delete(cluster)
   const isForbidden =
     (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
-  if (!isForbidden) return void copyRefusals.delete(host)
-  const failed = (copyRefusals.get(host)?.failed ?? 0) + 1
-  copyRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
+  if (!isForbidden) return void backupRefusals.delete(host)
+  const failed = (backupRefusals.get(host)?.failed ?? 0) + 1
+  backupRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
 }
 
 /** Drops the attempt counters of snapshots that are now backed up or no longer available. */

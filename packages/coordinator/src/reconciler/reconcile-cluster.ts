@@ -86,13 +86,13 @@ const openRun = (context: Deps, cluster: string): RunRow | null => {
 }
 
 /** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
-const approvedPlanOf = async ({ db, state: { cache: known } }: Deps, run: RunRow): Promise<Plan> => {
-  const cached = known.approved.get(run.cluster)
+const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
+  const cached = cache.approved.get(run.cluster)
   if (cached?.id === run.forecast) return cached.content
   const row = await readPlanRow(db, run.forecast)
   if (row === null) throw new Error(`plan ${run.forecast} is gone`)
   const content = parsePlanRow(row)
-  known.approved.set(run.cluster, { id: run.forecast, content })
+  cache.approved.set(run.cluster, { id: run.forecast, content })
   return content
 }
 

@@ -12,12 +12,12 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
   const runs = new Map(names.slice(0, 20).map((name) => [name, { endedAt: null }]))
   const requests = new Map(names.slice(20, 40).map((cluster) => [cluster, { cluster }]))
   const seen: number[] = []
-  const turn = (): Promise<void> => {
+  const withLock = (): Promise<void> => {
     seen.push(Date.now())
     return Promise.resolve()
   }
   const loop = createReconcileLoop(
-    () => ({ state: { clusters, runs, requests }, withLock: turn }) as unknown as Context,
+    () => ({ state: { clusters, runs, requests }, withLock }) as unknown as Context,
   )
   await vi.advanceTimersByTimeAsync(30_100)
   await loop.stop()
@@ -31,10 +31,10 @@ it('shows a planning failure in the status, and logs it only when the reason cha
   const plans = new Map<string, Round>()
   const logged: unknown[] = []
   const reasons = ['no members', 'no members', 'no CA']
-  const turn = (): Promise<void> => Promise.reject(new Error(reasons.shift() ?? 'no CA'))
+  const withLock = (): Promise<void> => Promise.reject(new Error(reasons.shift() ?? 'no CA'))
   const log = { error: (fields: unknown) => void logged.push(fields) }
   const state = { clusters: new Map([['home', {}]]), runs: new Map(), requests: new Map(), plans }
-  const loop = createReconcileLoop(() => ({ state, withLock: turn, log }) as unknown as Context)
+  const loop = createReconcileLoop(() => ({ state, withLock, log }) as unknown as Context)
   await vi.advanceTimersByTimeAsync(61_000)
   await loop.stop()
   expect(logged).toHaveLength(2)

@@ -18,7 +18,7 @@ import { describe, expect, it } from 'vitest'
 import { patchState } from '../state/patch-state.ts'
 
 const state = useSite()
-const { approve, startRun: begin, forecast: fullPlan, ledger, until } = state
+const { approve, startRun, forecast: fullPlan, ledger, until } = state
 const BRING_UP = [
   'node-1 binary.install',
   'node-1 k3s.config',
@@ -30,7 +30,7 @@ const BRING_UP = [
 
 describe('a run', () => {
   it('a run sends each step once, starts the server first, and ends when the cluster matches the spec', async () => {
-    const run = await begin()
+    const run = await startRun()
     await until('done')
     expect(ledger()).toEqual(BRING_UP)
     const response = await callApi(state.coordinator, `GET /api/v1/runs/${run}`, { token: state.admin })
@@ -46,7 +46,7 @@ describe('a run', () => {
   })
 
   it("a run needs attention after a step's automatic retries fail, and continues on a manual retry", async () => {
-    const run = await begin()
+    const run = await startRun()
     const [, agent] = state.site.hosts
     agent.script = (order) =>
       order.kind === 'k3s.start'
@@ -68,7 +68,7 @@ describe('a run', () => {
   })
 
   it('a run waits for a suspended host, and needs attention if that lasts two minutes', async () => {
-    const run = await begin()
+    const run = await startRun()
     const [server] = state.site.hosts
     const fixture = state.coordinator.context.state
     const suspend = (state: 'suspended' | 'active'): void => {
@@ -96,7 +96,7 @@ describe('a run', () => {
 
   it('cancelling a run withdraws its unsent steps, and nothing more is sent until it is retried', async () => {
     const [server, agent] = state.site.hosts
-    const run = await begin()
+    const run = await startRun()
     // The agent's connection is broken but not yet detected, so its orders stay queued.
     state.coordinator.hub.disconnect(agent.id)
     await state.coordinator.plan()
@@ -123,7 +123,7 @@ describe('a run', () => {
   })
 
   it('a run resumes after coordinator restarts without running a step twice', async () => {
-    await begin()
+    await startRun()
     for (let restart = 0; restart < 6; restart += 1) {
       await state.coordinator.plan()
       await state.coordinator.stop()
@@ -139,7 +139,7 @@ describe('a run', () => {
   })
 
   it("approving a newer plan supersedes the open run, which can't be retried", async () => {
-    const first = await begin()
+    const first = await startRun()
     await advanceOneSecond(state.coordinator, state.site)
     const second = await approve(await fullPlan(`${SMALL_SPEC}options: { disable: [traefik] }\n`))
     expect(second).toMatchObject({ status: 201 })
@@ -204,7 +204,7 @@ describe('a kubeconfig request', () => {
     callApi(state.coordinator, `GET /api/v1/requests/${id}`, { token: state.admin })
 
   it('a kubeconfig request is answered by a server with an encrypted kubeconfig, without approval', async () => {
-    await begin()
+    await startRun()
     await until('done')
     const id = await requestKubeconfig()
     await advanceOneSecond(state.coordinator, state.site)
@@ -213,7 +213,7 @@ describe('a kubeconfig request', () => {
   })
 
   it('a kubeconfig request that fails on the server is refused with its error and not retried', async () => {
-    await begin()
+    await startRun()
     await until('done')
     state.site.hosts[0].script = () => ({ message: 'no such file' })
     const id = await requestKubeconfig()
@@ -223,7 +223,7 @@ describe('a kubeconfig request', () => {
   })
 
   it('a kubeconfig request is withdrawn when no server has answered for ten minutes', async () => {
-    await begin()
+    await startRun()
     await until('done')
     await disconnectHost(state.coordinator, state.site.hosts[0])
     const id = await requestKubeconfig()
@@ -235,7 +235,7 @@ describe('a kubeconfig request', () => {
 
 describe('an order for an offline host', () => {
   it('a step sent to a host that disconnects runs exactly once, after the host reconnects', async () => {
-    await begin()
+    await startRun()
     await state.coordinator.plan()
     const [server] = state.site.hosts
     await disconnectHost(state.coordinator, server)
@@ -252,7 +252,7 @@ describe('two clusters', () => {
     const spec = SMALL_SPEC.replace('cluster: home', 'cluster: away')
       .replace('role: server', 'role: other')
       .replace(/agents:.*\n/, '')
-    await begin()
+    await startRun()
     const other = await approve(await fullPlan(spec, 'away'))
     expect(other).toMatchObject({ status: 201 })
     const whole = { hosts: state.site.hosts, nodes: state.site.nodes }

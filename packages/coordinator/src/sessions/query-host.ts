@@ -27,16 +27,16 @@ type QueryOptions<Q extends HostQueryType, Result> = {
 export const queryHost = async <Q extends HostQueryType, Result>(
   context: Deps,
   host: Pick<HostRow, 'id' | 'name'>,
-  { t, body, take, timeoutS: limitS = QUERY_TIMEOUT_S }: QueryOptions<Q, Result>,
+  { t, body, take, timeoutS = QUERY_TIMEOUT_S }: QueryOptions<Q, Result>,
 ): Promise<Result> => {
   const session = context.hub().session(host.id)
   if (session === undefined) throw new DroverError('host.offline', `${host.name} isn't connected`)
   const id = randomUUID()
   const answered = Promise.withResolvers<Result>()
-  const timeoutMessage = `${host.name} didn't answer within ${String(limitS)} s`
+  const timeoutMessage = `${host.name} didn't answer within ${String(timeoutS)} s`
   const timer = setTimeout(
     () => answered.reject(new DroverError('step.timeout', timeoutMessage)),
-    limitS * 1000,
+    timeoutS * 1000,
   )
   context.questions.set(id, {
     host: host.id,

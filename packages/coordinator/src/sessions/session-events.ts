@@ -76,15 +76,15 @@ const handleClose = async (context: Deps, session: HubSession, code: number): Pr
   const replaced = context.hub().session(id)
   if (host === undefined || (replaced !== undefined && replaced !== session)) return
   const now = context.now()
-  const heardAt = now - Math.round(session.idleMs())
+  const lastMessageAt = now - Math.round(session.idleMs())
   recordDisconnect(context.state, id, now)
   context.state.live.set(id, {
     online: false,
     onlineAt: now,
-    lastMessageAt: heardAt,
+    lastMessageAt,
     clockOffsetMs: context.state.live.get(id)?.clockOffsetMs ?? null,
   })
-  const row: HostRow = { ...host, lastSeen: heardAt }
+  const row: HostRow = { ...host, lastSeen: lastMessageAt }
   const message = createMessage('host.offline', { host: host.name })
   await commitHostReport(context, { hosts: [row], events: [{ at: now, host: host.name, said: message }] })
   context.log.info({ host: host.name, code }, 'host disconnected')

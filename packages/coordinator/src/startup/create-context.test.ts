@@ -10,8 +10,8 @@ afterEach(() => void vi.useRealTimers())
 
 it("starts the reconciler's timer only after the state is loaded, so a failed startup leaks no timer", async () => {
   const root = mkdtempSync(join(tmpdir(), 'drover-context-'))
-  const home = dataDirAt(root)
-  await initDataDir(home, {
+  const dataDir = dataDirAt(root)
+  await initDataDir(dataDir, {
     version: 1,
     listen: { host: '127.0.0.1', port: 8443 },
     advertise: ['https://10.0.0.1:8443'],
@@ -24,7 +24,7 @@ it("starts the reconciler's timer only after the state is loaded, so a failed st
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   await expect(
     createContext({
-      dataDir: home,
+      dataDir,
       assetsFolder: join(root, 'assets'),
       version: '0.1.0',
       log: pino({ level: 'silent' }),

@@ -64,24 +64,24 @@ export type OpenedContext = {
  */
 export const createContext = async (options: StartOptions): Promise<OpenedContext> => {
   const {
-    dataDir: home,
+    dataDir,
     log,
     version,
     wallTime = options.now ?? Date.now,
     now = createMonotonicClock({ wallTime }),
-    hostWaitTimeoutMs: patienceMs = 8_000,
+    hostWaitTimeoutMs = 8_000,
     proxies,
     addresses = [],
     freeBytes = freeDiskBytes,
-    backups: copies = createFolderBackupStore(home.snapshots, freeBytes),
+    backups = createFolderBackupStore(dataDir.snapshots, freeBytes),
   } = options
-  const settings = readSettings(home)
-  const keys = await readKeys(home)
-  const opened = await openDatabase(home, { ...options, now: now() })
+  const settings = readSettings(dataDir)
+  const keys = await readKeys(dataDir)
+  const opened = await openDatabase(dataDir, { ...options, now: now() })
   const { db } = opened
-  const removals = await syncRevocations(opened, { dataDir: home, now: now() })
-  await assignBackupOwners({ db, keys, log, backups: copies })
-  const state = await loadFleetState(db, now(), copies)
+  const removals = await syncRevocations(opened, { dataDir, now: now() })
+  await assignBackupOwners({ db, keys, log, backups })
+  const state = await loadFleetState(db, now(), backups)
   const epoch = await incrementEpoch(db)
   const events = createEventBus()
   await loadDatabaseRestoreState({ db, state, removals, now, log, ...events })
@@ -90,21 +90,21 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   const loop = createReconcileLoop(() => context)
   const context: Context = {
     db,
-    dataDir: home,
+    dataDir,
     log,
     version,
     settings,
     keys,
     now,
     wallTime,
-    hostWaitTimeoutMs: patienceMs,
+    hostWaitTimeoutMs,
     dial,
     location: { addresses, port: settings.listen.port },
     ...events,
     emitEvent: (event) => commit(context, { events: [event] }),
     state,
     removals,
-    backups: withDefaultClusterUid(copies, state),
+    backups: withDefaultClusterUid(backups, state),
     freeBytes,
     epoch,
     startedAt: now(),
@@ -131,9 +131,9 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
  */
 const syncRevocations = async (
   { db }: OpenedDatabase,
-  { dataDir: home, now }: { readonly dataDir: DataDir; readonly now: number },
+  { dataDir, now }: { readonly dataDir: DataDir; readonly now: number },
 ): Promise<Revocations> => {
-  const removals = openRevocations(home)
+  const removals = openRevocations(dataDir)
   await reapplyRevocations(db, { ids: removals.all(), now, gone: asRemovedHost })
   removals.add(await readRevokedIds(db))
   return removals

@@ -8,32 +8,30 @@ import type { FleetState } from './fleet-state.ts'
 type WithBackups = Pick<FleetState, 'backups'>
 
 /** Returns the coordinator's backups of a cluster's snapshots, including damaged ones. */
-export const backupsOfCluster = (
-  { backups: copies }: WithBackups,
-  cluster: ClusterRow,
-): readonly CachedBackup[] => [...copies.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
+export const backupsOfCluster = ({ backups }: WithBackups, cluster: ClusterRow): readonly CachedBackup[] =>
+  [...backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
 /** Returns a backup's current entry, or undefined if it was removed or replaced meanwhile. */
 export const currentBackupEntry = (
-  { backups: copies }: WithBackups,
+  { backups }: WithBackups,
   { snapshot, since }: CachedBackup,
 ): CachedBackup | undefined => {
-  const backup = copies.get(backupKey(snapshot.cluster, snapshot.name))
+  const backup = backups.get(backupKey(snapshot.cluster, snapshot.name))
   return backup?.snapshot.sha256 === snapshot.sha256 && backup.since === since ? backup : undefined
 }
 
 /** Returns the intact backup of exactly this snapshot, which a restore falls back to, or null. */
 export const intactBackupOf = (
-  { backups: copies }: WithBackups,
+  { backups }: WithBackups,
   { cluster, name, sha256 }: Snapshot,
 ): Snapshot | null => {
-  const backup = copies.get(backupKey(cluster, name))
+  const backup = backups.get(backupKey(cluster, name))
   return backup?.snapshot.sha256 === sha256 && backup.damage === undefined ? backup.snapshot : null
 }
 
 /** Whether a snapshot's date must be wrong, because it is in the future or after its backup arrived. */
-export const hasWrongDate = ({ backups: copies }: WithBackups, snapshot: Snapshot, now: Time): boolean => {
-  const backup = copies.get(backupKey(snapshot.cluster, snapshot.name))
+export const hasWrongDate = ({ backups }: WithBackups, snapshot: Snapshot, now: Time): boolean => {
+  const backup = backups.get(backupKey(snapshot.cluster, snapshot.name))
   const isBackedUp = backup !== undefined && backup.snapshot.sha256 === snapshot.sha256
   return isSnapshotFutureDated(snapshot, isBackedUp ? Math.min(backup.since, now) : now)
 }

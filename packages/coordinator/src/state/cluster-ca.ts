@@ -61,7 +61,7 @@ export const clusterCaOf = (
 ): ClusterCa => {
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
   const all = servers.flatMap((id) => caReportOf(state, id, incarnation))
-  const serving = all.filter(({ isServing: serves }) => serves)
+  const serving = all.filter(({ isServing }) => isServing)
   const reports = serving.filter(({ ca }) => ca !== null)
   const [first] = reports
   const other = reports.find(({ ca }) => ca !== first?.ca)?.id ?? null
@@ -69,7 +69,7 @@ export const clusterCaOf = (
   return {
     hash: other === null ? (first?.ca ?? null) : null,
     other,
-    awaited: first === undefined ? (candidates.find(({ canReport: tells }) => tells)?.id ?? null) : null,
+    awaited: first === undefined ? (candidates.find(({ canReport }) => canReport)?.id ?? null) : null,
   }
 }
 

@@ -75,9 +75,9 @@ export const requireBackupByName = (
  * none.
  */
 export const requireBackupOfSnapshot = (
-  { backups: copies, earlierBackups: earlierCopies }: FleetState,
+  { backups, earlierBackups }: FleetState,
   { cluster, name, sha256 }: Snapshot,
 ): FoundBackup =>
-  [...copies.values(), ...earlierCopies.values()].find(
+  [...backups.values(), ...earlierBackups.values()].find(
     ({ snapshot }) => snapshot.cluster === cluster && snapshot.name === name && snapshot.sha256 === sha256,
   ) ?? throwNotFound(cluster, name)

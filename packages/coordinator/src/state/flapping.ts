@@ -13,20 +13,20 @@ const withinHour = (times: readonly Time[], now: Time): readonly Time[] =>
 
 /** Records that a host disconnected at `now`. */
 export const recordDisconnect = (
-  { disconnectTimes: goneAt }: Pick<FleetState, 'disconnectTimes'>,
+  { disconnectTimes }: Pick<FleetState, 'disconnectTimes'>,
   id: HostId,
   now: Time,
-): void => void goneAt.set(id, [...withinHour(goneAt.get(id) ?? [], now), now])
+): void => void disconnectTimes.set(id, [...withinHour(disconnectTimes.get(id) ?? [], now), now])
 
 /**
  * Returns a host's disconnect times in the last hour if there were enough to count as flapping, otherwise an
  * empty list.
  */
 export const flappingDisconnectTimes = (
-  { disconnectTimes: goneAt }: Pick<FleetState, 'disconnectTimes'>,
+  { disconnectTimes }: Pick<FleetState, 'disconnectTimes'>,
   id: HostId,
   now: Time,
 ): readonly Time[] => {
-  const times = withinHour(goneAt.get(id) ?? [], now)
+  const times = withinHour(disconnectTimes.get(id) ?? [], now)
   return times.length < FLAP_THRESHOLD ? [] : times
 }

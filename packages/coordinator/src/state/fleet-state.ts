@@ -207,12 +207,12 @@ export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): bool
 }
 
 /** Returns the cluster in which a host has a role, or null. */
-export const clusterOfHost = ({ clusters, cache: known }: FleetState, host: HostId): ClusterRow | null => {
-  const before = clusters.get(known.clusterOf.get(host) ?? '')
+export const clusterOfHost = ({ clusters, cache }: FleetState, host: HostId): ClusterRow | null => {
+  const before = clusters.get(cache.clusterOf.get(host) ?? '')
   if (before !== undefined && Object.hasOwn(before.settled.roles, host)) return before
   for (const cluster of clusters.values())
     if (Object.hasOwn(cluster.settled.roles, host)) {
-      known.clusterOf.set(host, cluster.name)
+      cache.clusterOf.set(host, cluster.name)
       return cluster
     }
   return null
@@ -220,11 +220,11 @@ export const clusterOfHost = ({ clusters, cache: known }: FleetState, host: Host
 
 /** Returns the hosts that have a role, in the order of the state's host map. */
 export const memberHostsOf = (
-  { hosts, cache: known }: FleetState,
+  { hosts, cache }: FleetState,
   roles: ResolvedConfig['roles'],
 ): readonly HostRow[] => {
-  const ids = known.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
-  if (ids.length === Object.keys(roles).length) known.members.set(roles, ids)
+  const ids = cache.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
+  if (ids.length === Object.keys(roles).length) cache.members.set(roles, ids)
   return ids.flatMap((id) => hosts.get(id) ?? [])
 }
 

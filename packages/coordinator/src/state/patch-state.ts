@@ -13,16 +13,16 @@ const databaseOnly = (): void => undefined
  * new cluster starts with none.
  */
 const transferClusterName = (
-  { backups: copies, backupOwners: copyOwners, earlierBackups: earlierCopies }: MutableFleetState,
+  { backups, backupOwners, earlierBackups }: MutableFleetState,
   cluster: ChangeRows['clusters'],
 ): void => {
-  const uid = copyOwners.get(cluster.name) ?? cluster.uid
-  copyOwners.set(cluster.name, cluster.uid)
+  const uid = backupOwners.get(cluster.name) ?? cluster.uid
+  backupOwners.set(cluster.name, cluster.uid)
   if (uid === cluster.uid) return
-  for (const [key, backup] of copies)
+  for (const [key, backup] of backups)
     if (backup.snapshot.cluster === cluster.name) {
-      copies.delete(key)
-      earlierCopies.set(backupKey(uid, backup.snapshot.name), { ...backup, uid })
+      backups.delete(key)
+      earlierBackups.set(backupKey(uid, backup.snapshot.name), { ...backup, uid })
     }
 }
 
@@ -37,26 +37,15 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
     replacedSecrets: databaseOnly,
     fences: databaseOnly,
     apiTokens: databaseOnly,
-    hosts: (
-      {
-        hosts,
-        live,
-        scheduledJobs: firings,
-        unflushedHosts: unstored,
-        disconnectTimes: goneAt,
-        freeSpace,
-        cache: known,
-      },
-      host,
-    ) => {
+    hosts: ({ hosts, live, scheduledJobs, unflushedHosts, disconnectTimes, freeSpace, cache }, host) => {
       if (host.state !== 'revoked') return void hosts.set(host.id, host)
       hosts.delete(host.id)
       live.delete(host.id)
-      firings.delete(host.id)
-      unstored.delete(host.id)
-      goneAt.delete(host.id)
+      scheduledJobs.delete(host.id)
+      unflushedHosts.delete(host.id)
+      disconnectTimes.delete(host.id)
       freeSpace.delete(host.id)
-      known.hosts.delete(host.id)
+      cache.hosts.delete(host.id)
     },
     clusters: (state, cluster) => {
       state.clusters.set(cluster.name, cluster)
@@ -69,33 +58,33 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       if (isNewest) runs.set(run.cluster, run)
     },
     orders: ({ orders }, order) => void orders.set(order.id, order),
-    scheduledJobs: ({ scheduledJobs: firings }, order) => {
+    scheduledJobs: ({ scheduledJobs }, order) => {
       const job = scheduledJobOf(order)
       if (job === null || !order.id.startsWith(`${order.host}/sched-`)) return
-      const all = [job, ...(firings.get(order.host) ?? [])].toSorted(
+      const all = [job, ...(scheduledJobs.get(order.host) ?? [])].toSorted(
         (a, b) => b.createdAt - a.createdAt || b.attempt - a.attempt,
       )
-      firings.set(order.host, all.slice(0, MAX_CACHED_JOBS))
+      scheduledJobs.set(order.host, all.slice(0, MAX_CACHED_JOBS))
     },
     requests: ({ requests }, request) => {
       if (request.state === 'open') requests.set(request.id, request)
       else requests.delete(request.id)
     },
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
-    backups: ({ backups: copies }, backup) =>
-      void copies.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
-    deletedCopies: ({ backups: copies }, { cluster, name }) => void copies.delete(backupKey(cluster, name)),
-    deletedEarlierCopies: ({ earlierBackups: earlierCopies }, { uid, snapshot }) =>
-      void earlierCopies.delete(backupKey(uid, snapshot.name)),
+    backups: ({ backups }, backup) =>
+      void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
+    deletedCopies: ({ backups }, { cluster, name }) => void backups.delete(backupKey(cluster, name)),
+    deletedEarlierCopies: ({ earlierBackups }, { uid, snapshot }) =>
+      void earlierBackups.delete(backupKey(uid, snapshot.name)),
     deletedClusters: (
-      { clusters, plans, waiting, orders, networkChecks, backupErrors: copyErrors, recovery, tasks },
+      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks },
       name,
     ) => {
       clusters.delete(name)
       networkChecks.delete(name)
       plans.delete(name)
       waiting.delete(name)
-      copyErrors.delete(name)
+      backupErrors.delete(name)
       recovery.tokenReads.delete(name)
       for (const { failures } of tasks.values()) failures.delete(name)
       for (const [id, order] of orders)

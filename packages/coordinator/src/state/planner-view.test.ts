@@ -20,7 +20,7 @@ const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
     name: 'home',
     settled: { roles: { [ONE]: 'server', [TWO]: 'server' }, node: {} },
   } as unknown as ClusterRow)
-  for (const [id, { at, observation: sight, online = true }] of [
+  for (const [id, { at, observation, online = true }] of [
     [ONE, one],
     [TWO, two],
   ] as const) {
@@ -30,7 +30,7 @@ const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
       state: 'active',
       inventory: { sections: {}, seenAt: {} },
       findings: [],
-      facts: { value: { facts: DEFAULT_REPORTED_FACTS, cluster: sight }, seenAt: at },
+      facts: { value: { facts: DEFAULT_REPORTED_FACTS, cluster: observation }, seenAt: at },
     }
     state.hosts.set(id as HostId, row as unknown as HostRow)
     state.live.set(id as HostId, { online, onlineAt: 0, clockOffsetMs: 0 })

@@ -256,13 +256,13 @@ export const plannerFactsOf = ({ facts }: Pick<HostRow, 'facts'>): Pick<HostView
     : { own: cachedPlannerFacts(facts.value), seenAt: facts.seenAt }
 
 const cachedMeasurements = (
-  { cache: known }: FleetState,
+  { cache }: FleetState,
   { inventory }: HostRow,
   clockOffsetMs: number,
 ): Fact<HostMeasurements> | null => {
-  const before = known.measured.get(inventory)
+  const before = cache.measured.get(inventory)
   const measured = before === undefined ? hostMeasurementsOf(inventory, clockOffsetMs) : before
-  known.measured.set(inventory, measured)
+  cache.measured.set(inventory, measured)
   return measured === null || measured.value.clockOffsetMs === clockOffsetMs
     ? measured
     : { ...measured, value: { ...measured.value, clockOffsetMs } }

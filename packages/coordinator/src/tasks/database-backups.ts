@@ -12,29 +12,29 @@ const MAX_BACKUPS = 24
 export type WriteDatabaseBackup = (file: string) => Promise<void>
 type BackupContext = Pick<Context, 'dataDir' | 'db' | 'freeBytes' | 'now'>
 
-const listBackups = async (home: Context['dataDir']): Promise<string[]> =>
-  (await readdir(home.backups)).filter((name) => /^drover-.*\.db$/.test(name)).toSorted()
+const listBackups = async (dataDir: Context['dataDir']): Promise<string[]> =>
+  (await readdir(dataDir.backups)).filter((name) => /^drover-.*\.db$/.test(name)).toSorted()
 
 /**
  * Writes a database backup and retains the newest 24. Old backups are deleted first, and more of them if disk
  * space is short, but never the newest one. Throws `storage.full` if there is still too little space.
  */
 export const backUpDatabase = async (
-  { dataDir: home, db, freeBytes, now }: BackupContext,
+  { dataDir, db, freeBytes, now }: BackupContext,
   backup: WriteDatabaseBackup,
 ): Promise<void> => {
-  const old = await listBackups(home)
-  const remove = (name: string): Promise<void> => rm(join(home.backups, name))
+  const old = await listBackups(dataDir)
+  const remove = (name: string): Promise<void> => rm(join(dataDir.backups, name))
   for (const name of old.splice(0, old.length - (MAX_BACKUPS - 1))) await remove(name)
   // Require space for one backup and for the database to double. This scales with the database, so it also
   // works on small disks.
-  const needed = 2 * (await stat(home.database)).size
+  const needed = 2 * (await stat(dataDir.database)).size
   const spaceShortage = async (): Promise<string | null> =>
-    describeSpaceShortage(await freeBytes(home.backups), needed, 'a backup of its database')
+    describeSpaceShortage(await freeBytes(dataDir.backups), needed, 'a backup of its database')
   while (old.length > 1 && (await spaceShortage()) !== null) await remove(old.shift() ?? '')
   const shortage = await spaceShortage()
   if (shortage !== null) throw new DroverError('storage.full', shortage)
-  await backup(join(home.backups, nextBackupFileName(old.at(-1), now())))
+  await backup(join(dataDir.backups, nextBackupFileName(old.at(-1), now())))
   await clearOldRequestAnswers(db, now() - HOUR_MS)
 }
 

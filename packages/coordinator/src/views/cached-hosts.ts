@@ -9,14 +9,14 @@ import { lastSeenOf, createHostViewBuilder } from './host.ts'
  * Returns a cache key for the servers' reports on a cluster's Nodes. It is the same object while those
  * reports are unchanged.
  */
-const nodeReportsKey = ({ hosts, live, cache: known }: FleetState, cluster: ClusterRow): CacheEntry<null> => {
+const nodeReportsKey = ({ hosts, live, cache }: FleetState, cluster: ClusterRow): CacheEntry<null> => {
   const { roles } = cluster.settled
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
   const sources = [cluster, ...servers.flatMap((id) => [hosts.get(id), live.get(id)])]
-  const cached = validCacheEntry(known.observations.get(cluster.name), sources, 0)
+  const cached = validCacheEntry(cache.observations.get(cluster.name), sources, 0)
   if (cached !== null) return cached
   const key = { sources, from: 0, to: Infinity, made: null }
-  known.observations.set(cluster.name, key)
+  cache.observations.set(cluster.name, key)
   return key
 }
 

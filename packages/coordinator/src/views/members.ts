@@ -22,7 +22,7 @@ export const clusterMembersView = (inputs: ViewInputs): Member[] =>
     .toSorted(serversFirst)
 
 const memberView = (
-  { state, cluster, observation: sight, now }: ViewInputs,
+  { state, cluster, observation, now }: ViewInputs,
   id: HostId,
   role: Member['role'],
 ): Member => {
@@ -36,7 +36,7 @@ const memberView = (
     role,
     ip,
     online: isHostOnline(state, host),
-    node: sight.nodeOf(host) ?? 'unknown',
+    node: observation.nodeOf(host) ?? 'unknown',
     k3s: isKnown ? stateOf(own.k3s) : 'unknown',
     version: own.k3s?.runs ?? versionOf(own.binary),
     firewall: isKnown ? firewallView(own.firewall).state : 'unknown',

@@ -44,19 +44,19 @@ export const schedulesView = (
  */
 const MAX_CACHE_ENTRIES = 1_000
 
-const cacheValue = <T>(known: Map<string, T>, key: string, value: T): T => {
-  if (known.size >= MAX_CACHE_ENTRIES) known.clear()
-  known.set(key, value)
+const cacheValue = <T>(cache: Map<string, T>, key: string, value: T): T => {
+  if (cache.size >= MAX_CACHE_ENTRIES) cache.clear()
+  cache.set(key, value)
   return value
 }
 
 /** Parses a host's reported schedules. Invalid text yields none. */
-const parseSchedules = ({ cache: known }: FleetState, text: string): readonly Schedule[] => {
-  const cached = known.schedules.get(text)
+const parseSchedules = ({ cache }: FleetState, text: string): readonly Schedule[] => {
+  const cached = cache.schedules.get(text)
   if (cached !== undefined) return cached
   const parsed = parseStrictJson(text)
   const read = ScheduleSchema.array().safeParse(parsed.ok ? parsed.value : null)
-  return cacheValue(known.schedules, text, read.success ? read.data : [])
+  return cacheValue(cache.schedules, text, read.success ? read.data : [])
 }
 
 /**
@@ -64,15 +64,15 @@ const parseSchedules = ({ cache: known }: FleetState, text: string): readonly Sc
  * conversion is slow to set up.
  */
 const nextDueAt = (
-  { cache: known }: FleetState,
+  { cache }: FleetState,
   { cron, timeZone }: Pick<Schedule, 'cron' | 'timeZone'>,
   now: number,
 ): number | null => {
   const key = `${cron} ${timeZone}`
-  const cached = known.due.get(key)
+  const cached = cache.due.get(key)
   if (cached !== undefined && cached.from <= now && (cached.next === null || now < cached.next))
     return cached.next
   const [read, clock] = [parseCron(cron), wallClockOf(timeZone)]
   const next = read === null || clock === null ? null : nextCronTime(read, clock, now)
-  return cacheValue(known.due, key, { from: now, next }).next
+  return cacheValue(cache.due, key, { from: now, next }).next
 }

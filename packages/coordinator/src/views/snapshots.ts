@@ -55,9 +55,9 @@ const snapshotsOnHosts = (state: FleetState): readonly SnapshotResponse[] =>
     )
 
 const backedUpAt = (
-  { backups: copies }: FleetState,
+  { backups }: FleetState,
   { cluster, name, sha256 }: Pick<SnapshotResponse, 'cluster' | 'name' | 'sha256'>,
 ): number | null => {
-  const backup = copies.get(backupKey(cluster, name))
+  const backup = backups.get(backupKey(cluster, name))
   return backup?.snapshot.sha256 === sha256 && backup.damage === undefined ? backup.since : null
 }

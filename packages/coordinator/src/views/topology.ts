@@ -50,10 +50,10 @@ const rejectedOf = (
   )
     .filter(({ ip }) => ip !== own)
     .slice(0, MAX_REJECTED)
-    .map(({ iface, ip, rejection: against }) => ({
+    .map(({ iface, ip, rejection }) => ({
       iface,
       ip,
-      why: formatMessage(against ?? createMessage('unfit.second')),
+      why: formatMessage(rejection ?? createMessage('unfit.second')),
     }))
 
 /** Returns a host's resolved node and external addresses, with the reasons for choosing them. */

@@ -81,9 +81,9 @@ export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
   })
   const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
   const shareOverview = (): void => {
-    const { live, lastUpdate: heard, retryAt } = store.get()
+    const { live, lastUpdate, retryAt } = store.get()
     if (live !== null && retryAt === null && lock.isReading())
-      post({ picture: { ...live, at: live.at + Math.round(elapsedMs(heard)) } })
+      post({ picture: { ...live, at: live.at + Math.round(elapsedMs(lastUpdate)) } })
   }
   channel.onmessage = ({ data }: MessageEvent<TabMessage>) => {
     if (data === 'ask') shareOverview()

@@ -100,12 +100,12 @@ const Differences = () => {
     () => compareHosts(live.hosts, now),
     [live.hosts, Math.floor(now / 60_000)],
   )
-  const rows = rest.slice(0, DISPLAY_LIMITS.differences).map(({ key, what, explanation: means, hosts }) => ({
+  const rows = rest.slice(0, DISPLAY_LIMITS.differences).map(({ key, what, explanation, hosts }) => ({
     key,
     cells: () => [
       what,
       <HostLinks hosts={hosts.map(({ name }) => name)} all={`/hosts?differs=${encodeURIComponent(key)}`} />,
-      <FormattedText>{means}</FormattedText>,
+      <FormattedText>{explanation}</FormattedText>,
     ],
   }))
   return (

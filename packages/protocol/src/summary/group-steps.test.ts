@@ -9,10 +9,10 @@ import { type GroupableStep, groupSteps } from './group-steps.ts'
 const groupsOf = (text: string): readonly string[] => {
   const steps = text.split(', ').map((one): GroupableStep => {
     const [round = '', host = '', step = ''] = one.split(' ')
-    const isFree = step.toUpperCase() !== step
+    const isMovable = step.toUpperCase() !== step
     const [family = ''] = step.split('.')
-    const key = isFree ? step : `${step}${round}`
-    return { host, round: Number(round), key, isMovable: isFree, isMain: !isFree, family }
+    const key = isMovable ? step : `${step}${round}`
+    return { host, round: Number(round), key, isMovable, isMain: !isMovable, family }
   })
   return groupSteps(steps).map((line) => `${line[0].key} ${line.map(({ host }) => host).join('')}`)
 }
@@ -61,9 +61,9 @@ describe('groupSteps', () => {
       const random = seededRandom(seed)
       const pick = (count: number): number => Math.floor(random() * count)
       const steps = Array.from({ length: 12 }, (_, at): GroupableStep => {
-        const [round, isFree, family] = [Math.floor(at / 2), pick(3) > 0, String(pick(2))]
-        const key = `${family}.${String(pick(2))}${isFree ? '' : `!${String(round)}`}`
-        return { host: String(pick(3)), round, key, isMovable: isFree, isMain: !isFree, family }
+        const [round, isMovable, family] = [Math.floor(at / 2), pick(3) > 0, String(pick(2))]
+        const key = `${family}.${String(pick(2))}${isMovable ? '' : `!${String(round)}`}`
+        return { host: String(pick(3)), round, key, isMovable, isMain: !isMovable, family }
       })
       const all = groupSteps(steps).flat()
       expect(new Set(all)).toEqual(new Set(steps))

@@ -73,7 +73,7 @@ const findRepeated = (steps: readonly GroupableStep[]): ReadonlySet<string> => {
  */
 const findGroupFor = <T extends GroupableStep>(
   lines: StepGroup<T>[],
-  { host, round, key, isMovable: isFree, isMain, family }: T,
+  { host, round, key, isMovable, isMain, family }: T,
   repeated: ReadonlySet<string>,
 ): StepGroup<T> | null => {
   const isLater = (line: StepGroup<T>): boolean =>
@@ -84,7 +84,7 @@ const findGroupFor = <T extends GroupableStep>(
   if (before !== -1) return lines[before] ?? null
   const at = lines.findIndex((line) => line.key === key)
   const line = lines[at]
-  if (line === undefined || !isFree || repeated.has(key)) return null
+  if (line === undefined || !isMovable || repeated.has(key)) return null
   const reordered = moveEarlier(lines, { limit, at }, (other) => !other.isMovable || isLater(other))
   if (reordered === null) return null
   lines.splice(limit, lines.length, ...reordered)
@@ -104,12 +104,12 @@ export const groupSteps = <T extends GroupableStep>(
   const repeated = findRepeated(steps)
   const lines: StepGroup<T>[] = []
   for (const step of steps.toReversed()) {
-    const { host, round, key, isMovable: isFree, isMain, family } = step
+    const { host, round, key, isMovable, isMain, family } = step
     const line = findGroupFor(lines, step, repeated)
     if (line === null) {
       lines.unshift({
         key,
-        isMovable: isFree,
+        isMovable,
         isMain,
         family,
         steps: [step],

@@ -89,16 +89,16 @@ const flattenSteps = (
     const isPrepared = planned.class === 'prepare' || planned.class === 'observe'
     // Preparation steps and steps on k3s agents can be merged into one line, even from different phases of
     // the plan. Steps that change servers can't, because their order matters.
-    const isFree = isPrepared || agents.has(host)
+    const isMovable = isPrepared || agents.has(host)
     const isMain = !isPrepared || planned.kind === 'k3s.start'
     const [family = ''] = planned.kind.split('.')
-    const key = `${planned.kind} ${planned.why.code} ${similarityKey(does)}${isFree ? '' : ` ${String(round)}`}`
+    const key = `${planned.kind} ${planned.why.code} ${similarityKey(does)}${isMovable ? '' : ` ${String(round)}`}`
     return {
       planned,
       does,
       round,
       host,
-      isMovable: isFree,
+      isMovable,
       isMain,
       family,
       key,

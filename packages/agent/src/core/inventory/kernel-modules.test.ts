@@ -29,8 +29,8 @@ it('classifies kernel modules as loaded, built in, available or missing', () => 
 })
 
 it("reports only detected modules when the kernel's module lists are unreadable", () => {
-  const signs = new Set([K3S_KERNEL_MODULES['overlay'] ?? ''])
-  expect(kernelModuleStates({ loaded: null, builtin: null, available: null, existingPaths: signs })).toEqual({
+  const existingPaths = new Set([K3S_KERNEL_MODULES['overlay'] ?? ''])
+  expect(kernelModuleStates({ loaded: null, builtin: null, available: null, existingPaths })).toEqual({
     overlay: 'builtin',
   })
 })

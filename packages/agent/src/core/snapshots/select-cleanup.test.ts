@@ -47,14 +47,14 @@ describe('selectCleanup', () => {
   })
 
   it('rollback copies from restores have the same retention as snapshots, but are counted separately', () => {
-    const asides = [
+    const rollbackCopies = [
       rollbackCopy(2, 90),
       rollbackCopy(3, 60),
       rollbackCopy(4, 30),
       rollbackCopy(5, 20),
       rollbackCopy(6, 0),
     ]
-    expect(select({ rollbackCopies: asides, snapshots: ageing(90) })).toEqual({
+    expect(select({ rollbackCopies, snapshots: ageing(90) })).toEqual({
       snapshots: [],
       folders: ['db.before-3', 'db.before-2'],
     })

@@ -80,7 +80,7 @@ const findInLegacyIptables = async (
 export const detectOtherFirewall = async (host: BaseHostReader): Promise<OtherFirewallInfo | null> => {
   const enabled = await enabledFrontEnds(host)
   const belongsToFrontEnd: BelongsToFrontEnd = (text) =>
-    enabled.some(({ rulePattern: mark }) => mark.test(text))
+    enabled.some(({ rulePattern }) => rulePattern.test(text))
   const other =
     (await findInNftChains(host, belongsToFrontEnd)) ??
     (await findInIptablesSave(host, 'iptables-save', belongsToFrontEnd)) ??

@@ -24,7 +24,7 @@ const searchContainerd = async (
   request: ToAgentBody<'logs.search'>,
   since: number,
 ): Promise<LogSearchResult> => {
-  const { text, isComplete: isWhole } =
+  const { text, isComplete } =
     (await sources.tail(joinPath(CONTAINERD_DIR, 'containerd.log'), MAX_TAIL_BYTES)) ?? EMPTY_TAIL
   const all = parseContainerdLog(text)
   const newest = createLogLineCollector(request)
@@ -33,9 +33,9 @@ const searchContainerd = async (
   const isAll = hasRoom && recent.length === all.length
   return {
     lines: newest.oldestFirst(),
-    more: !hasRoom || (isAll && !isWhole),
+    more: !hasRoom || (isAll && !isComplete),
     begins:
-      isAll && isWhole && (await hasOlderFiles(sources)) ? { at: all[0]?.at ?? since, why: 'file' } : null,
+      isAll && isComplete && (await hasOlderFiles(sources)) ? { at: all[0]?.at ?? since, why: 'file' } : null,
   }
 }
 

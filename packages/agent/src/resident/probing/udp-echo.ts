@@ -57,7 +57,7 @@ export const openEchoClient = ({ key, from, ip, port }: EchoTarget): EchoClient 
   socket.bind({ address: from }, () =>
     socket.connect(port, ip, (error?: Error) => connected.resolve(error === undefined)),
   )
-  const ask: EchoClient['ping'] = async (bytes, withinMs) => {
+  const ping: EchoClient['ping'] = async (bytes, withinMs) => {
     if (!(await connected.promise)) return 'unreachable'
     const number = (count += 1)
     const data = Buffer.alloc(Math.max(ECHO_LAYOUT.head, bytes - headerBytesOf(ip)))
@@ -73,5 +73,5 @@ export const openEchoClient = ({ key, from, ip, port }: EchoTarget): EchoClient 
       waiting.delete(number)
     })
   }
-  return { ping: ask, close: () => void socket.close() }
+  return { ping, close: () => void socket.close() }
 }

@@ -89,7 +89,7 @@ const scanMount = async (scan: ScanState, path: AbsolutePath, isShared: boolean)
 }
 
 const scanFolder = async (scan: ScanState, path: AbsolutePath, isShared: boolean): Promise<void> => {
-  const { host, mounts, links, toRemove: gone } = scan
+  const { host, mounts, links, toRemove } = scan
   const real = (await host.files.realPath(path)) ?? path
   if (mounts.includes(real)) return scanMount(scan, path, isShared)
   const isEmpty = (await host.files.list(path))?.length === 0
@@ -97,7 +97,7 @@ const scanFolder = async (scan: ScanState, path: AbsolutePath, isShared: boolean
   const containsMountOrLink =
     mounts.some((point) => isInsideFolder(point, real)) || links.some((link) => isInsideFolder(link, path))
   if (containsMountOrLink) await scanChildren(scan, path, isShared)
-  else gone.push(path)
+  else toRemove.push(path)
 }
 
 const isUserManaged = async ({ host, mounts }: ScanState, path: AbsolutePath): Promise<boolean> => {
@@ -152,10 +152,10 @@ export const removeK3sFiles = async (
 ): Promise<readonly string[]> => {
   const removed: string[] = []
   for (let round = 0; round < MAX_PASSES; round += 1) {
-    const { toRemove: gone } = await scanK3sFiles(host, folders)
-    if (gone.length === 0) break
-    for (const path of gone) await host.files.removeTree(path)
-    removed.push(...gone)
+    const { toRemove } = await scanK3sFiles(host, folders)
+    if (toRemove.length === 0) break
+    for (const path of toRemove) await host.files.removeTree(path)
+    removed.push(...toRemove)
   }
   return removed
 }

@@ -20,8 +20,8 @@ const fixture = {} as { coordinator: TestCoordinator; token: string }
 beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
   fixture.token = await fixture.coordinator.token('admin')
-  const { db, dataDir: home } = fixture.coordinator.context
-  writeFileSync(join(home.artifacts, SHA), FILE)
+  const { db, dataDir } = fixture.coordinator.context
+  writeFileSync(join(dataDir.artifacts, SHA), FILE)
   const options = { name: 'k3s', kind: 'k3s', version: 'v1.36.2+k3s1', arch: 'amd64' } as const
   await writeArtifact(db, { ...options, sha256: SHA, size: FILE.length, addedAt: 1 })
 })

@@ -31,16 +31,16 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   'artifact.list': ({ db }) => readArtifacts(db),
 
   'artifact.import': async (
-    { db, dataDir: home, now, wake, freeBytes },
+    { db, dataDir, now, wake, freeBytes },
     { params: { sha256 }, query, body, headers },
   ) => {
     const message = describeSpaceShortage(
-      await freeBytes(home.artifacts),
+      await freeBytes(dataDir.artifacts),
       Number(headers['content-length'] ?? 0) + RESERVED_DISK_BYTES,
       'artifacts',
     )
     if (message !== null) throw new DroverError('storage.full', message)
-    const size = await receiveUpload(body, { path: join(home.artifacts, sha256), sha256 })
+    const size = await receiveUpload(body, { path: join(dataDir.artifacts, sha256), sha256 })
     const artifact = { ...query, sha256, size, addedAt: now() }
     await writeArtifact(db, artifact)
     wake(null)
@@ -64,11 +64,11 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
   },
 
-  'artifact.download': async ({ assets, dataDir: home, state }, { params: { sha256 } }, reply) => {
+  'artifact.download': async ({ assets, dataDir, state }, { params: { sha256 } }, reply) => {
     const manifest = findManifest(state, sha256)
     if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
     const path =
-      assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(home.artifacts, sha256)
+      assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(dataDir.artifacts, sha256)
     if (!existsSync(path))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     const { size } = await stat(path)

@@ -42,7 +42,7 @@ type Subscriber = {
  * Cleans up when the client disconnects or can't be served.
  */
 const streamEvents = async (context: Deps, subscriber: Subscriber, after: number | null): Promise<void> => {
-  const { raw, isVisible: sees, convert } = subscriber
+  const { raw, isVisible, convert } = subscriber
   raw.writeHead(200, {
     'content-type': 'text/event-stream',
     'cache-control': 'no-store',
@@ -55,7 +55,7 @@ const streamEvents = async (context: Deps, subscriber: Subscriber, after: number
   const write = (event: Event): void => {
     if (event.seq <= last) return
     last = event.seq
-    if (!sees(event)) return
+    if (!isVisible(event)) return
     if (raw.writableLength < MAX_BUFFERED_BYTES)
       raw.write(`id: ${String(event.seq)}\ndata: ${JSON.stringify(convert(event))}\n\n`)
     else raw.destroy()

@@ -35,12 +35,12 @@ const backupsFrom = (from: HostId | null, ...all: readonly SnapshotFact[]): read
 type Overrides = Partial<Omit<BackupSelectionInput, 'backups'>> & {
   readonly backups?: readonly SnapshotFact[]
 }
-const input = ({ backups: copies = [], ...overrides }: Overrides): BackupSelectionInput => ({
+const input = ({ backups = [], ...overrides }: Overrides): BackupSelectionInput => ({
   cluster: 'home',
   now: NOW,
   keep: 2,
   held: [],
-  backups: backupsFrom(HOST, ...copies),
+  backups: backupsFrom(HOST, ...backups),
   asked: new Set((overrides.held ?? []).map(({ snapshot }) => snapshot.name).filter(isManual)),
   failed: () => 0,
   clockOf: () => NOW,
@@ -137,8 +137,8 @@ describe('damaged backups', () => {
     backupsFrom(HOST, ...all).map((copy) => ({ ...copy, damage: 'truncated' }))
 
   it('a damaged backup is uploaded again when a server still has its snapshot', () => {
-    const copies = [...backupsFrom(HOST, A), ...damaged(B)]
-    expect(snapshotsToBackUp({ ...input({ held: onHost(A, B) }), backups: copies })).toEqual(onHost(B))
+    const backups = [...backupsFrom(HOST, A), ...damaged(B)]
+    expect(snapshotsToBackUp({ ...input({ held: onHost(A, B) }), backups })).toEqual(onHost(B))
   })
 
   it('never lets a damaged backup supersede an intact one, and prunes it like any other', () => {
@@ -172,8 +172,8 @@ describe('snapshots that are dated in the future', () => {
 
   it('prunes a future-dated backup once enough backups have arrived after it', () => {
     const later = backupsFrom(HOST, A, B).map((copy) => ({ ...copy, since: NOW + 1 }))
-    const copies = [...backupsFrom(HOST, ...FUTURE.slice(2)), ...later]
-    expect(names(backupsToPrune({ ...input({}), backups: copies }))).toEqual(['future-3'])
+    const backups = [...backupsFrom(HOST, ...FUTURE.slice(2)), ...later]
+    expect(names(backupsToPrune({ ...input({}), backups }))).toEqual(['future-3'])
   })
 })
 
@@ -194,18 +194,16 @@ describe('a server that reports fake snapshots', () => {
 
   it("a host's snapshots are still backed up after another server uploaded newer fake ones", () => {
     const third = buildSnapshot('snapshot-5', 5)
-    const copies = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES)]
+    const backups = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES)]
     expect(
-      snapshotsToBackUp({ ...input({}), backups: copies, held: [{ host: THIRD, snapshot: third }] }),
+      snapshotsToBackUp({ ...input({}), backups, held: [{ host: THIRD, snapshot: third }] }),
     ).toHaveLength(1)
   })
 
   it("a fake snapshot can't overwrite a same-named backup, or escape retention with a manual-* name", () => {
     const again = { ...GOOD[0], at: 20, sha256: 'f'.repeat(64) } as SnapshotFact
-    const copies = backupsFrom(HOST, ...GOOD)
-    expect(
-      snapshotsToBackUp({ ...input({}), backups: copies, held: [{ host: OTHER, snapshot: again }] }),
-    ).toEqual([])
+    const backups = backupsFrom(HOST, ...GOOD)
+    expect(snapshotsToBackUp({ ...input({}), backups, held: [{ host: OTHER, snapshot: again }] })).toEqual([])
     const manual = [21, 22, 23].map((at) => ({
       host: OTHER,
       snapshot: buildSnapshot(`manual-${String(at)}`, at),
@@ -214,8 +212,8 @@ describe('a server that reports fake snapshots', () => {
   })
 
   it('prunes old backups after 30 days even if all newer ones come from one host', () => {
-    const copies = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES.slice(1))]
-    const after = (now: number): number => backupsToPrune({ ...input({ now }), backups: copies }).length
+    const backups = [...backupsFrom(HOST, ...GOOD), ...backupsFrom(OTHER, ...FAKES.slice(1))]
+    const after = (now: number): number => backupsToPrune({ ...input({ now }), backups }).length
     expect([after(NOW), after(NOW + 30 * 86_400_000)]).toEqual([0, 2])
   })
 })

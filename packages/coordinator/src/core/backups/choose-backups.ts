@@ -88,23 +88,23 @@ const mayReplace = (backup: CachedBackup | undefined, { host, snapshot }: HostSn
  * backup exists.
  */
 const isWanted = (
-  { cluster, backups: copies, asked, clockOf }: BackupSelectionInput,
+  { cluster, backups, asked, clockOf }: BackupSelectionInput,
   { host, snapshot }: HostSnapshot,
 ): boolean =>
   isRestorableSnapshot(snapshot, cluster) &&
   (!isSnapshotFutureDated(snapshot, clockOf(host)) ||
     asked.has(snapshot.name) ||
-    copies.every(({ damage }) => damage !== undefined))
+    backups.every(({ damage }) => damage !== undefined))
 
 /**
  * Picks one host to upload each snapshot name: the one with the fewest failures, then the one whose last
  * upload is oldest.
  */
 const chooseSources = (input: BackupSelectionInput): readonly HostSnapshot[] => {
-  const { held, backups: copies, failed } = input
-  const byName = new Map(copies.map((backup) => [backup.snapshot.name, backup]))
+  const { held, backups, failed } = input
+  const byName = new Map(backups.map((backup) => [backup.snapshot.name, backup]))
   const lastBy = (host: HostId): Time =>
-    Math.max(0, ...copies.filter(({ from }) => from === host).map(({ snapshot }) => snapshot.at))
+    Math.max(0, ...backups.filter(({ from }) => from === host).map(({ snapshot }) => snapshot.at))
   const chosen = new Map<string, HostSnapshot>()
   for (const one of held) {
     const { name } = one.snapshot

@@ -61,18 +61,18 @@ const probeAddresses = async (
   { host, from }: ProbingServer,
   ips: readonly string[],
 ): Promise<Results> => {
-  const { addressProbes: dialled } = context.state
+  const { addressProbes } = context.state
   const id = randomUUID()
   const targets = ips.map((ip) => ({ host, ip, port: API_PORT }))
-  dialled.set(id, { host, results: null })
+  addressProbes.set(id, { host, results: null })
   try {
     await context.hub().session(host)?.send('probe', { id, from, targets, tries: TRIES })
-    await waitUntil(context, () => dialled.get(id)?.results !== null)
-    return dialled.get(id)?.results ?? []
+    await waitUntil(context, () => addressProbes.get(id)?.results !== null)
+    return addressProbes.get(id)?.results ?? []
   } catch {
     return []
   } finally {
-    dialled.delete(id)
+    addressProbes.delete(id)
   }
 }
 

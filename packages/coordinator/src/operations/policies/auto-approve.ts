@@ -25,14 +25,11 @@ export type AutomaticChange = {
   readonly precondition?: (plan: Plan) => string | null
 }
 
-const approvablePlan = async ({
-  plan,
-  precondition: against,
-}: AutomaticChange): Promise<StoredPlan | string> => {
+const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result
   const fatal = result.forecast.findings.find(({ level }) => level === 'fatal')
-  return fatal === undefined ? (against?.(result.forecast) ?? result) : formatMessage(fatal.said)
+  return fatal === undefined ? (precondition?.(result.forecast) ?? result) : formatMessage(fatal.said)
 }
 
 /**

@@ -63,8 +63,8 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
     livenessSeenByCluster(state, { cluster, host }, now()) !== null
   )
     return null
-  const { onlineAt = now(), lastMessageAt: heardAt = onlineAt } = state.live.get(host.id) ?? {}
-  const dead = now() - heardAt
+  const { onlineAt = now(), lastMessageAt = onlineAt } = state.live.get(host.id) ?? {}
+  const dead = now() - lastMessageAt
   return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
 }
 

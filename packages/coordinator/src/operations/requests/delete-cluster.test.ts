@@ -10,7 +10,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
 const fixture = useSite()
-const { approve, startRun: begin, forecast: plan, ledger, until } = fixture
+const { approve, startRun, forecast: plan, ledger, until } = fixture
 const BRING_UP = [
   'node-1 binary.install',
   'node-1 k3s.config',
@@ -22,7 +22,7 @@ const BRING_UP = [
 
 describe('deleting a cluster', () => {
   it('deleting a cluster uninstalls k3s, agents first, then forgets the cluster and frees its hosts', async () => {
-    await begin()
+    await startRun()
     await until('done')
     const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
     const own = async (): Promise<number> =>
@@ -54,7 +54,7 @@ describe('deleting a cluster', () => {
   })
 
   it("waits for a cancelled run's remaining steps before planning the deletion", async () => {
-    const run = await begin()
+    const run = await startRun()
     await fixture.coordinator.plan()
     await callApi(fixture.coordinator, `POST /api/v1/runs/${run}/cancel`, { token: fixture.admin, body: {} })
     const requestDeletion = (): Promise<TestResponse> =>
@@ -82,7 +82,7 @@ describe('deleting a cluster', () => {
   })
 
   it("refuses the deletion while a cancelled run's step is still running", async () => {
-    const run = await begin()
+    const run = await startRun()
     await fixture.coordinator.plan()
     await callApi(fixture.coordinator, `POST /api/v1/runs/${run}/cancel`, { token: fixture.admin, body: {} })
     const response = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -100,7 +100,7 @@ describe('deleting a cluster', () => {
   })
 
   it('cluster deletion skips an offline host once the operator lists it in `without`', async () => {
-    await begin()
+    await startRun()
     await until('done')
     const requestDeletion = (without: readonly string[]): Promise<TestResponse> =>
       callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -138,7 +138,7 @@ describe('deleting a cluster', () => {
   })
 
   it('an unapproved cluster deletion does nothing, and is withdrawn when another plan is approved', async () => {
-    await begin()
+    await startRun()
     await until('done')
     const response = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/deletion', {
       token: fixture.admin,

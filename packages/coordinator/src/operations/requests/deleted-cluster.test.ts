@@ -21,11 +21,11 @@ const deleteCluster = async (): Promise<void> => {
 it("clears a deleted cluster's errors, so that a new cluster with its name doesn't inherit them", async () => {
   await fixture.startRun()
   await fixture.until('done')
-  const { backupErrors: copyErrors, recovery, tasks } = fixture.coordinator.context.state
+  const { backupErrors, recovery, tasks } = fixture.coordinator.context.state
   const failures = new Map([['home', { message: 'no spare', since: 0, count: 1, retryAt: Infinity }]])
   const task = { summary: '', everyMs: 1, nextRunAt: 0, lastRun: null, lastError: null }
   tasks.set('repair', { ...task, state: 'idle', failures })
-  copyErrors.set('home', 'no room')
+  backupErrors.set('home', 'no room')
   recovery.tokenReads.set('home', {
     order: '',
     host: fixture.site.hosts[0].id,
@@ -34,7 +34,7 @@ it("clears a deleted cluster's errors, so that a new cluster with its name doesn
     result: 'taken',
   })
   await deleteCluster()
-  expect([copyErrors.size, recovery.tokenReads.size, failures.size]).toEqual([0, 0, 0])
+  expect([backupErrors.size, recovery.tokenReads.size, failures.size]).toEqual([0, 0, 0])
 })
 
 it("records an adoption result that arrives after the cluster's deletion, but stores no tokens", async () => {

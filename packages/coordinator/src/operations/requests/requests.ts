@@ -116,14 +116,14 @@ const storeDeletion = async (
  * Returns a note that the cluster's backups will remain. They outlive the cluster in case it is deleted by
  * mistake.
  */
-const findRemainingBackups = ({ state, backups: copies }: Deps, cluster: string): readonly Finding[] => {
+const findRemainingBackups = ({ state, backups }: Deps, cluster: string): readonly Finding[] => {
   const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
   return count === 0
     ? []
     : [
         finding(
           'note',
-          createMessage('finding.copies-stay', { cluster, count, folder: copies.locationOf(cluster) }),
+          createMessage('finding.copies-stay', { cluster, count, folder: backups.locationOf(cluster) }),
         ),
       ]
 }

@@ -16,7 +16,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 
 const fixture = useSite(enrolThreeServersAndWorker)
-const { takeSnapshot: take, advanceSeconds: pass, api, live } = useBackups(fixture)
+const { takeSnapshot, advanceSeconds, api, live } = useBackups(fixture)
 const hosts = (...names: readonly string[]): ScriptedHost[] =>
   fixture.site.hosts.filter(({ name }) => names.includes(name))
 const restore = (body: object) => api('POST /api/v1/clusters/home/restoration', { snapshot: null, ...body })
@@ -27,7 +27,7 @@ const minutesLater = (minutes: number): number => {
 const lose = async (...names: readonly string[]): Promise<void> => {
   for (const host of hosts(...names)) await disconnectHost(fixture.coordinator, host)
   minutesLater(1)
-  await pass(1)
+  await advanceSeconds(1)
 }
 const shared = { at: 0 }
 
@@ -35,17 +35,17 @@ beforeEach(async () => {
   await fixture.approve(await fixture.forecast(LARGE_SPEC))
   await fixture.until('done')
   shared.at = minutesLater(1)
-  take('shared', hosts('node-1', 'node-3', 'node-4'))
-  await pass(3)
+  takeSnapshot('shared', hosts('node-1', 'node-3', 'node-4'))
+  await advanceSeconds(3)
 })
 
 describe('restore --latest with three servers', () => {
   it("restore --latest shows its snapshot's age, and why it skipped each newer one and how to use it", async () => {
-    take('unconfirmed', hosts('node-1'), minutesLater(10))
-    await pass(3)
+    takeSnapshot('unconfirmed', hosts('node-1'), minutesLater(10))
+    await advanceSeconds(3)
     for (const host of hosts('node-3')) host.script = () => ({ code: 'copy.unreached' })
-    take('stranded', hosts('node-3'), minutesLater(10))
-    await pass(1)
+    takeSnapshot('stranded', hosts('node-3'), minutesLater(10))
+    await advanceSeconds(1)
     await lose('node-3', 'node-4')
     const without = ['node-3', 'node-4']
     const text = planFindingsOf(await restore({ without }))
@@ -63,8 +63,8 @@ describe('restore --latest with three servers', () => {
   })
 
   it('restore --latest picks the same snapshot that the web page and the metrics show', async () => {
-    take('unconfirmed', hosts('node-1'), minutesLater(3))
-    await pass(3)
+    takeSnapshot('unconfirmed', hosts('node-1'), minutesLater(3))
+    await advanceSeconds(3)
     expect(planFindingsOf(await restore({}))).toContainEqual({
       code: 'finding.restore-age',
       args: expect.objectContaining({ snapshot: 'shared' }) as unknown,
@@ -76,12 +76,12 @@ describe('restore --latest with three servers', () => {
   })
 
   it("uses another server's snapshot of the same name when the first server's is degraded", async () => {
-    take('newer', hosts('node-1', 'node-3'), minutesLater(3))
+    takeSnapshot('newer', hosts('node-1', 'node-3'), minutesLater(3))
     for (const host of hosts('node-1')) {
       const { stamp = (one) => one } = host
       host.stamp = (one) => ({ ...stamp(one), ...(one.name === 'newer' ? { grade: 'degraded' } : {}) })
     }
-    await pass(1)
+    await advanceSeconds(1)
     expect(
       planFindingsOf(await restore({}))
         .map(formatMessage)
@@ -91,13 +91,13 @@ describe('restore --latest with three servers', () => {
 
   it('with all servers lost, the newest backup is the restore point, whichever server uploaded it', async () => {
     const at = minutesLater(3)
-    take('newer', hosts('node-1', 'node-3'), at)
+    takeSnapshot('newer', hosts('node-1', 'node-3'), at)
     for (const host of hosts('node-1')) {
       const { stamp = (one) => one } = host
       host.stamp = (one) => ({ ...stamp(one), ...(one.name === 'newer' ? { sha256: 'b'.repeat(64) } : {}) })
       host.script = () => ({ code: 'copy.unreached' })
     }
-    await pass(4)
+    await advanceSeconds(4)
     await lose('node-1', 'node-3', 'node-4')
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
   })
@@ -107,8 +107,8 @@ describe('restore --latest with three servers', () => {
     await fixture.approve(await restore({ without: ['node-3', 'node-4'] }))
     await fixture.until('done')
     const at = minutesLater(3)
-    take('later', hosts('node-1'), at)
-    await pass(1)
+    takeSnapshot('later', hosts('node-1'), at)
+    await advanceSeconds(1)
     expect(await live()).toMatchObject({ restorePoint: at })
   })
 })

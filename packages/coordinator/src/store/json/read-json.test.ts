@@ -16,8 +16,8 @@ const run = (statement: string): Promise<unknown> =>
   sql.raw(statement).execute(fixture.coordinator.context.db)
 
 const readAll = async (): Promise<void> => {
-  const { db, now, backups: copies } = fixture.coordinator.context
-  await loadFleetState(db, now(), copies)
+  const { db, now, backups } = fixture.coordinator.context
+  await loadFleetState(db, now(), backups)
   await readEvents(db, 0, 100)
   await readSetting(db, 'epoch')
 }

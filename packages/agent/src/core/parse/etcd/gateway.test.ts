@@ -8,8 +8,8 @@ it('treats an etcd member as healthy only when /health reports "true"', () => {
 })
 
 it('extracts an etcd error message, falling back to the raw response', () => {
-  const words = 'etcdserver: can only promote a learner member which is in sync with leader'
-  expect(etcdErrorMessage(JSON.stringify({ code: 9, message: words, details: [] }))).toBe(words)
+  const message = 'etcdserver: can only promote a learner member which is in sync with leader'
+  expect(etcdErrorMessage(JSON.stringify({ code: 9, message, details: [] }))).toBe(message)
   expect(etcdErrorMessage('Bad Gateway\n')).toBe('Bad Gateway')
   expect(etcdErrorMessage(`{"message":"${'x'.repeat(500)}"}`)).toHaveLength(200)
 })

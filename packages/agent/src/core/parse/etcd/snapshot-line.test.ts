@@ -11,12 +11,12 @@ it('parses a snapshot chunk and ignores extra fields', () => {
 })
 
 it('returns an error for an etcd error line or an unrecognized line', () => {
-  const words = 'etcdserver: request is not allowed'
+  const message = 'etcdserver: request is not allowed'
   expect(
     parseSnapshotLine(
-      `{"error":{"grpc_code":14,"http_code":503,"message":"${words}","http_status":"Service Unavailable"}}`,
+      `{"error":{"grpc_code":14,"http_code":503,"message":"${message}","http_status":"Service Unavailable"}}`,
     ),
-  ).toEqual({ is: 'refused', message: words })
+  ).toEqual({ is: 'refused', message })
   expect(parseSnapshotLine('Bad Gateway')).toEqual({ is: 'refused', message: 'Bad Gateway' })
   expect(parseSnapshotLine('{"result":{"blob":7}}')).toEqual({
     is: 'refused',

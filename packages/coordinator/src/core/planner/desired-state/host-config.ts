@@ -45,12 +45,12 @@ type ConfigTarget = { readonly id: HostId; readonly afterMigration: boolean }
  * first gets a join URL too, which k3s uses only to rejoin after losing its data. All members share one
  * timing, and k3s's own snapshots are disabled.
  */
-const etcdKeys = (input: PlannerInput, { id, afterMigration: asMoved }: ConfigTarget): K3sConfig => {
+const etcdKeys = (input: PlannerInput, { id, afterMigration }: ConfigTarget): K3sConfig => {
   const { etcd, seed } = input.settled
   if (etcd === undefined) return {}
   // Omit the etcd settings while the first server is still on SQLite, or a reboot would make k3s migrate to
   // etcd without a backup. The migration step writes them instead.
-  if (id === seed && !asMoved && reportedDatastoreOf(input.view, seed) === 'sqlite') return {}
+  if (id === seed && !afterMigration && reportedDatastoreOf(input.view, seed) === 'sqlite') return {}
   return {
     ...joinKeys(input, id),
     'etcd-disable-snapshots': true,

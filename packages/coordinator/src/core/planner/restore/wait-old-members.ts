@@ -10,9 +10,9 @@ export const waitForPreRestoreMembers = ({
   away,
   members,
   quorum,
-  couldFormQuorum: mayGoOn,
+  couldFormQuorum,
 }: UnreachableOldMembers): readonly Wait[] =>
-  mayGoOn
+  couldFormQuorum
     ? away.map(({ id, name, own, heard }) => ({
         kind: 'old-member',
         key: `absent@${id}`,

@@ -39,8 +39,8 @@ export const checkRotation = (
   kind: RotatableCredential,
   hostless: readonly string[] = [],
 ): readonly Finding[] => {
-  const { name, roles, waitsForAllServerNodes: asksNodes, precondition: against } = ROTATION_KINDS[kind]
-  const code = against?.(input) ?? null
+  const { name, roles, waitsForAllServerNodes, precondition } = ROTATION_KINDS[kind]
+  const code = precondition?.(input) ?? null
   if (code !== null) return [finding('fatal', createMessage(code, { cluster: input.spec.cluster }), [])]
   const servers = membersOf(input, 'server')
   const findingsFor = (code: Code, members: readonly Member[]): readonly Finding[] => {
@@ -66,7 +66,7 @@ export const checkRotation = (
     nodes: hostless.join(' '),
   }
   return [
-    ...(asksNodes === true && hostless.length > 0
+    ...(waitsForAllServerNodes === true && hostless.length > 0
       ? [finding('fatal', createMessage('finding.rotate-hostless', blocking), [])]
       : []),
     ...findingsFor('finding.rotate-away', away),

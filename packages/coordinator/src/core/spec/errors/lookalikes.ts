@@ -24,11 +24,11 @@ export const findLookalike = (
 ): { readonly corrected: string; readonly reason: string } | null => {
   const letters = Array.from(text.slice(0, 200))
   const lookalike = letters.find((letter) => latinOf(letter) !== undefined)
-  const meant = letters.map((letter) => latinOf(letter)?.[0] ?? letter).join('')
-  if (lookalike === undefined || /[^ -~]/.test(meant)) return null
+  const corrected = letters.map((letter) => latinOf(letter)?.[0] ?? letter).join('')
+  if (lookalike === undefined || /[^ -~]/.test(corrected)) return null
   const [latin = '', script = ''] = latinOf(lookalike) ?? []
   return {
-    corrected: meant,
-    reason: `has a ${script} ${lookalike}, which only looks like ${latin}: type ${meant}`,
+    corrected,
+    reason: `has a ${script} ${lookalike}, which only looks like ${latin}: type ${corrected}`,
   }
 }

@@ -10,13 +10,15 @@ type ManifestFile = { readonly suffix: string; readonly text: string; readonly s
 /** Workload kinds, whose pods' names start with the workload's name. */
 const WORKLOADS: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet']
 
-const podsOf = ({ kind, name, namespace: space, fields }: KubeObject): readonly string[] => {
-  if (kind === 'Pod') return [`${space}/${name}`]
-  return WORKLOADS.includes(kind) && fieldAt(fields, 'spec', 'replicas') !== 0 ? [`${space}/${name}-`] : []
+const podsOf = ({ kind, name, namespace, fields }: KubeObject): readonly string[] => {
+  if (kind === 'Pod') return [`${namespace}/${name}`]
+  return WORKLOADS.includes(kind) && fieldAt(fields, 'spec', 'replicas') !== 0
+    ? [`${namespace}/${name}-`]
+    : []
 }
 
-const chartsOf = ({ kind, name, namespace: space }: KubeObject): readonly string[] =>
-  kind === 'HelmChart' ? [`${space}/${name}`] : []
+const chartsOf = ({ kind, name, namespace }: KubeObject): readonly string[] =>
+  kind === 'HelmChart' ? [`${namespace}/${name}`] : []
 
 const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly ManifestFile[] => {
   if (objects.length === 0) return []

@@ -89,7 +89,7 @@ export const formatAddresses = (host: Networks): string => {
  */
 export const chooseNodeAddress = (host: HostView, wanted: AddressCriteria): ChosenAddress | null => {
   const measured = host.measured?.value
-  const found = measured && rankAddresses(measured, wanted).find(({ rejection: against }) => against === null)
+  const found = measured && rankAddresses(measured, wanted).find(({ rejection }) => rejection === null)
   if (measured === undefined || found === undefined) return null
   const [{ ip, iface }, { network }] = [found, wanted]
   const args = { host: host.name, ip, iface }
