@@ -151,7 +151,7 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: 'The server has files that are newer than the copies of them in the datastore.',
     remedy:
-      "Drover removes tokens and keys, and k3s takes the datastore's. If the message names certificates, somebody has replaced them by hand: see `k3s certificate rotate-ca`.",
+      "Drover removes tokens and keys, and k3s takes the datastore's. If the message names certificates, a user has replaced them by hand: see `k3s certificate rotate-ca`.",
   },
   'k3s.bootstrap-cut': {
     status: 500,

@@ -74,7 +74,7 @@ export const HostTraitsSchema = z.strictObject({
   editedManifests: z
     .array(shortText)
     .max(16)
-    .describe('manifests that k3s brings, and that somebody changed since k3s last started')
+    .describe('manifests that k3s brings, and that a user changed since k3s last started')
     .optional(),
   volumeTools: z
     .strictObject({

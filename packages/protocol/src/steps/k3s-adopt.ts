@@ -27,7 +27,7 @@ export const k3sAdoptStep = defineStep({
       datastore: z.enum(['sqlite', 'etcd']).describe('of the cluster'),
       tells: z
         .boolean()
-        .describe("true for the first server, which tells the coordinator the cluster's tokens, encrypted"),
+        .describe("true for the first server, which sends the coordinator the cluster's tokens, encrypted"),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which its tokens name; only in the order, where a server has told it",
       ),

@@ -78,7 +78,7 @@ export const k3sConfigStep = defineStep({
         'which tokens and keys it gets; absent: the first of each',
       ),
       ca: Sha256Schema.optional().describe(
-        "the cluster's CA, which its tokens name; only in the order, where a server has told it",
+        "the cluster's CA, which its tokens name; only in the order, once a server has reported it",
       ),
     }),
   result: () => z.strictObject({ changed: z.array(z.string()) }),

@@ -55,7 +55,7 @@ export const k3sStartStep = defineStep({
         .optional()
         .describe('which certificates k3s has to run with: it makes new ones where it has older ones'),
       ca: Sha256Schema.optional().describe(
-        "the cluster's CA, which the tokens of a joiner name; only in the order, where a server has told it",
+        "the cluster's CA, which the tokens of a joiner name; only in the order, once a server has reported it",
       ),
     }),
   result: () => z.strictObject({ seconds: z.int(), cured: z.boolean() }),

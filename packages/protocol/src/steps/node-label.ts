@@ -22,7 +22,7 @@ export const nodeLabelStep = defineStep({
         'all labels and taints that the spec has for it, as key=value and key=value:Effect',
       ),
       gone: LabelsAndTaintsSchema.optional().describe(
-        "those that an earlier spec gave it; one that somebody has changed since isn't removed",
+        "those that an earlier spec gave it; one that a user has changed since isn't removed",
       ),
     }),
   result: () => z.strictObject({}),
