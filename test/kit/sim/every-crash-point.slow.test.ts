@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { crashAtJournalAppend, crashAtCommit, type FaultInjection } from './run-story.ts'
+import { COORDINATOR_NAME } from './simulation.ts'
 import { createSimDataDirTemplate } from './site.ts'
 import { runSimScenarioByName } from './run-shard.ts'
 
@@ -11,20 +12,27 @@ beforeAll(async () => {
 afterAll(() => rmSync(fixture.template, { recursive: true, force: true }))
 
 /**
- * Reruns a simulated scenario, crashing one point later each time, until the scenario ends before reaching
- * the crash point.
+ * Reruns a simulated scenario, crashing each of `names` one point later each time, until the scenario ends
+ * before any of them reaches its crash point. Hosts share a run, because a run for each takes three times as
+ * long. Returns the failures, and the lowest number of crashes that any of them had.
  */
 const crashAtEachPoint = async (
-  name: string,
+  story: string,
+  names: readonly string[],
   disturb: (left: number) => FaultInjection,
-): Promise<{ readonly places: number; readonly wrong: readonly string[] }> => {
+): Promise<{ readonly crashPoints: number; readonly failures: readonly string[] }> => {
   const failures: string[] = []
+  const crashes: string[] = []
   for (let left = 1; ; left += 1) {
-    const options = { template: fixture.template, name, disturb: disturb(left) }
-    const { faults, hasCrashed } = await runSimScenarioByName(options, 0)
-    if (faults.length > 0) failures.push(`place ${String(left)}: ${faults.join('; ')}`)
-    if (!hasCrashed) return { places: left - 1, wrong: failures }
+    const options = { template: fixture.template, name: story, disturb: disturb(left) }
+    const { faults, pendingCrashes } = await runSimScenarioByName(options, 0)
+    if (faults.length > 0) failures.push(`crash point ${String(left)}: ${faults.join('; ')}`)
+    const crashed = names.filter((name) => !pendingCrashes.includes(name))
+    if (crashed.length === 0) break
+    crashes.push(...crashed)
   }
+  const counts = names.map((name) => crashes.filter((one) => one === name).length)
+  return { crashPoints: Math.min(...counts), failures }
 }
 
 /**
@@ -40,15 +48,12 @@ describe.each([
   ['adopt', 5, 20],
   ['one-replaced', 5, 20],
 ] as const)('crashes in scenario %s', (story, records, commits) => {
-  const hosts = (story === 'one-replaced' ? ['s1', 's4'] : ['s1', 's2', 's3', 'w1']).flatMap((name) => [
-    [name, 'process'] as const,
-    [name, 'power'] as const,
-  ])
-  it.each(hosts)(
-    'the cluster reaches its spec when host %s loses its %s before or after any journal write',
-    async (name, what) => {
-      const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, (left) =>
-        crashAtJournalAppend(name, { left, what }),
+  const hosts = story === 'one-replaced' ? ['s1', 's4'] : ['s1', 's2', 's3', 'w1']
+  it.each(['process', 'power'] as const)(
+    'the cluster reaches its spec when each host loses its %s before or after any journal write',
+    async (what) => {
+      const { crashPoints, failures } = await crashAtEachPoint(story, hosts, (left) =>
+        crashAtJournalAppend(hosts, { left, what }),
       )
       expect(failures).toEqual([])
       expect(crashPoints).toBeGreaterThan(records)
@@ -56,7 +61,7 @@ describe.each([
   )
 
   it('the cluster reaches its spec when the coordinator is killed before or after any database commit', async () => {
-    const { places: crashPoints, wrong: failures } = await crashAtEachPoint(story, crashAtCommit)
+    const { crashPoints, failures } = await crashAtEachPoint(story, [COORDINATOR_NAME], crashAtCommit)
     expect(failures).toEqual([])
     expect(crashPoints).toBeGreaterThan(commits)
   })

@@ -1,17 +1,15 @@
-// The number of seeds that one slow test runs.
-import type { FaultInjection } from './run-story.ts'
-import { runSimScenario } from './run-story.ts'
+import { type FaultInjection, runSimScenario, type SimScenarioResult } from './run-story.ts'
 import { SIM_SCENARIOS } from './stories.ts'
 
+/** The number of seeds that one slow test runs. */
 export const SEEDS_PER_BATCH = 50
 
-type Outcome = { readonly faults: readonly string[]; readonly hasCrashed: boolean }
 type ShardOptions = { readonly template: string; readonly name: string; readonly disturb: FaultInjection }
 
 export const runSimScenarioByName = async (
   { template, name, disturb }: ShardOptions,
   seed: number,
-): Promise<Outcome> => {
+): Promise<SimScenarioResult> => {
   const story = SIM_SCENARIOS[name]
   if (story === undefined) throw new Error(`no story ${name}`)
   return runSimScenario({ template, story, seed, disturb })

@@ -12,14 +12,14 @@ import { randomBetween, COORDINATOR_NAME, type SimEvent } from './simulation.ts'
 
 /**
  * The result of a simulated scenario: invariant violations, the messages shown when the operator's attention
- * was needed, the trace, the simulated duration in seconds, and whether every injected crash fired.
+ * was needed, the trace, the simulated duration in seconds, and whose injected crash never fired.
  */
 export type SimScenarioResult = {
   readonly faults: readonly string[]
   readonly asked: readonly string[]
   readonly trace: readonly string[]
   readonly seconds: number
-  readonly hasCrashed: boolean
+  readonly pendingCrashes: readonly string[]
 }
 
 /** A set of faults to inject into a simulation, and their maximum duration in simulated ms. */
@@ -63,11 +63,11 @@ export const RANDOM_FAULTS_WITH_LOST_HOST: FaultInjection = {
   },
 }
 
-/** Kills a host's Drover agent, or cuts its power, at a given crash point before or after a journal append. */
-export const crashAtJournalAppend = (name: string, trap: InjectedCrash): FaultInjection => ({
+/** Kills each host's Drover agent, or cuts its power, at a given crash point before or after a journal append. */
+export const crashAtJournalAppend = (names: readonly string[], trap: InjectedCrash): FaultInjection => ({
   ms: 0,
   begin: ({ agents }) => {
-    for (const agent of agents) if (agent.machine.name === name) agent.trap = { ...trap }
+    for (const agent of agents) if (names.includes(agent.machine.name)) agent.trap = { ...trap }
   },
 })
 
@@ -197,7 +197,12 @@ export const runSimScenario = async ({
     const isOver = await timeline.runUntil(() => isDone() || isStuck() || hasViolation(), TIMEOUT_MS)
     const seconds = Math.round((timeline.now() - began) / 1000)
     if (isOver) await waitForQuiet(hasViolation, site)
-    const result = { asked: operator.asked, trace: site.trace, seconds, hasCrashed: !site.hasTrap() }
+    const result = {
+      asked: operator.asked,
+      trace: site.trace,
+      seconds,
+      pendingCrashes: site.pendingCrashes(),
+    }
     const late = isOver
       ? []
       : [`after ${String(seconds)} s the run is still ${JSON.stringify(latestRunState(site.coordinator()))}`]

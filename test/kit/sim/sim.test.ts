@@ -85,12 +85,12 @@ describe('crashes during a run', () => {
   ] as const)(
     'the cluster reaches its spec when host %s loses its %s at journal crash point %i',
     async (name, what, left) => {
-      const { faults, hasCrashed } = await runNamed(
+      const { faults, pendingCrashes } = await runNamed(
         'three-and-one',
         0,
-        crashAtJournalAppend(name, { left, what }),
+        crashAtJournalAppend([name], { left, what }),
       )
-      expect([faults, hasCrashed]).toEqual([[], true])
+      expect({ faults, pendingCrashes }).toEqual({ faults: [], pendingCrashes: [] })
     },
   )
 
@@ -109,8 +109,8 @@ describe('crashes during a run', () => {
   it.each([30, 80])(
     'the cluster reaches its spec when the coordinator is killed at commit crash point %i',
     async (left) => {
-      const { faults, hasCrashed } = await runNamed('three-and-one', 0, crashAtCommit(left))
-      expect([faults, hasCrashed]).toEqual([[], true])
+      const { faults, pendingCrashes } = await runNamed('three-and-one', 0, crashAtCommit(left))
+      expect({ faults, pendingCrashes }).toEqual({ faults: [], pendingCrashes: [] })
     },
   )
 })

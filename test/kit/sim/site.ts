@@ -16,7 +16,7 @@ import { createInvariantChecker, type InvariantChecker } from './invariant-check
 import { FAKE_BINARIES, type SimScenario } from './stories.ts'
 import { daemonReload } from './systemd.ts'
 import { createTimeline } from './timeline.ts'
-import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
+import { COORDINATOR_NAME, randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
 /** A simulated installation: hosts with their Drover agents, and a coordinator that restarts whenever it dies. */
 export type SimEnvironment = {
@@ -29,8 +29,8 @@ export type SimEnvironment = {
   /** Returns the coordinator, or null while it is down. */
   readonly coordinator: () => SimCoordinator | null
   readonly trapCommit: (left: number) => void
-  /** True while an injected crash hasn't fired yet. */
-  readonly hasTrap: () => boolean
+  /** Names the hosts, and the coordinator, whose injected crash hasn't fired yet. */
+  readonly pendingCrashes: () => readonly string[]
   /** Cancels the injected crashes that haven't fired. */
   readonly disarm: () => void
   readonly remove: () => Promise<void>
@@ -162,7 +162,10 @@ export const createSimEnvironment = async (options: SimSiteOptions): Promise<Sim
     trace: siteState.trace,
     coordinator: () => siteState.coordinator,
     trapCommit: (left) => void (siteState.trap = left),
-    hasTrap: () => siteState.trap > 0 || agents.some(({ trap }) => trap !== null),
+    pendingCrashes: () => [
+      ...(siteState.trap > 0 ? [COORDINATOR_NAME] : []),
+      ...agents.flatMap(({ trap, machine }) => (trap === null ? [] : [machine.name])),
+    ],
     disarm: () => {
       siteState.trap = 0
       for (const agent of agents) agent.trap = null
