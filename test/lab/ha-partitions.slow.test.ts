@@ -84,8 +84,8 @@ describe.skipIf(skipOrFail())('network partition of a joining server', () => {
     async (stage, from, direction) => {
       const since = Date.now()
       const applied = apply('one, two, three')
-      applied.catch(() => undefined) // Avoid an unhandled rejection: the promise is awaited only after the partition has healed.
-      await waitForStage(stage, since)
+      // If the apply fails before the stage is reached, show its error instead of a timeout.
+      await Promise.race([applied, waitForStage(stage, since)])
       const others =
         from === 'the coordinator' ? [site.lab.admin.address] : [host('one').address, host('two').address]
       const heal = await partitionHost(site, { one: host('three').address, others, way: direction })

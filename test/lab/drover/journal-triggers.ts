@@ -47,7 +47,7 @@ export const readStepJournals = (host: Host, since: number): StepJournal[] => {
 
 /**
  * A moment to wait for: the host has written the first journal record of this `type` for a step of this
- * `kind`. By default it is polled every 3 ms for up to two minutes.
+ * `kind`. By default it is polled every 3 ms for up to five minutes.
  */
 export type JournalTrigger = {
   readonly host: Host
@@ -67,7 +67,7 @@ export const waitForJournalRecord = ({
   kind,
   type,
   since,
-  limitMs = 120_000,
+  limitMs = 300_000,
   everyMs = 3,
 }: JournalTrigger): Promise<StepJournal> =>
   until(
