@@ -4,7 +4,6 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 export const SLOWEST_TEST_FILES = [
   'test/kit/sim/every-crash-point.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',
-  'test/kit/sim/lost-host.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha.test.ts',
   'test/lab/k3s-etcd-contract.test.ts',

@@ -2,7 +2,13 @@ import { type FaultInjection, runSimScenario, type SimScenarioResult } from './r
 import { SIM_SCENARIOS } from './stories.ts'
 
 /** The number of seeds that one slow test runs. */
-export const SEEDS_PER_BATCH = 50
+const SEEDS_PER_BATCH = 20
+
+/** The first seed of each batch. `DROVER_SIM_BATCHES` asks for more than one batch per scenario. */
+export const FIRST_SEEDS = Array.from(
+  { length: Number(process.env['DROVER_SIM_BATCHES'] ?? 1) },
+  (_, batch) => batch * SEEDS_PER_BATCH,
+)
 
 type ShardOptions = { readonly template: string; readonly name: string; readonly disturb: FaultInjection }
 
