@@ -56,6 +56,13 @@ export const Capability = {
    * Drover version damaged while taking over k3s.
    */
   exactAdoption: 3,
+
+  /** From level 4 (0.4.0), the Drover agent runs health checks and diagnoses why k3s isn't up. */
+  healthChecks: 4,
+  /** From level 4, the Drover agent rolls back a change after which k3s doesn't come up. */
+  rollback: 4,
+  /** From level 4, the Drover agent reports and repairs what was changed on its host by hand. */
+  driftRepair: 4,
 } as const
 
 /** The capability level of this build's Drover agent. */

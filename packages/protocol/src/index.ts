@@ -358,6 +358,15 @@ export {
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
 export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './seal-context.ts'
+export { HEALTH_CHECKS, type HealthCheck, type HealthResult } from './facts/health.ts'
+export {
+  CLUSTER_CONDITIONS,
+  type ClusterConditions,
+  type ClusterConditionType,
+  type Condition,
+  HOST_CONDITIONS,
+  type HostConditionType,
+} from './resources/condition.ts'
 export { MAX_REPORTED_UNREADY_PODS } from './facts/late-pods.ts'
 export {
   cachedChartHash,

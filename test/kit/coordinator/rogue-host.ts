@@ -46,6 +46,7 @@ export const FORGED_FACTS: {
   relabels: () => false,
   installable: () => [],
   latePods: () => [],
+  health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>
     Array.from({ length: 12 }, (_, index) => ({
       name: `snapshot-lie${String(index)}` as never,

@@ -5,6 +5,7 @@ import { clusterClaimFact } from './claim.ts'
 import { k3sConfigFact } from './config.ts'
 import { etcdFact } from './etcd.ts'
 import { firewallFact } from './firewall.ts'
+import { healthFact } from './health.ts'
 import { imagesFact } from './images.ts'
 import { installablePackagesFact } from './installable.ts'
 import { k3sFact } from './k3s.ts'
@@ -42,6 +43,7 @@ export const HOST_FACTS = {
   vip: vipFact,
   latePods: podsUnreadyAfterUpgradeFact,
   installable: installablePackagesFact,
+  health: healthFact,
 } as const
 
 type Facts = typeof HOST_FACTS

@@ -42,6 +42,8 @@ export const FACT_READERS: FactReaders = {
   vip: readVip,
   latePods: readUnrecoveredPods,
   installable: readInstallablePackages,
+  // The checks take seconds, so only the resident process runs them.
+  health: async () => null,
 }
 
 /** Creates the fact readers that keep state between polls. They replace the stateless defaults. */

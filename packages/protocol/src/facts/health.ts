@@ -1,0 +1,49 @@
+import * as z from 'zod'
+import type { DeepReadonly } from '../frozen.ts'
+import { defineFactWithView } from './define-fact.ts'
+
+/**
+ * The health checks that a Drover agent runs on its own host. Only servers run `api`, `writes`, `admission`
+ * and `components`.
+ */
+export const HEALTH_CHECKS = [
+  'k3s',
+  'installation',
+  'boot',
+  'disk',
+  'inodes',
+  'memory',
+  'api',
+  'endpoint',
+  'writes',
+  'admission',
+  'components',
+  'node',
+  'podNetwork',
+  'dns',
+] as const
+export type HealthCheck = (typeof HEALTH_CHECKS)[number]
+
+const HealthResultSchema = z.lazy(() =>
+  z.strictObject({
+    status: z.enum(['passed', 'failed', 'unknown', 'notApplicable']),
+    reason: z
+      .string()
+      .regex(/^[A-Za-z0-9]{1,48}$/)
+      .optional()
+      .describe('the cause in CamelCase, unless it passed'),
+    subject: z.string().max(200).optional().describe('what the cause concerns: a file, port or Deployment'),
+    evidence: z.string().max(400).optional().describe('what was observed, without secrets'),
+  }),
+)
+export type HealthResult = DeepReadonly<z.infer<typeof HealthResultSchema>>
+
+/**
+ * The latest result of each health check, by name. A check that hasn't finished once is left out. Null on a
+ * host outside any cluster, and from a Drover agent without `Capability.healthChecks`.
+ */
+export const healthFact = defineFactWithView({
+  schema: z.lazy(() => z.partialRecord(z.enum(HEALTH_CHECKS), HealthResultSchema).nullable()),
+  bare: null,
+  view: (): null => null,
+})

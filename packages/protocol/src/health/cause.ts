@@ -1,0 +1,18 @@
+/**
+ * The text for one reason of a condition. The templates may use `{cluster}`, `{host}`, `{unit}` (k3s or
+ * k3s-agent) and `{subject}`.
+ */
+export type Cause = {
+  /** What is wrong and why, as one sentence without the full stop. */
+  readonly message: string
+  /** What the operator does first. Without a `command`, it is all that there is to do. */
+  readonly advice?: string
+  /** The complete command that fixes it. Omitted if Drover can't fix it. */
+  readonly command?: string
+}
+
+/** Causes by reason. */
+export type Causes = Readonly<Record<string, Cause>>
+
+/** Makes a cluster's hosts match its approved spec again. */
+export const APPLY_COMMAND = 'drover apply {cluster}'

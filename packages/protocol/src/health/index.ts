@@ -1,0 +1,2 @@
+export type { Cause } from './cause.ts'
+export { CAUSES, type CauseContext, type CauseText, describeCause } from './describe-cause.ts'
