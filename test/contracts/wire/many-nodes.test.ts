@@ -18,6 +18,7 @@ import { buildPlannerView } from '../../../packages/coordinator/src/state/planne
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
 import { loopbackHost } from '../../kit/resident/loopback-host.ts'
+import { NO_HEALTH_CHECKS } from '../../kit/resident/no-health-checks.ts'
 import { newAuthority, signLeaf } from '../../kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../kit/k3s-double/src/pki/keys.ts'
 import {
@@ -145,6 +146,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
           }),
           stop: () => undefined,
         }),
+        health: () => NO_HEALTH_CHECKS,
         collect: async () => ({ sections: {}, failed: {} }),
         onLink: () => undefined,
         log: () => undefined,

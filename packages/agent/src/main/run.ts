@@ -7,6 +7,10 @@ import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
 import { createHostFactsReader } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
+import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
+import { startHealthMonitor } from '../health/health-monitor.ts'
+import { createRealProbes } from '../health/real-probes.ts'
+import type { HostWriter } from '../host/host.ts'
 import { streamToolOutput } from '../host/real/follow.ts'
 import { readHostProxies } from '../host/real/host-proxies.ts'
 import { createRealLogSources } from '../host/real/log-sources.ts'
@@ -23,7 +27,7 @@ import { openEnrolmentStore, type EnrolmentStore } from '../resident/state/link-
 import { type NodeKeys, openNodeKeys } from '../resident/state/node-keys.ts'
 import { createPathProber } from '../resident/probing/path-prober.ts'
 import { createHostNetworkInfo } from '../resident/probing/host-network-info.ts'
-import { startAgentDaemon } from '../resident/run-resident.ts'
+import { type AgentDaemonOptions, startAgentDaemon } from '../resident/run-resident.ts'
 import { toAgentStatus } from '../resident/state/link-status.ts'
 import { StateFileError } from '../resident/state/state-file-error.ts'
 import { readFences } from '../runner/fences.ts'
@@ -107,7 +111,6 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
   const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
   await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
   await repairClaimFile(host, repairInput)
-  const cluster = createKubeApiPoller({ url: 'https://127.0.0.1:6443', tls: `${K3S_LAYOUT.data}/server/tls` })
   const resident = await startAgentDaemon({
     link: {
       coordinator: {
@@ -148,17 +151,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
         serverNow,
         log,
       }),
-    facts: (isAtRest) => {
-      const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
-      return {
-        read: createHostFactsReader({
-          host,
-          cluster,
-          readers: { ...readers, ...createStatefulReaders(Date.now) },
-        }),
-        stop,
-      }
-    },
+    ...factSourcesOf(host),
     collect: createInventoryCollector(children),
     onLink: (state) => {
       const status = toAgentStatus(state, readHostProxies)
@@ -171,6 +164,26 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
   await waitForStopSignal()
   await resident.stop()
 }
+
+const factSourcesOf = (host: HostWriter): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
+  facts: (isAtRest) => {
+    const cluster = createKubeApiPoller({
+      url: 'https://127.0.0.1:6443',
+      tls: `${K3S_LAYOUT.data}/server/tls`,
+    })
+    const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
+    return {
+      read: createHostFactsReader({
+        host,
+        cluster,
+        readers: { ...readers, ...createStatefulReaders(Date.now) },
+      }),
+      stop,
+    }
+  },
+  health: (callbacks) =>
+    startHealthMonitor({ ...callbacks, host, probes: createRealProbes(), diagnoseK3s: createK3sDiagnosis() }),
+})
 
 const log = (line: string): void => {
   process.stderr.write(`${line}\n`)

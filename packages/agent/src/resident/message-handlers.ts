@@ -1,4 +1,5 @@
 import type { ToAgentBody, ToCoordinatorBody, ToAgentName, ToCoordinatorName } from '@drover/protocol'
+import type { HealthMonitor } from '../health/health-monitor.ts'
 import type { LogSources } from '../host/log-sources.ts'
 import type { OrderService } from '../runner/executor.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
@@ -19,6 +20,7 @@ type HandlerDependencies = {
   readonly heads: AuditHashStore
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
+  readonly health: HealthMonitor
   readonly inventory: ReturnType<typeof startInventoryReporter>
   readonly send: <T extends ToCoordinatorName>(t: T, body: ToCoordinatorBody<T>) => Promise<void>
   readonly onError: (error: unknown) => void
@@ -30,6 +32,7 @@ export const createMessageHandlers = ({
   heads,
   orders,
   facts,
+  health,
   inventory,
   send,
   onError,
@@ -53,6 +56,7 @@ export const createMessageHandlers = ({
       return orders.submit(body)
     },
     observe: async (body) => facts.observe(body),
+    'check-health': async () => void health.checkNow().then(facts.healthChecked),
     'inventory.refresh': async () => inventory.collect([], true),
     'logs.read': (body) => respond('logs.chunk', readLogs(logs, body)),
     'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),

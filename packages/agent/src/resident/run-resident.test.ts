@@ -5,6 +5,7 @@ import {
   DEFAULT_REPORTED_FACTS,
   OrderIdSchema,
   type OrderReport,
+  type ReportedFacts,
   type InventorySectionName,
 } from '@drover/protocol'
 import { hostIdOf, formatToken } from '@drover/protocol/node'
@@ -16,6 +17,7 @@ import {
 } from '../../../../test/kit/resident/hub-server.ts'
 import { startProxy } from '../../../../test/kit/proxy/start-proxy.ts'
 import { loopbackHost } from '../../../../test/kit/resident/loopback-host.ts'
+import { NO_HEALTH_CHECKS } from '../../../../test/kit/resident/no-health-checks.ts'
 import { DEFAULT_HELLO_FACTS } from '../../../../test/kit/wire/identity.ts'
 import { eventually } from '../../../../test/kit/wire/eventually.ts'
 import { readAgentConfig } from '../config.ts'
@@ -101,6 +103,14 @@ describe('the agent daemon against a minimal coordinator', () => {
         read: async () => ({ facts: DEFAULT_REPORTED_FACTS, cluster: null }),
         stop: () => undefined,
       }),
+      health: () => {
+        let health: ReportedFacts['health'] = null
+        return {
+          ...NO_HEALTH_CHECKS,
+          read: async () => health,
+          checkNow: async () => void (health = { disk: { status: 'passed' } }),
+        }
+      },
       collect: async (sections, fresh) => {
         collectRequests.push({ sections, fresh })
         return { sections: { network: { nics: [], routes: [], defaultRoute: null } }, failed: {} }
@@ -201,6 +211,18 @@ describe('the agent daemon against a minimal coordinator', () => {
     await eventually('another look at the state', () =>
       collectRequests.some(({ sections }) => sections.includes('state')),
     )
+  })
+
+  it('check-health runs the checks, and only the next report is marked as its answer', async () => {
+    await start()
+    await waitForMessage('inventory')
+    await coordinator.send('check-health', {})
+    const reports = () => coordinator.received.flatMap((one) => (one.t === 'facts' ? [one.body] : []))
+    const answer = await eventually('the answer', () => reports().find(({ checkedNow }) => checkedNow))
+    expect(answer.facts.health).toEqual({ disk: { status: 'passed' } })
+    const from = coordinator.received.length
+    await coordinator.send('observe', { everyMs: 250, forMs: 60_000 })
+    expect((await waitForMessage('facts', from)).body.checkedNow).toBeUndefined()
   })
 
   it("the agent answers the coordinator's requests for facts, inventory, audit hashes and logs", async () => {

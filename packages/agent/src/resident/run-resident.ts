@@ -9,6 +9,7 @@ import {
 import type { HelloFacts } from '@drover/protocol/wire'
 import { isFinalReport } from '../core/is-final-report.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
+import type { HealthMonitor, HealthMonitorOptions } from '../health/health-monitor.ts'
 import type { LogSources } from '../host/log-sources.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
 import type { OrderService } from '../runner/executor.ts'
@@ -47,6 +48,10 @@ export type AgentDaemonOptions = {
    * `isAtRest` tells it that no step is queued or running.
    */
   readonly facts: (isAtRest: () => boolean) => { readonly read: ReadFacts; readonly stop: () => void }
+  /** Starts the health checks, whose results become the `health` fact. */
+  readonly health: (
+    callbacks: Pick<HealthMonitorOptions, 'monotonic' | 'onChange' | 'onError'>,
+  ) => HealthMonitor
   readonly collect: (sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>
   readonly onLink: (state: LinkState) => void
   /** Writes one line to the unit's log. */
@@ -92,6 +97,7 @@ export const startAgentDaemon = async (options: AgentDaemonOptions): Promise<Age
     stop: async () => {
       parts.facts.stop()
       parts.source.stop()
+      parts.health.stop()
       parts.inventory.stop()
       parts.orders.stop()
       options.asked.paths.close()
@@ -126,10 +132,12 @@ const assemble = (options: AgentDaemonOptions) => {
   })
   const watch = createNetworkWatch(debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network'])))
   const source = options.facts(() => linkRef.link !== null && orders.open() === 0)
+  const health = options.health({ monotonic, onChange: () => facts.poll(), onError })
   const facts = startFactsReporter({
-    read: (bypassCache) => {
+    read: async (bypassCache) => {
       watch.poll()
-      return source.read(bypassCache)
+      const read = await source.read(bypassCache)
+      return { ...read, facts: { ...read.facts, health: await health.read() } }
     },
     send: (body) => send('facts', body),
     sendNodes: (body) => send('nodes', body),
@@ -141,6 +149,7 @@ const assemble = (options: AgentDaemonOptions) => {
   const onReport = (report: OrderReport): void => {
     outbox.deliver(report)
     if (!isFinalReport(report)) return
+    health.onStepEnd()
     facts.now()
     collectSoon()
   }
@@ -151,13 +160,22 @@ const assemble = (options: AgentDaemonOptions) => {
     facts.now()
     inventory.resend()
   }
-  const handlers = createMessageHandlers({ ...options.asked, orders, facts, inventory, send, onError })
+  const handlers = createMessageHandlers({
+    ...options.asked,
+    orders,
+    facts,
+    health,
+    inventory,
+    send,
+    onError,
+  })
   const attach = (link: Link): void => {
     linkRef.link = link
   }
   return {
     orders,
     source,
+    health,
     facts,
     inventory,
     attach,

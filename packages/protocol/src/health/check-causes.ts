@@ -1,4 +1,168 @@
-import type { Causes } from './cause.ts'
+import { APPLY_COMMAND, type Causes } from './cause.ts'
+
+const READ_LOG = 'read the log with `drover logs {host} --unit {unit}`'
+const RESTART = 'run `sudo systemctl restart {unit}` on {host}'
+const CHECK_AGAIN = 'read the log with `drover logs {host} --unit drover-agent`'
 
 /** Why a Drover agent's health check fails, other than k3s being down. */
-export const CHECK_CAUSES = {} as const satisfies Causes
+export const CHECK_CAUSES = {
+  K3sNotUp: { message: "this can't be checked while k3s isn't up on {host}" },
+  APIUnavailable: { message: "this can't be checked while {host} can't use the Kubernetes API" },
+  CheckPending: { message: '{host} is still checking this' },
+  CheckTimedOut: {
+    message: "a health check on {host} doesn't finish",
+    advice: 'look for a hanging disk or a high load on {host}',
+  },
+  CheckError: { message: 'a health check on {host} ended with an error', advice: CHECK_AGAIN },
+
+  DiskFull: {
+    message: 'the disk of {host} is full at {subject}',
+    advice: 'free some space there; `sudo k3s crictl rmi --prune` removes unused images',
+  },
+  DiskReadOnly: {
+    message: 'the file system of {subject} on {host} is read-only',
+    advice:
+      'look for disk errors with `sudo dmesg` on {host}, repair the file system and mount it read-write',
+  },
+  InodesExhausted: {
+    message: 'the file system of {subject} on {host} has no inodes left',
+    advice: 'delete files there; `sudo du --inodes -x / | sort -n | tail` shows where most of them are',
+  },
+  MemoryLow: {
+    message: '{host} is running out of memory',
+    advice: 'stop or move the processes or pods that use the most, or add memory',
+  },
+  K3sDisabled: {
+    message: "k3s won't start when {host} boots, because {unit}.service isn't enabled",
+    command: APPLY_COMMAND,
+  },
+  DroverAgentDisabled: {
+    message: "the Drover agent won't start when {host} boots, because drover-agent.service isn't enabled",
+    advice: 'run `sudo systemctl enable drover-agent` on {host}',
+  },
+  BinaryReplaced: { message: 'the k3s binary on {host} was replaced or removed', command: APPLY_COMMAND },
+
+  APIServerNotReady: {
+    message: "the API server on {host} isn't ready, because its check of {subject} fails",
+    advice: READ_LOG,
+  },
+  APIServerNotAnswering: { message: "the API server on {host} doesn't answer", advice: READ_LOG },
+  ClientCertificateRejected: {
+    message: "{host} can't use the Kubernetes API, because its certificate {subject} is missing or rejected",
+    advice: `check that the clocks of the hosts agree, then ${RESTART}`,
+  },
+  ServersUnreachable: {
+    message: "{host} can't reach the Kubernetes API on any server",
+    advice: 'check that a server is up, and that no firewall blocks 6443/tcp from {host} to the servers',
+  },
+  EndpointUnreachable: {
+    message: "the Kubernetes API doesn't answer {host} at {subject}",
+    advice: 'check that this address leads to a running server, and that no firewall blocks 6443/tcp',
+  },
+  VirtualIPUnreachable: {
+    message: "the Kubernetes API doesn't answer {host} at the virtual IP, {subject}",
+    advice:
+      'check that keepalived or kube-vip runs on the servers, and that no other machine has the address',
+  },
+  WritesStalled: {
+    message: "the Kubernetes API on {host} accepts no writes: its Leases don't advance",
+    advice: `${READ_LOG}, and look for errors of the datastore or of a webhook`,
+  },
+  WebhookFailing: {
+    message: "{cluster} refuses new pods, because the admission webhook {subject} doesn't answer",
+    advice:
+      'repair its Service, or delete its configuration, which `kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations` lists',
+  },
+  AdmissionFailing: { message: 'the Kubernetes API on {host} fails to admit new pods', advice: READ_LOG },
+  ServiceAccountMissing: {
+    message:
+      "{cluster} refuses new pods, because the controller manager hasn't created the default ServiceAccount",
+    advice: READ_LOG,
+  },
+
+  ComponentMissing: {
+    message: 'the Deployment {subject} is missing from kube-system',
+    advice: `${RESTART}, which makes k3s create it again`,
+  },
+  ComponentScaledToZero: {
+    message: '{subject} is unavailable, because its Deployment is scaled to zero',
+    advice: 'run `kubectl -n kube-system scale deployment {subject} --replicas=1`',
+  },
+  ComponentUnavailable: {
+    message: '{subject} is unavailable: it has no ready pod',
+    advice: 'find the cause with `kubectl -n kube-system describe pods {subject}`',
+  },
+  ImagePullFailing: {
+    message: "{subject} is unavailable, because its image can't be pulled",
+    advice: "check the image's name, and that the hosts can reach its registry or have its archive",
+  },
+  LeaderMissing: {
+    message: 'no {subject} is working in {cluster}: its Lease is not renewed',
+    advice: 'force a new election with `kubectl -n kube-system delete lease {subject}`',
+  },
+  APIServiceUnavailable: {
+    message: "the aggregated API {subject} doesn't answer, which blocks the deletion of namespaces",
+    advice: 'repair its Service, or remove it with `kubectl delete apiservice {subject}`',
+  },
+
+  NodeMissing: { message: '{host} has no Node in Kubernetes: it was deleted', command: APPLY_COMMAND },
+  NodeNotReady: { message: "the Node {host} isn't Ready", advice: READ_LOG },
+  NetworkPluginNotReady: {
+    message: "the Node {host} isn't Ready, because its network plugin (CNI) isn't configured",
+    advice: `with flannel, ${RESTART}; otherwise install or repair the cluster's network plugin`,
+  },
+  KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
+  ContainerRuntimeDown: {
+    message: "the Node {host} isn't Ready, because containerd doesn't respond",
+    advice: RESTART,
+  },
+  DiskPressure: {
+    message: 'the kubelet on {host} is evicting pods, because its disk is nearly full',
+    advice: 'free at least 15 % of the disk; the kubelet clears DiskPressure five minutes later',
+  },
+  MemoryPressure: {
+    message: 'the kubelet on {host} is evicting pods, because it is short of memory',
+    advice: 'stop or move the processes or pods that use the most, or add memory',
+  },
+  PIDPressure: {
+    message: 'the kubelet on {host} is evicting pods, because it is short of process IDs',
+    advice: 'stop the process or pod that starts so many',
+  },
+
+  IPForwardingDisabled: {
+    message: 'pods on {host} are cut off from the network, because IP forwarding is off ({subject})',
+    command: APPLY_COMMAND,
+  },
+  BridgeNetfilterDisabled: {
+    message: "pods on {host} can't use Services reliably, because {subject} is off",
+    command: APPLY_COMMAND,
+  },
+  FlannelInterfaceMissing: {
+    message: 'the pod network on {host} is broken, because {subject} is missing or down',
+    command: APPLY_COMMAND,
+  },
+  PodNetworkBlocked: {
+    message: 'the pod network carries no traffic between {host} and {subject}',
+    advice: 'allow that port in both directions, in the firewalls on the two hosts and between them',
+  },
+  PeerUnreachable: {
+    message: "{host} can't reach {subject}, although both Nodes are Ready",
+    advice: 'check the routes and firewalls between the two hosts',
+  },
+  ServiceRulesMissing: {
+    message: "Services don't work on {host}, because kube-proxy's rules are missing",
+    command: APPLY_COMMAND,
+  },
+  DNSNotAnswering: {
+    message: "cluster DNS at {subject} doesn't answer {host}",
+    advice: 'check CoreDNS with `kubectl -n kube-system describe pods -l k8s-app=kube-dns`',
+  },
+  DNSLookupFailing: {
+    message: "cluster DNS answers {host}, but can't resolve {subject}",
+    advice: 'check the Corefile with `kubectl -n kube-system get configmap coredns -o yaml`',
+  },
+  DNSServiceMissing: {
+    message: 'cluster DNS is down, because the Service kube-dns is missing from kube-system',
+    advice: `${RESTART}, which makes k3s create it again`,
+  },
+} as const satisfies Causes

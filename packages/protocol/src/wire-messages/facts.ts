@@ -16,5 +16,7 @@ export const HostFactsMessageSchema = z.strictObject({
         .describe('the reading that holds: its parts came before, in messages `nodes` of the same session'),
     })
     .nullable(),
+  /** Set on the report that answers `check-health`. */
+  checkedNow: z.literal(true).optional(),
 })
 export type HostFactsMessage = z.infer<typeof HostFactsMessageSchema>

@@ -12,6 +12,8 @@ export const TO_AGENT_SCHEMAS = {
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
   /** Tells the agent to report its host's state every `everyMs` for the next `forMs`. */
   observe: z.strictObject({ everyMs: z.int().min(250).max(60_000), forMs: z.int().min(0).max(3_600_000) }),
+  /** Tells an agent with `Capability.healthChecks` to run them all now. It answers with `facts`. */
+  'check-health': z.strictObject({}),
   'inventory.refresh': z.strictObject({}),
   'logs.read': z.strictObject({
     id: z.string().max(64),

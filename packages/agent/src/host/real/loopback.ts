@@ -48,15 +48,23 @@ const send = ({ url, options, asked: request }: PreparedRequest): Promise<Loopba
  * connections, because etcd is queried several times a second and handshakes are costly for both sides.
  */
 export const createLoopbackClient = (): LoopbackClient => {
+  const client = createHttpClient(10_000)
+  return async (request) => {
+    const { hostname } = new URL(request.url)
+    if (!['127.0.0.1', '[::1]'].includes(hostname)) throw new RangeError(`${hostname} isn't this host`)
+    return client(request)
+  }
+}
+
+/** Creates an HTTP client for any address, which closes a TLS connection after `idleMs` without a request. */
+export const createHttpClient = (idleMs: number): LoopbackClient => {
   let keepAliveAgent: Agent | null = null
   return async (request) => {
     const url = new URL(request.url)
-    if (!['127.0.0.1', '[::1]'].includes(url.hostname))
-      throw new RangeError(`${url.hostname} isn't this host`)
     const files = await readCertificates(request)
     if (files === null) return null
     if (url.protocol === 'https:')
-      keepAliveAgent ??= new Agent({ keepAlive: true, maxFreeSockets: 3, timeout: 10_000 })
+      keepAliveAgent ??= new Agent({ keepAlive: true, maxFreeSockets: 3, timeout: idleMs })
     const method = request.method ?? (request.body === undefined ? 'GET' : 'POST')
     const agent = url.protocol === 'https:' && keepAliveAgent !== null ? keepAliveAgent : false
     return send({

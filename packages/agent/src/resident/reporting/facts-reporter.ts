@@ -28,6 +28,10 @@ export type FactsReporterOptions = {
 export type FactsReporter = {
   /** Reads and sends immediately, even if nothing changed. Called when a step ends and when a session opens. */
   readonly now: () => void
+  /** Reads immediately, and sends if something changed. */
+  readonly poll: () => void
+  /** Like `now`, and marks the report as the answer to `check-health`. */
+  readonly healthChecked: () => void
   /** Reports facts every `everyMs` for the next `forMs`. A duration of 0 returns to the normal interval. */
   readonly observe: (request: ToAgentBody<'observe'>) => void
   readonly stop: () => void
@@ -40,6 +44,8 @@ type ReporterState = {
   sentAt: number
   sent: string
   forced: boolean
+  due: boolean
+  checkedNow: boolean
   reading: boolean
   stopped: boolean
   timer: NodeJS.Timeout | undefined
@@ -59,6 +65,8 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     sentAt: Number.NEGATIVE_INFINITY,
     sent: '',
     forced: true,
+    due: false,
+    checkedNow: false,
     reading: false,
     stopped: false,
     timer: undefined,
@@ -77,6 +85,15 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
   return {
     now: () => {
       state.forced = true
+      poll()
+    },
+    poll: () => {
+      state.due = true
+      poll()
+    },
+    healthChecked: () => {
+      state.forced = true
+      state.checkedNow = true
       poll()
     },
     observe: ({ everyMs, forMs }) => {
@@ -99,13 +116,14 @@ const isObserved = (options: FactsReporterOptions, state: ReporterState): boolea
  * polling interval.
  */
 const waitMs = (options: FactsReporterOptions, state: ReporterState): number => {
-  if (state.forced) return 0
+  if (state.forced || state.due) return 0
   return isObserved(options, state) ? state.everyMs : (options.restMs ?? FACTS_TIMING.restMs)
 }
 
 const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {
-  const forced = state.forced
-  state.forced = false
+  const { forced } = state
+  const mark = state.checkedNow ? { checkedNow: true as const } : {}
+  Object.assign(state, { forced: false, due: false, checkedNow: false })
   const startedAt = options.monotonic()
   try {
     const { facts, cluster } = await withTimeout('reading the facts of this host', FACTS_TIMING.readMs, () =>
@@ -116,7 +134,7 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
     const sinceSentMs = options.monotonic() - state.sentAt
     if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.silentMs && !isObserved(options, state))
       return
-    await options.send({ ageMs: Math.round(options.monotonic() - startedAt), ...read })
+    await options.send({ ageMs: Math.round(options.monotonic() - startedAt), ...read, ...mark })
     state.sent = text
     state.sentAt = options.monotonic()
   } catch (error) {

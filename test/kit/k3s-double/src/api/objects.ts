@@ -79,6 +79,7 @@ async function create(objects: ObjectStore, target: ApiTarget, call: RouteReques
   const place = { ...target, name: object.metadata.name }
   const namespace = target.namespace === undefined ? {} : { namespace: target.namespace }
   const made = { ...object, metadata: { ...object.metadata, ...namespace } }
+  if (call.query.has('dryRun')) return jsonReply(201, made)
   const written = await objects.change(place, (old) => (old === undefined ? made : undefined))
   if (written !== undefined) return jsonReply(201, written)
   return statusFailure(409, `${target.resource.name} "${place.name}" already exists`, {

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { replaceSymlink, readLink, readText, writeAtomically } from '../files.ts'
 import type { FakeK3sContext } from '../context.ts'
 
@@ -68,7 +68,7 @@ function mountOnce(kind: string, target: string): void {
 }
 
 function addLink(name: string, kinds: readonly (readonly string[])[]): void {
-  if (runQuietly('ip', 'link', 'show', name)) return
+  if (runQuietly('ip', 'link', 'set', name, 'up')) return
   if (kinds.some((kind) => runQuietly('ip', 'link', 'add', name, 'type', ...kind)))
     runQuietly('ip', 'link', 'set', name, 'up')
 }
@@ -81,7 +81,16 @@ const CHAINS = [
   ['filter', 'FLANNEL-FWD'],
 ] as const
 
-/** Creates what a node has even without pods: directories, the VXLAN link and netfilter chains. */
+/** Like k3s, it carries on if the kernel refuses. */
+function enableSysctl(name: string): void {
+  try {
+    if (readText(`/proc/sys/${name}`)?.trim() === '0') writeFileSync(`/proc/sys/${name}`, '1')
+  } catch {
+    // /proc/sys is read-only here.
+  }
+}
+
+/** Creates what a node has even without pods: directories, sysctls, the VXLAN link and netfilter chains. */
 export function prepareNode(context: FakeK3sContext, podCidr: string): void {
   mkdirSync(`${context.paths.run}/containerd`, { recursive: true, mode: 0o711 })
   mkdirSync(`${context.paths.kubelet}/pods`, { recursive: true, mode: 0o750 })
@@ -98,6 +107,7 @@ export function prepareNode(context: FakeK3sContext, podCidr: string): void {
   )
   if (!context.settings.sideEffects) return
   installBundledTools(context)
+  for (const name of ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables']) enableSysctl(name)
   addLink('flannel.1', [['vxlan', 'id', '1', 'dstport', '8472', 'nolearning'], ['dummy'], ['bridge']])
   for (const [table, chain] of CHAINS) runQuietly('iptables', '-w', '-t', table, '-N', chain)
 }

@@ -85,9 +85,19 @@ function discovery(path: string): RouteResponse | undefined {
   return jsonReply(200, { kind: 'APIResourceList', groupVersion: version, resources: list })
 }
 
-/** A node may access its own Node and Lease, and an admin may access anything. */
-function isAuthorized(identity: Identity, target: ApiTarget | undefined): boolean {
-  if (inGroup(identity, 'system:masters')) return true
+const isControllerReadingNodes = (
+  identity: Identity,
+  target: ApiTarget | undefined,
+  method: string,
+): boolean =>
+  identity.is === 'user' &&
+  identity.name === 'system:k3s-controller' &&
+  target?.resource.name === 'nodes' &&
+  method === 'GET'
+
+/** A node may access its own Node and Lease, k3s's controller may read Nodes, and an admin may do anything. */
+function isAuthorized(identity: Identity, target: ApiTarget | undefined, method: string): boolean {
+  if (inGroup(identity, 'system:masters') || isControllerReadingNodes(identity, target, method)) return true
   if (identity.is !== 'user' || !inGroup(identity, 'system:nodes') || target === undefined) return false
   const own = identity.name === `system:node:${target.name}`
   return (
@@ -130,7 +140,7 @@ export async function handleApiRequest(
     (call.path === '/version' ? jsonReply(200, versionDocument(state.context.version)) : discovery(call.path))
   if (open !== undefined) return open
   const target = parseApiTarget(call.path)
-  if (!isAuthorized(identity, target))
+  if (!isAuthorized(identity, target, call.method))
     return statusFailure(
       403,
       `User "${identity.name}" cannot ${call.method.toLowerCase()} path "${call.path}"`,

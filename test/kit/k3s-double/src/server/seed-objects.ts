@@ -11,7 +11,15 @@ const CONFIG_MAPS: readonly (readonly [namespace: string, name: string])[] = [
   ['kube-system', 'kube-apiserver-legacy-service-account-token-tracking'],
 ]
 
-/** Creates the namespaces and ConfigMaps that every cluster has, if they are missing. */
+/** The Deployment of each packaged component, by its name for `disable`. */
+const DEPLOYMENTS = {
+  coredns: 'coredns',
+  'metrics-server': 'metrics-server',
+  'local-storage': 'local-path-provisioner',
+  traefik: 'traefik',
+}
+
+/** Creates the objects that every cluster has, if they are missing. A Deployment is available at once. */
 export async function seedObjects(state: ServerState): Promise<void> {
   const make = (target: ApiTarget, object: KubeObject) =>
     state.objects.change(target, (old) => (old === undefined ? object : undefined))
@@ -25,6 +33,14 @@ export async function seedObjects(state: ServerState): Promise<void> {
   }
   for (const [namespace, name] of CONFIG_MAPS) {
     await make(apiTarget('configmaps', name, namespace), { metadata: { name, namespace }, data: {} })
+  }
+  for (const [component, name] of Object.entries(DEPLOYMENTS)) {
+    if (state.options.all('disable').includes(component)) continue
+    await make(apiTarget('deployments', name, 'kube-system'), {
+      metadata: { name, namespace: 'kube-system' },
+      spec: { replicas: 1, selector: { matchLabels: { 'k8s-app': name } } },
+      status: { availableReplicas: 1 },
+    })
   }
   const service = {
     metadata: { name: 'kubernetes', namespace: 'default' },

@@ -1,0 +1,144 @@
+import { K3S_LAYOUT } from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import { createHealthHost } from '../../../../../test/kit/resident/health-host.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import { checkAdmission } from './admission.ts'
+import { checkApi, createEndpointCheck } from './api.ts'
+import { createComponentsCheck } from './components.ts'
+import { createWritesCheck } from './writes.ts'
+
+const LEASES = '/apis/coordination.k8s.io/v1/namespaces'
+
+it("a failed /readyz names the API server's failed checks", async () => {
+  const { serve, context } = createHealthHost()
+  serve('/readyz', '[+]ping ok\n[-]etcd failed: reason withheld\n[+]log ok\nreadyz check failed', 500)
+  expect(await checkApi(await context())).toMatchObject({ reason: 'APIServerNotReady', subject: 'etcd' })
+})
+
+describe('endpoint', () => {
+  it("the spec's endpoint fails only after it has answered once", async () => {
+    const { write, serve, context } = createHealthHost()
+    const check = createEndpointCheck()
+    write(K3S_LAYOUT.dropIn, 'advertise-address: "10.0.0.1"\ntls-san:\n  - "api.example"\n  - "10.0.0.1"\n')
+    expect((await check(await context())).status).toBe('notApplicable')
+    serve('https://api.example:6443/version', {})
+    expect((await check(await context())).status).toBe('passed')
+    serve('https://api.example:6443/version', '', 502)
+    expect(await check(await context())).toMatchObject({
+      reason: 'EndpointUnreachable',
+      subject: 'https://api.example:6443',
+    })
+  })
+
+  it("an agent asks at the address in its kubelet's kubeconfig", async () => {
+    const { write, serve, context } = createHealthHost()
+    const check = async () => createEndpointCheck()(await context({ role: 'agent' }))
+    write(`${K3S_LAYOUT.data}/agent/kubelet.kubeconfig`, '- cluster:\n    server: https://[::1]:6444\n')
+    expect((await check()).reason).toBe('ServersUnreachable')
+    serve('https://[::1]:6444/version', {})
+    expect((await check()).status).toBe('passed')
+  })
+})
+
+it("writes pass while any Node's Lease advances, whatever time it shows", async () => {
+  const { serve, context } = createHealthHost()
+  const check = createWritesCheck()
+  const at = async (now: number, renewTime: string, upSince = 0) => {
+    serve(`${LEASES}/kube-node-lease/leases`, { items: [{ spec: { renewTime } }] })
+    const { reason, status } = await check(await context({ now, upSince }))
+    return reason ?? status
+  }
+  serve(`${LEASES}/kube-node-lease/leases/node-1`, { spec: { renewTime: '2001-01-01T00:00:00Z' } })
+  expect(await at(0, '1999')).toBe('CheckPending')
+  expect(await at(15_000, '1998')).toBe('passed')
+  expect(await at(30_000, '1998')).toBe('passed')
+  expect(await at(45_000, '1998')).toBe('WritesStalled')
+  expect(await at(90_000, '1998', 90_000)).toBe('CheckPending')
+})
+
+it.each([
+  [403, 'pods "x" is forbidden: violates PodSecurity "restricted:latest"', undefined],
+  [403, 'pods "x" is forbidden: exceeded quota: pods', undefined],
+  [500, 'admission webhook "policy.example" denied the request: no', undefined],
+  [400, 'admission webhook "old.example" does not support dry run', undefined],
+  [
+    500,
+    'Internal error occurred: failed calling webhook "dead.example": connection refused',
+    'WebhookFailing',
+  ],
+  [
+    403,
+    'error looking up service account default/default: serviceaccount "default" not found',
+    'ServiceAccountMissing',
+  ],
+  [504, 'Timeout: request did not complete within the allotted timeout', 'AdmissionFailing'],
+])('a dry-run pod that gets %d "%s" gives %s', async (status, message, reason) => {
+  const { serve, context } = createHealthHost()
+  serve('https://127.0.0.1:6443/api/v1/namespaces/default/pods?dryRun=All', { message }, status)
+  expect((await checkAdmission(await context())).reason).toBe(reason)
+})
+
+describe('components', () => {
+  const COREDNS = '/apis/apps/v1/namespaces/kube-system/deployments/coredns'
+  const settings = { disable: ['metrics-server', 'local-storage'], 'disable-helm-controller': ['true'] }
+  const waiting = (reason: string, message: string, lastState = {}) => ({
+    containerStatuses: [{ ready: false, state: { waiting: { reason, message } }, lastState }],
+  })
+
+  it('a missing Deployment fails unless it is disabled or skipped', async () => {
+    const { write, context } = createHealthHost()
+    const check = async () => createComponentsCheck()(await context({ settings }))
+    expect(await check()).toMatchObject({ reason: 'ComponentMissing', subject: 'coredns' })
+    write(`${K3S_LAYOUT.data}/server/manifests/coredns.yaml.skip`, '')
+    expect((await check()).status).toBe('passed')
+  })
+
+  it.each([
+    ['ComponentScaledToZero', undefined, 0, {}],
+    ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ErrImagePull', 'failed to pull "dns:1": no')],
+    ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ImagePullBackOff', 'Back-off "dns:1"')],
+    [
+      'ComponentUnavailable',
+      'CrashLoopBackOff: its container exits with OOMKilled',
+      1,
+      waiting('CrashLoopBackOff', 'back-off 10s', { terminated: { reason: 'OOMKilled' } }),
+    ],
+    [
+      'ComponentUnavailable',
+      'it has no host: taints',
+      1,
+      { conditions: [{ type: 'PodScheduled', status: 'False', message: 'taints' }] },
+    ],
+  ] as const)(
+    'an unavailable Deployment gives %s with %s',
+    async (...[reason, evidence, replicas, status]) => {
+      const { serve, context } = createHealthHost()
+      serve(COREDNS, { spec: { replicas }, status: {} })
+      serve('/api/v1/namespaces/kube-system/pods', { items: [{ status }] })
+      const result = await createComponentsCheck()(await context({ settings }))
+      expect([result.reason, result.evidence]).toEqual([reason, evidence])
+    },
+  )
+
+  it("a leader's Lease that isn't renewed fails only on etcd", async () => {
+    const { write, serve, context } = createHealthHost()
+    const check = createComponentsCheck()
+    const at = async (now: number) => (await check(await context({ settings, now }))).subject
+    serve(COREDNS, { status: { availableReplicas: 1 } })
+    serve(`${LEASES}/kube-system/leases/kube-scheduler`, { spec: { renewTime: 'old' } })
+    expect([await at(0), await at(60_000)]).toEqual([undefined, undefined])
+    write(`${DATASTORE_PATHS.member}/snap`, '')
+    expect([await at(60_000), await at(120_000)]).toEqual([undefined, 'kube-scheduler'])
+  })
+
+  it('an unavailable aggregated API is named', async () => {
+    const { serve, context } = createHealthHost()
+    serve(COREDNS, { status: { availableReplicas: 1 } })
+    serve('/apis/apiregistration.k8s.io/v1/apiservices', {
+      items: [
+        { metadata: { name: 'v1.x' }, status: { conditions: [{ type: 'Available', status: 'False' }] } },
+      ],
+    })
+    expect((await createComponentsCheck()(await context({ settings }))).subject).toBe('v1.x')
+  })
+})

@@ -1,0 +1,37 @@
+import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
+import type { FileStat } from '../../host/files.ts'
+import type { HostReader } from '../../host/host.ts'
+import { HOST_PATHS, readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
+import { failed, type K3sCheck, PASSED, unknown } from '../check.ts'
+import { readOwnNode } from './node.ts'
+
+const readVersion = async (host: HostReader, file: FileStat): Promise<string | null> => {
+  const record = await readK3sInstallRecord(host)
+  if (record !== null && recordedBinaryHash(record, file) !== null) return record.version
+  return parseK3sVersionOutput((await host.tools.runVersion(HOST_PATHS.binary)).stdout)
+}
+
+/**
+ * Checks that the running k3s is the release that is on disk. The process can't tell, because k3s runs an
+ * unpacked copy of itself, so the running version is the one that its kubelet reports.
+ */
+export const createInstallationCheck = (): K3sCheck => {
+  let known: { readonly file: string; readonly version: string | null } | null = null
+  return async (context) => {
+    const subject = HOST_PATHS.binary
+    const path = await context.host.files.realPath(subject)
+    const stat = path === null ? null : await context.host.files.stat(path)
+    if (stat === null) return failed('BinaryReplaced', { subject, evidence: `${subject} is missing` })
+    const file = JSON.stringify(stat)
+    if (known?.file !== file || known.version === null)
+      known = { file, version: await readVersion(context.host, stat).catch(() => null) }
+    const { version } = known
+    if (version === null)
+      return failed('BinaryReplaced', { subject, evidence: `${subject} --version reports no k3s version` })
+    const running = (await readOwnNode(context))?.status.nodeInfo.kubeletVersion
+    if (running === undefined) return unknown('NodeMissing')
+    const evidence = `${running} is running, and ${subject} is ${version}`
+    // After an upgrade, the kubelet takes some seconds to report its new version.
+    return running === version ? PASSED : failed('BinaryReplaced', { subject, evidence, graceMs: 30_000 })
+  }
+}

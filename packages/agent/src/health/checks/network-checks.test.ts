@@ -1,0 +1,143 @@
+import { rmSync, utimesSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { buildKubeNode, createHealthHost } from '../../../../../test/kit/resident/health-host.ts'
+import { AGENT_FOLDER } from '../kube-api.ts'
+import { createDnsCheck } from './dns.ts'
+import { createPodNetworkCheck } from './pod-network.ts'
+
+const NET_CONF = `${AGENT_FOLDER}/etc/flannel/net-conf.json`
+
+/** A host whose vxlan network to node-2 works. */
+const createFlannelHost = () => {
+  const fixture = createHealthHost()
+  const { write, serve, state, context } = fixture
+  write(NET_CONF, '{"Backend":{"Type":"vxlan"}}')
+  write('/run/flannel/subnet.env', 'FLANNEL_NETWORK=10.42.0.0/16\n')
+  write('/proc/sys/net/ipv4/ip_forward', '1\n')
+  write('/proc/sys/net/bridge/bridge-nf-call-iptables', '1\n')
+  write('/sys/class/net/flannel.1/flags', '0x1003\n')
+  write('/proc/net/route', 'flannel.1 00022A0A 00022A0A 0003 0 0 0 00FFFFFF 0 0 0\n')
+  serve('/api/v1/nodes', { items: [buildKubeNode(1), buildKubeNode(2)] })
+  state.ports.set('10.42.2.0:9', 'refused').set('10.0.0.2:10250', 'open')
+  const check = createPodNetworkCheck()
+  return { ...fixture, check: async () => check(await context()) }
+}
+
+describe('podNetwork', () => {
+  it.each([
+    ['/proc/sys/net/ipv4/ip_forward', '0\n', 'IPForwardingDisabled'],
+    ['/proc/sys/net/bridge/bridge-nf-call-iptables', '0\n', 'BridgeNetfilterDisabled'],
+    ['/sys/class/net/flannel.1/flags', '0x1002\n', 'FlannelInterfaceMissing'],
+    ['/proc/net/route', 'eth0 00000000 0100000A 0003 0 0 0 00000000 0 0 0\n', 'FlannelInterfaceMissing'],
+    ['/run/flannel/subnet.env', '', 'FlannelInterfaceMissing'],
+  ])('%s with %j gives %s', async (path, text, reason) => {
+    const { write, check } = createFlannelHost()
+    expect((await check()).status).toBe('passed')
+    write(path, text)
+    expect((await check()).reason).toBe(reason)
+  })
+
+  it('a peer that answers only outside the tunnel is named with the port', async () => {
+    const { state, check } = createFlannelHost()
+    state.ports.delete('10.42.2.0:9')
+    expect(await check()).toMatchObject({ reason: 'PodNetworkBlocked', subject: 'node-2 over 8472/udp' })
+    state.ports.set('10.42.2.0:10250', 'open')
+    expect((await check()).status).toBe('passed')
+  })
+
+  it('a peer that is down gets time to be marked NotReady, and is then skipped', async () => {
+    const { state, serve, check } = createFlannelHost()
+    await check()
+    state.ports.clear()
+    expect(await check()).toMatchObject({ reason: 'PeerUnreachable', graceMs: 75_000 })
+    serve('/api/v1/nodes', { items: [buildKubeNode(1), buildKubeNode(2, [])] })
+    expect((await check()).status).toBe('notApplicable')
+  })
+
+  it('WireGuard in an IPv6-only cluster uses its own interface and port', async () => {
+    const { write, state, check } = createFlannelHost()
+    write(NET_CONF, '{"Backend":{"Type":"wireguard"}}')
+    write('/run/flannel/subnet.env', 'FLANNEL_IPV6_NETWORK=fd42::/48\n')
+    write('/proc/sys/net/ipv4/ip_forward', '0\n')
+    write('/proc/sys/net/bridge/bridge-nf-call-ip6tables', '1\n')
+    write('/sys/class/net/flannel-wg-v6/flags', '0x91\n')
+    write('/proc/net/ipv6_route', `fd42${'0'.repeat(28)} 30 0 00 0 400 1 0 1 flannel-wg-v6\n`)
+    expect((await check()).subject).toBe('node-2 over 51821/udp')
+    state.ports.set('fd42:0:0:2:::9', 'refused')
+    expect((await check()).status).toBe('passed')
+  })
+
+  it('host-gw needs only a route', async () => {
+    const { write, state, check } = createFlannelHost()
+    write(NET_CONF, '{"Backend":{"Type":"host-gw"}}')
+    write('/proc/net/route', 'eth0 00022A0A 0200000A 0003 0 0 0 00FFFFFF 0 0 0\n')
+    state.ports.clear()
+    expect((await check()).status).toBe('passed')
+  })
+
+  it("flannel's files from before the last start of k3s don't count", async () => {
+    const { root, write, check } = createFlannelHost()
+    rmSync(`${root}/sys/class/net/flannel.1`, { recursive: true })
+    write(`${AGENT_FOLDER}/kubelet.kubeconfig`, '')
+    utimesSync(root + NET_CONF, 1, 1)
+    expect((await check()).status).toBe('notApplicable')
+  })
+})
+
+describe('dns', () => {
+  const SLICES = '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices'
+  const createDnsHost = (ready = true) => {
+    const fixture = createFlannelHost()
+    fixture.write(
+      `${AGENT_FOLDER}/etc/kubelet.conf.d/00-k3s-defaults.conf`,
+      'cgroupDriver: systemd\nclusterDNS:\n- 10.43.0.10\nclusterDomain: home.example\n',
+    )
+    fixture.serve(SLICES, { items: [{ endpoints: [{ addresses: ['10.42.0.5'], conditions: { ready } }] }] })
+    return fixture
+  }
+
+  it.each([
+    ['resolved', 'noAnswer', true, undefined],
+    ['wrong', 'wrong', true, 'DNSLookupFailing'],
+    ['noAnswer', 'resolved', true, 'ServiceRulesMissing'],
+    ['noAnswer', 'noAnswer', true, 'DNSNotAnswering'],
+    ['noAnswer', 'resolved', false, 'DNSNotAnswering'],
+  ] as const)('Service: %s, pod: %s, ready: %s gives %s', async (...[service, pod, ready, reason]) => {
+    const { state, context } = createDnsHost(ready)
+    state.dns.set('10.43.0.10', service).set('10.42.0.5', pod)
+    expect((await createDnsCheck()(await context())).reason).toBe(reason)
+  })
+
+  it('a missing Service fails only on a server that enables coredns', async () => {
+    const { serve, context } = createDnsHost()
+    serve(SLICES, { items: [] })
+    const contexts = [{}, { settings: { disable: ['coredns'] } }, { role: 'agent' as const }]
+    const results = await Promise.all(contexts.map(async (one) => createDnsCheck()(await context(one))))
+    expect(results.map(({ reason }) => reason)).toEqual([
+      'DNSServiceMissing',
+      'NotApplicable',
+      'NotApplicable',
+    ])
+  })
+
+  it("an agent that may not list EndpointSlices reads the Service's Endpoints", async () => {
+    const { serve, state, context } = createDnsHost()
+    serve(SLICES, '', 403)
+    serve('/api/v1/namespaces/kube-system/endpoints/kube-dns', {
+      subsets: [{ addresses: [{ ip: '10.42.0.6' }] }],
+    })
+    state.dns.set('10.42.0.6', 'resolved')
+    expect((await createDnsCheck()(await context({ role: 'agent' }))).reason).toBe('ServiceRulesMissing')
+  })
+
+  it('network policies excuse a DNS that has never answered this host, but not one that stops', async () => {
+    const { serve, state, context } = createDnsHost()
+    const check = createDnsCheck()
+    serve('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies', { items: [{}] })
+    expect((await check(await context())).status).toBe('notApplicable')
+    state.dns.set('10.43.0.10', 'resolved')
+    await check(await context())
+    state.dns.clear()
+    expect((await check(await context())).reason).toBe('DNSNotAnswering')
+  })
+})

@@ -1,0 +1,45 @@
+import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
+import { ApiUnavailableError } from '../kube-api.ts'
+import { type KubeNode, NodeSchema } from '../kube-objects.ts'
+
+const PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure']
+
+/** What a kubelet says when containerd doesn't answer it. */
+const RUNTIME_DOWN = /container runtime is down|PLEG is not healthy: pleg was last seen/
+
+/** A kubelet that has just started needs this long to register and become Ready. */
+const STARTUP_MS = 20_000
+
+/** Returns this host's Node, or null if there is none. */
+export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNode | null> => {
+  if (nodeName === null) throw new ApiUnavailableError('the kubelet has no client certificate')
+  return api.get(`/api/v1/nodes/${nodeName}`, NodeSchema)
+}
+
+export const isNodeReady = ({ status }: KubeNode): boolean =>
+  status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
+
+const judgeNode = (node: KubeNode): CheckResult => {
+  const { conditions } = node.status
+  const pressure = conditions.find(({ type, status }) => PRESSURES.includes(type) && status === 'True')
+  if (pressure !== undefined) return failed(pressure.type, { evidence: pressure.message })
+  if (isNodeReady(node)) return PASSED
+  const evidence = conditions.find(({ type }) => type === 'Ready')?.message ?? 'it has no Ready condition'
+  if (evidence.includes('NetworkPluginNotReady'))
+    return failed('NetworkPluginNotReady', { evidence, graceMs: STARTUP_MS })
+  return RUNTIME_DOWN.test(evidence)
+    ? failed('ContainerRuntimeDown', { evidence })
+    : failed('NodeNotReady', { evidence, graceMs: STARTUP_MS })
+}
+
+/** Checks that the kubelet answers, and that its Node exists, is Ready and is under no pressure. */
+export const checkNode: K3sCheck = async (context) => {
+  const isHealthzMoved = context.settings['kubelet-arg']?.some((arg) => arg.startsWith('healthz-')) === true
+  if (!isHealthzMoved && !(await context.host.kube.isKubeletHealthy()))
+    return failed('KubeletNotResponding', {
+      evidence: "http://127.0.0.1:10248/healthz doesn't answer ok",
+      graceMs: STARTUP_MS,
+    })
+  const node = await readOwnNode(context)
+  return node === null ? failed('NodeMissing', { graceMs: STARTUP_MS }) : judgeNode(node)
+}

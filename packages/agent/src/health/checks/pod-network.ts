@@ -1,0 +1,114 @@
+import { type Cidr, formatIpAddress, parseCidr } from '@drover/protocol'
+import {
+  type CheckResult,
+  failed,
+  type K3sCheck,
+  type K3sContext,
+  notApplicable,
+  PASSED,
+  worstOf,
+} from '../check.ts'
+import { type KubeNode, NodeListSchema } from '../kube-objects.ts'
+import {
+  checkFlannelOnHost,
+  flannelPartMissing,
+  type PodNetwork,
+  readPodNetworks,
+  readRouteTest,
+} from './flannel.ts'
+import { isNodeReady } from './node.ts'
+
+/**
+ * Every host tests its paths to the same few Nodes. That finds a fault on any host, because a test needs both
+ * directions, and its cost doesn't depend on the size of the cluster.
+ */
+const NODES_PATH = '/api/v1/nodes?limit=6'
+const PEERS_CACHE_MS = 120_000
+
+/** Nothing listens on the discard port, so the peer's kernel answers and no program logs the connection. */
+const [DISCARD_PORT, KUBELET_PORT] = [9, 10_250]
+
+/** Kubernetes takes up to a minute to notice that a Node is down. */
+const NODE_DOWN_MS = 75_000
+
+type Peer = { readonly name: string; readonly ip: string; readonly subnets: readonly Cidr[] }
+
+const toPeer = ({ metadata, spec, status }: KubeNode): Peer => ({
+  name: metadata.name,
+  ip: status.addresses.find(({ type }) => type === 'InternalIP')?.address ?? '',
+  subnets: spec.podCIDRs.flatMap((cidr) => parseCidr(cidr) ?? []),
+})
+
+const listPeers = async ({ api, nodeName }: K3sContext): Promise<readonly Peer[]> =>
+  ((await api.get(NODES_PATH, NodeListSchema))?.items ?? [])
+    .filter((node) => node.metadata.name !== nodeName && isNodeReady(node))
+    .filter(({ metadata }) => 'flannel.alpha.coreos.com/backend-type' in metadata.annotations)
+    .map(toPeer)
+
+type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly port: number }
+
+/**
+ * Connects to a peer's address in the pod network: its subnet's first address is on the tunnel interface, and
+ * the second on cni0. A refusal is an answer too.
+ */
+const checkTunnel = async ({ probes }: K3sContext, { peer, subnet, port }: Path): Promise<CheckResult> => {
+  const addressAt = (offset: bigint): string => formatIpAddress(subnet.family, subnet.base + offset)
+  const answers = async (ip: string, to: number): Promise<boolean> =>
+    ['open', 'refused'].includes((await probes.dial({ ip, port: to })).outcome)
+  if (await answers(addressAt(0n), DISCARD_PORT)) return PASSED
+  const [direct, ...retries] = await Promise.all([
+    probes.dial({ ip: peer.ip, port: KUBELET_PORT }),
+    answers(addressAt(0n), KUBELET_PORT),
+    answers(addressAt(1n), KUBELET_PORT),
+  ])
+  // A peer whose kubelet doesn't listen is starting or stopped, and reports that itself.
+  if (retries.includes(true) || direct.outcome === 'refused') return PASSED
+  if (direct.outcome !== 'open') {
+    const evidence = `neither ${peer.ip} nor ${addressAt(0n)} answers`
+    return failed('PeerUnreachable', { subject: peer.name, evidence, graceMs: NODE_DOWN_MS })
+  }
+  return failed('PodNetworkBlocked', {
+    subject: `${peer.name} over ${String(port)}/udp`,
+    evidence: `${peer.name} answers at ${peer.ip}, but not at ${addressAt(0n)} in the pod network`,
+    graceMs: 10_000,
+  })
+}
+
+/** With `host-gw` only the routes are checked, because a host needn't have an address in the pod network. */
+const checkPeers = async (
+  context: K3sContext,
+  network: PodNetwork,
+  peers: readonly Peer[],
+): Promise<CheckResult> => {
+  const hasRoute = await readRouteTest(context.host, network)
+  const checkPeer = async (peer: Peer): Promise<CheckResult> => {
+    const subnet = peer.subnets.find(({ family }) => family === network.family)
+    if (subnet === undefined) return PASSED
+    if (!hasRoute(subnet)) return flannelPartMissing(`the route to the pods of ${peer.name}`)
+    return network.tunnel === null
+      ? PASSED
+      : checkTunnel(context, { peer, subnet, port: network.tunnel.port })
+  }
+  return worstOf(await Promise.all(peers.map(checkPeer)))
+}
+
+/** Checks what flannel needs on this host, and that it carries traffic to other hosts and back. */
+export const createPodNetworkCheck = (): K3sCheck => {
+  let cached: { readonly at: number; readonly peers: readonly Peer[] } | null = null
+  return async (context) => {
+    const networks = await readPodNetworks(context.host)
+    if (networks === null) return notApplicable('k3s runs without flannel')
+    const local = await checkFlannelOnHost(context.host, networks)
+    if (local !== null) return local
+    const listed =
+      cached !== null && context.now - cached.at < PEERS_CACHE_MS
+        ? cached
+        : { at: context.now, peers: await listPeers(context) }
+    cached = null
+    if (listed.peers.length === 0) return notApplicable('no other Ready Node runs flannel')
+    const result = worstOf(await Promise.all(networks.map((one) => checkPeers(context, one, listed.peers))))
+    // After a miss the list is read again, because the peer may have left or stopped being Ready.
+    if (result.status === 'passed') cached = listed
+    return result
+  }
+}

@@ -1,0 +1,82 @@
+import { K3S_LAYOUT } from '@drover/protocol'
+import { MIB } from '../../core/disk-space.ts'
+import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
+import { type AbsolutePath, absolutePath } from '../../host/path.ts'
+import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
+import type { Capacity } from '../probes.ts'
+
+/** The folders that k3s writes to. Each of them may be on a file system of its own. */
+const FOLDERS = [
+  K3S_LAYOUT.data,
+  `${K3S_LAYOUT.data}/server/db`,
+  `${K3S_LAYOUT.data}/agent/containerd`,
+  '/var/lib/kubelet',
+  '/var/log',
+  '/run',
+].map((path) => absolutePath(path))
+
+/** The Drover agent's own mounts are all read-only, because of its sandbox. */
+const HOST_MOUNTS = absolutePath('/proc/1/mountinfo')
+const POD_MOUNT = /\/kubelet\/p|\/run\/(?:k3s|netns)\//
+
+/** A resource is exhausted below 5 %, where k3s's kubelet evicts pods, unless this much is still free. */
+const ENOUGH = { bytes: 2048 * MIB, inodes: 10_000, memory: 256 * MIB } as const
+
+const minFree = ({ total }: Capacity, enough: number): number => Math.min(Math.floor(total / 20), enough)
+
+const formatBytes = (bytes: number): string =>
+  bytes < 2048 * MIB
+    ? `${String(Math.round(bytes / MIB))} MB`
+    : `${String(Math.round(bytes / MIB / 1024))} GB`
+
+const describeShortage = (capacity: Capacity, enough: number, format = formatBytes): string | null =>
+  capacity.free < minFree(capacity, enough)
+    ? `less than ${format(minFree(capacity, enough))} of ${format(capacity.total)} free`
+    : null
+
+const existingFolders = async ({ host }: HostContext): Promise<readonly AbsolutePath[]> =>
+  (await Promise.all(FOLDERS.map((path) => host.files.realPath(path).catch(() => null)))).filter(
+    (path) => path !== null,
+  )
+
+const readHostMounts = async ({ host }: HostContext): Promise<string> => {
+  const bytes = await host.files.read(HOST_MOUNTS, 16 * MIB).catch(() => null)
+  return new TextDecoder()
+    .decode(bytes ?? new Uint8Array())
+    .split('\n')
+    .filter((line) => !POD_MOUNT.test(line))
+    .join('\n')
+}
+
+/** Checks that k3s can write to its folders. */
+export const checkDisk = async (context: HostContext): Promise<CheckResult> => {
+  const mounts = await readHostMounts(context)
+  for (const folder of await existingFolders(context)) {
+    const options = findMountOfPath(mounts, folder)?.options ?? []
+    if (options.includes('ro') || options.includes('emergency_ro'))
+      return failed('DiskReadOnly', { subject: folder, graceMs: 0 })
+    const evidence = describeShortage((await context.probes.capacity(folder)).bytes, ENOUGH.bytes)
+    if (evidence !== null) return failed('DiskFull', { subject: folder, evidence, graceMs: 0 })
+  }
+  return PASSED
+}
+
+/** A file system without a fixed number of inodes, such as Btrfs, reports a total of 0 and passes. */
+export const checkInodes = async (context: HostContext): Promise<CheckResult> => {
+  for (const folder of await existingFolders(context)) {
+    const { inodes } = await context.probes.capacity(folder)
+    const evidence = describeShortage(inodes, ENOUGH.inodes, (count) => `${String(count)} inodes`)
+    if (evidence !== null) return failed('InodesExhausted', { subject: folder, evidence, graceMs: 0 })
+  }
+  return PASSED
+}
+
+export const checkMemory = async ({ host }: HostContext): Promise<CheckResult> => {
+  const text = (await host.files.text(absolutePath('/proc/meminfo'))) ?? ''
+  const read = (name: string): number => Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(text)?.[1]) * 1024
+  const memory = { total: read('MemTotal'), free: read('MemAvailable') }
+  if (Number.isNaN(memory.total + memory.free))
+    return unknown('CheckError', { evidence: '/proc/meminfo has no MemAvailable' })
+  const evidence = describeShortage(memory, ENOUGH.memory)
+  return evidence === null ? PASSED : failed('MemoryLow', { evidence })
+}

@@ -1,0 +1,214 @@
+import { HEALTH_CHECKS, type HealthCheck, type ReportedFacts, type Role } from '@drover/protocol'
+import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
+import { readK3sService, readK3sStartFlags } from '../core/k3s/settings/startup.ts'
+import { readClusterMembership } from '../facts/readers/claim.ts'
+import { readK3sRole } from '../facts/readers/k3s.ts'
+import type { HostReader } from '../host/host.ts'
+import { KUBELET_CERTIFICATE } from '../host/kube.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { fileSourceOf } from '../host/read/k3s-settings.ts'
+import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
+import { withTimeout } from '../resident/shared/with-timeout.ts'
+import { type CheckRunner, createCheckRunner } from './check-runner.ts'
+import { type CheckResult, type HostContext, type K3sCheck, type K3sContext, unknown } from './check.ts'
+import { ADMISSION_TIMEOUT_MS, checkAdmission } from './checks/admission.ts'
+import { checkApi, createEndpointCheck } from './checks/api.ts'
+import { checkBoot } from './checks/boot.ts'
+import { createComponentsCheck } from './checks/components.ts'
+import { createDnsCheck } from './checks/dns.ts'
+import { createInstallationCheck } from './checks/installation.ts'
+import { checkNode } from './checks/node.ts'
+import { createPodNetworkCheck } from './checks/pod-network.ts'
+import { checkDisk, checkInodes, checkMemory } from './checks/resources.ts'
+import { createWritesCheck } from './checks/writes.ts'
+import type { DiagnoseK3s } from './diagnose-k3s.ts'
+import { openKubeApi } from './kube-api.ts'
+import type { HealthProbes } from './probes.ts'
+
+/**
+ * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`
+ * leaves time to report within the 20 s that the coordinator waits.
+ */
+const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 20_000, request: 16_000, notify: 200 }
+
+const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components']
+
+const HOST_CHECKS: readonly (readonly [HealthCheck, (context: HostContext) => Promise<CheckResult>])[] = [
+  ['boot', checkBoot],
+  ['disk', checkDisk],
+  ['inodes', checkInodes],
+  ['memory', checkMemory],
+]
+
+const createK3sChecks = (): readonly (readonly [HealthCheck, K3sCheck])[] => [
+  ['installation', createInstallationCheck()],
+  ['api', checkApi],
+  ['endpoint', createEndpointCheck()],
+  ['writes', createWritesCheck()],
+  ['admission', checkAdmission],
+  ['components', createComponentsCheck()],
+  ['node', checkNode],
+  ['podNetwork', createPodNetworkCheck()],
+  ['dns', createDnsCheck()],
+]
+
+/** Runs the health checks in the background, and holds their latest results. */
+export type HealthMonitor = {
+  /** Returns the `health` fact, without waiting for any check. */
+  readonly read: () => Promise<ReportedFacts['health']>
+  /** Runs every check now. Resolves when they have finished, or after 16 s. */
+  readonly checkNow: () => Promise<void>
+  /**
+   * Drops the results from before a step that started k3s. Otherwise the planner would restart k3s again for
+   * a fault that the step has just fixed.
+   */
+  readonly onStepEnd: () => void
+  readonly stop: () => void
+}
+
+export type HealthMonitorOptions = {
+  readonly host: HostReader
+  readonly probes: HealthProbes
+  readonly diagnoseK3s: DiagnoseK3s
+  readonly monotonic: () => number
+  /** Called shortly after a result has changed. */
+  readonly onChange: () => void
+  readonly onError: (error: unknown) => void
+}
+
+type State = HealthMonitorOptions & {
+  readonly runners: Readonly<Record<HealthCheck, CheckRunner>>
+  readonly k3sChecks: ReturnType<typeof createK3sChecks>
+  /** Null outside a cluster. */
+  role: Role | null
+  upSince: number | null
+}
+
+const runsOn = (role: Role, name: HealthCheck): boolean => role === 'server' || !SERVER_CHECKS.includes(name)
+
+/** After an uninstall by hand there is no unit, so the role is the last known one. */
+const readRole = async ({ host, role }: State): Promise<Role | null> => {
+  if ((await readClusterMembership(host)) === null) return null
+  const installed = (await readK3sRole(host)) ?? role
+  return installed ?? ((await host.files.has(HOST_PATHS.serverToken)) ? 'server' : 'agent')
+}
+
+const readK3sContext = async (context: HostContext, time: Pick<K3sContext, 'now' | 'upSince'>) => {
+  const { host, probes, role } = context
+  const files = fileSourceOf(host)
+  const { flags } = await readK3sStartFlags(files, await readK3sService(files, role))
+  return {
+    ...context,
+    ...time,
+    api: await openKubeApi(host, probes, role),
+    settings: normalizeK3sFlags(flags),
+    nodeName: nodeNameFromCertificate((await host.files.text(KUBELET_CERTIFICATE)) ?? ''),
+  }
+}
+
+const runK3sChecks = async (state: State, context: HostContext, isRequested: boolean): Promise<void> => {
+  const { runners } = state
+  const { host, role } = context
+  await runners.k3s.run(async () => ({ ...(await state.diagnoseK3s(host, role)), graceMs: 0 }), isRequested)
+  const checks = state.k3sChecks.filter(([name]) => runsOn(role, name))
+  if (runners.k3s.result()?.status !== 'passed') {
+    state.upSince = null
+    for (const [name] of checks) runners[name].reset(unknown('K3sNotUp'))
+    return
+  }
+  const now = state.monotonic()
+  const time = { now, upSince: (state.upSince ??= now) }
+  let shared: Promise<K3sContext> | undefined
+  await Promise.all(
+    checks.map(([name, check]) =>
+      runners[name].run(async () => check(await (shared ??= readK3sContext(context, time))), isRequested),
+    ),
+  )
+}
+
+const runRound = async (state: State, isRequested: boolean): Promise<void> => {
+  const role = await readRole(state)
+  if (role !== state.role) for (const name of HEALTH_CHECKS) state.runners[name].reset()
+  state.role = role
+  if (role === null) return
+  const context = { host: state.host, probes: state.probes, role }
+  await Promise.all([
+    ...HOST_CHECKS.map(([name, check]) => state.runners[name].run(() => check(context), isRequested)),
+    runK3sChecks(state, context, isRequested),
+  ])
+}
+
+const resultsOf = ({ role, runners }: State): ReportedFacts['health'] => {
+  if (role === null) return null
+  const results = HEALTH_CHECKS.map((name) => [name, runners[name].result()] as const)
+  return Object.fromEntries(results.filter(([, result]) => result !== undefined))
+}
+
+const createRunners = (
+  options: Omit<Parameters<typeof createCheckRunner>[0], 'timeoutMs'>,
+): State['runners'] =>
+  Object.fromEntries(
+    HEALTH_CHECKS.map((name) => {
+      const timeoutMs = name === 'admission' ? ADMISSION_TIMEOUT_MS + 2_000 : TIMING.timeout
+      return [name, createCheckRunner({ ...options, timeoutMs })]
+    }),
+  ) as State['runners']
+
+const readStartTime = async (host: HostReader): Promise<number | undefined> =>
+  (await host.files.stat(HOST_PATHS.started).catch(() => null))?.modifiedMs
+
+/** Starts the health checks. Outside a cluster it only polls whether the host has joined one. */
+export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor => {
+  const { host, monotonic } = options
+  let [lastRoundAt, watchUntil] = [Number.NEGATIVE_INFINITY, 0]
+  let notifyTimer: NodeJS.Timeout | undefined
+  const onMiss = (): void => {
+    watchUntil = monotonic() + TIMING.watch
+  }
+  const onChange = (): void => {
+    onMiss()
+    notifyTimer ??= setTimeout(() => {
+      notifyTimer = undefined
+      options.onChange()
+    }, TIMING.notify)
+  }
+  const runners = createRunners({ monotonic, onChange, onMiss })
+  const state: State = { ...options, runners, k3sChecks: createK3sChecks(), role: null, upSince: null }
+  const round = (isRequested: boolean): Promise<void> => {
+    lastRoundAt = monotonic()
+    return runRound(state, isRequested).catch((error: unknown) => {
+      // Without a round, the old results would be reported as current.
+      for (const name of HEALTH_CHECKS) if (runners[name].result()) runners[name].reset(unknown('CheckError'))
+      options.onError(error)
+    })
+  }
+  const tick = (): void => {
+    const isWatching = monotonic() < watchUntil || (state.role !== null && state.upSince === null)
+    if (isWatching || monotonic() - lastRoundAt > TIMING.rest - TIMING.soon / 2) void round(false)
+  }
+  const ticker = setInterval(tick, TIMING.soon)
+  tick()
+  let startTime = readStartTime(host)
+  const dropIfRestarted = async (before: typeof startTime): Promise<number | undefined> => {
+    const after = await readStartTime(host)
+    if (after === (await before)) return after
+    state.upSince = null
+    for (const name of ['k3s', 'boot', ...state.k3sChecks.map(([one]) => one)] as const) runners[name].reset()
+    void round(false)
+    return after
+  }
+  return {
+    read: async () => {
+      await startTime
+      return resultsOf(state)
+    },
+    checkNow: () => withTimeout('health checks', TIMING.request, () => round(true)).catch(() => undefined),
+    onStepEnd: () => {
+      startTime = dropIfRestarted(startTime)
+    },
+    stop: () => {
+      clearInterval(ticker)
+      clearTimeout(notifyTimer)
+    },
+  }
+}

@@ -1,0 +1,70 @@
+import { K3S_LAYOUT, type Role } from '@drover/protocol'
+import type * as z from 'zod'
+import { parseJsonAs } from '../core/parse/json.ts'
+import type { HostReader } from '../host/host.ts'
+import type { LoopbackRequest, LoopbackResponse } from '../host/loopback.ts'
+import { absolutePath } from '../host/path.ts'
+import type { HealthProbes } from './probes.ts'
+
+/** The folder with the files of k3s's agent part, which servers have too. */
+export const AGENT_FOLDER = `${K3S_LAYOUT.data}/agent`
+export const KUBELET_KUBECONFIG = absolutePath(`${AGENT_FOLDER}/kubelet.kubeconfig`)
+
+const credentials = (folder: string, name: string) => ({
+  ca: absolutePath(`${folder}/server-ca.crt`),
+  cert: absolutePath(`${folder}/${name}.crt`),
+  key: absolutePath(`${folder}/${name}.key`),
+})
+
+/**
+ * The client certificates that a host has, by role. An agent reads as k3s's own controller, because a kubelet
+ * may not list Nodes or EndpointSlices.
+ */
+export const API_CREDENTIALS = {
+  server: credentials(`${K3S_LAYOUT.data}/server/tls`, 'client-admin'),
+  agent: credentials(AGENT_FOLDER, 'client-k3s-controller'),
+} as const
+
+export const API_TIMEOUT_MS = 5_000
+
+/** Thrown by a check that can't tell, because the Kubernetes API doesn't give it what it needs. */
+export class ApiUnavailableError extends Error {}
+
+/** The Kubernetes API, as this host's kubelet reaches it. */
+export type KubeApi = {
+  readonly url: string
+  /** Returns null if there is no response in time. */
+  readonly send: (path: string, options?: Partial<LoopbackRequest>) => Promise<LoopbackResponse | null>
+  /** Reads an object or a list. Returns null if it doesn't exist, and otherwise throws ApiUnavailableError. */
+  readonly get: <T>(path: string, schema: z.ZodType<T>) => Promise<T | null>
+}
+
+/** An agent uses k3s's local load balancer, unless `disable-apiserver-lb` is set. */
+const readApiUrl = async (host: HostReader, role: Role): Promise<string> => {
+  if (role === 'server') return 'https://127.0.0.1:6443'
+  const kubeconfig = (await host.files.text(KUBELET_KUBECONFIG)) ?? ''
+  return /^\s*server: (https:\/\/\S+?)\/?$/m.exec(kubeconfig)?.[1] ?? 'https://127.0.0.1:6444'
+}
+
+export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: Role): Promise<KubeApi> => {
+  const url = await readApiUrl(host, role)
+  const send: KubeApi['send'] = (path, options) =>
+    probes.request({
+      ...API_CREDENTIALS[role],
+      url: url + path,
+      timeoutMs: API_TIMEOUT_MS,
+      maxBytes: 1_048_576,
+      ...options,
+    })
+  const get: KubeApi['get'] = async (path, schema) => {
+    const response = await send(path)
+    if (response?.status === 404) return null
+    const value = response?.status === 200 ? parseJsonAs(schema, response.body) : null
+    if (value === null) throw new ApiUnavailableError(`GET ${path}: ${describeResponse(response)}`)
+    return value
+  }
+  return { url, send, get }
+}
+
+export const describeResponse = (response: LoopbackResponse | null): string =>
+  response === null ? 'no response' : `HTTP ${String(response.status)}`

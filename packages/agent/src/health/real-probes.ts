@@ -1,0 +1,38 @@
+import { Resolver } from 'node:dns'
+import { statfs } from 'node:fs'
+import { promisify } from 'node:util'
+import { createTcpDialer } from '@drover/protocol/node'
+import { createHttpClient } from '../host/real/loopback.ts'
+import type { DnsOutcome, HealthProbes } from './probes.ts'
+
+/** ENODATA says that the name exists, in the other address family. */
+const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DnsOutcome>> = {
+  ENODATA: 'resolved',
+  ENOTFOUND: 'wrong',
+  ESERVFAIL: 'wrong',
+  EREFUSED: 'wrong',
+}
+
+/** Each query has its own resolver, so that no answer comes from a cache. */
+const resolve: HealthProbes['resolve'] = (server, name) =>
+  new Promise((done) => {
+    const resolver = new Resolver({ timeout: 700, tries: 2 })
+    resolver.setServers([server])
+    resolver.resolve4(name, (error) =>
+      done(error === null ? 'resolved' : (OUTCOME_BY_ERROR_CODE[error.code ?? ''] ?? 'noAnswer')),
+    )
+  })
+
+const capacity: HealthProbes['capacity'] = async (path) => {
+  const { bsize, blocks, bavail, files, ffree } = await promisify(statfs)(path)
+  return { bytes: { total: blocks * bsize, free: bavail * bsize }, inodes: { total: files, free: ffree } }
+}
+
+/** Creates the probes for this machine. */
+export const createRealProbes = (): HealthProbes => ({
+  request: createHttpClient(40_000),
+  requestAsNewClient: createHttpClient(1_000),
+  dial: createTcpDialer({ from: null, withinMs: 2_500 }),
+  resolve,
+  capacity,
+})

@@ -1,0 +1,9 @@
+import type { HealthMonitor } from '../../../packages/agent/src/health/health-monitor.ts'
+
+/** The health monitor of a host outside any cluster. */
+export const NO_HEALTH_CHECKS: HealthMonitor = {
+  read: async () => null,
+  checkNow: async () => undefined,
+  onStepEnd: () => undefined,
+  stop: () => undefined,
+}
