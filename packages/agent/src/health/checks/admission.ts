@@ -44,6 +44,6 @@ export const checkAdmission: K3sCheck = async ({ api }) => {
   if (evidence.includes('serviceaccount "default" not found'))
     return failed('ServiceAccountMissing', { evidence, graceMs: 40_000 })
   if (isAnswer(response.status)) return PASSED
-  if (response.status === 500 || response.status === 504) return failed('AdmissionFailing', { evidence })
+  if ([500, 504].includes(response.status)) return failed('AdmissionFailing', { evidence })
   throw new ApiUnavailableError(`a dry-run pod got ${describeResponse(response)}`)
 }

@@ -9,6 +9,9 @@ const API_SERVER_LEASES = `${NAMESPACES}/kube-system/leases?labelSelector=apiser
 /** Kubelets and API servers renew their Leases every 10 s. */
 const STALLED_MS = 25_000
 
+/** This host's kubelet writes the time with this host's clock, which spares waiting for a second renewal. */
+const isRecent = (ownRenewTime = ''): boolean => Math.abs(Date.now() - Date.parse(ownRenewTime)) < STALLED_MS
+
 /**
  * Checks that the API accepts writes, by watching a few Nodes' Leases advance. While this host's kubelet is
  * down it watches the API servers' own Leases, so that this isn't mistaken for a read-only datastore.
@@ -24,8 +27,6 @@ export const createWritesCheck = (): K3sCheck => {
     const { unchangedMs, hasChanged } = watch(JSON.stringify([own, others]), context)
     if (unchangedMs >= STALLED_MS)
       return failed('WritesStalled', { evidence: 'no Lease has been renewed for more than 25 s' })
-    // This host's kubelet wrote the time with this host's clock, which spares waiting for a second renewal.
-    const isRecent = Math.abs(Date.now() - Date.parse(own?.spec.renewTime ?? '')) < STALLED_MS
-    return hasChanged || isRecent ? PASSED : PENDING
+    return hasChanged || isRecent(own?.spec.renewTime) ? PASSED : PENDING
   }
 }
