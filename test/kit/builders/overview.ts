@@ -59,6 +59,7 @@ export const buildOverviewCluster = (patch: Partial<ClusterOverview> = {}): Clus
   differs: [],
   waits: [],
   findings: [],
+  conditions: [],
   ...patch,
 })
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../ids.ts'
 
 /** The conditions of each member of a cluster, with likely causes before their effects. */
 export const HOST_CONDITIONS = [
@@ -40,10 +40,13 @@ export const CLUSTER_CONDITIONS = [
 ] as const
 export type ClusterConditionType = (typeof CLUSTER_CONDITIONS)[number]
 
+/** The name of any condition. */
+export const ConditionTypeSchema = z.enum([...HOST_CONDITIONS, ...CLUSTER_CONDITIONS])
+
 /** One aspect of the health of a host or cluster. `True` is always the good state. */
 export const ConditionSchema = z
   .strictObject({
-    type: z.enum([...HOST_CONDITIONS, ...CLUSTER_CONDITIONS]),
+    type: ConditionTypeSchema,
     status: z.enum(['True', 'False', 'Unknown']),
     reason: z.string().describe('the cause in CamelCase; NotApplicable where the spec rules the check out'),
     message: z.string(),
@@ -51,7 +54,15 @@ export const ConditionSchema = z
     remedy: z.string().nullable().describe('what to do, including the command'),
     command: z.string().nullable().describe("the command that fixes it; null: Drover can't fix it"),
     hosts: z.array(z.string()).describe('the hosts that it concerns'),
-    lastTransitionTime: TimeSchema,
+    causedBy: z
+      .string()
+      .optional()
+      .describe('the reason of the root cause, if this is only its effect; an effect has no alert of its own'),
+    findings: z
+      .array(z.string())
+      .optional()
+      .describe("the codes of the cluster's findings that it stands for"),
+    lastTransitionTime: TimeSchema.describe("when its status last changed, or the coordinator's start"),
     muted: z
       .strictObject({ reason: z.string(), by: z.string(), until: TimeSchema.nullable() })
       .nullable()
@@ -70,3 +81,13 @@ export const ClusterConditionsSchema = z
   })
   .meta({ id: 'ClusterConditions' })
 export type ClusterConditions = z.infer<typeof ClusterConditionsSchema>
+
+/** Body of PUT …/conditions/:type/mute. */
+export const MuteBodySchema = z.strictObject({
+  host: NameSchema.optional().describe('mutes a host condition on this member alone; absent: on all'),
+  reason: z.string().trim().min(1).max(200),
+  until: TimeSchema.nullable().optional().describe('when the mute ends; absent: when it is removed'),
+})
+
+/** Query of DELETE …/conditions/:type/mute. */
+export const UnmuteQuerySchema = z.strictObject({ host: NameSchema.optional() })

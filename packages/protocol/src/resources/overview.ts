@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
 import { MessageSchema } from '../message.ts'
+import { ConditionSchema } from './condition.ts'
 import { EventSeqSchema } from './event.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { RunResponseSchema } from './run.ts'
@@ -45,6 +46,12 @@ const ClusterOverviewSchema = z
       .describe('hosts that need a step to match the approved spec; null: unknown'),
     waits: z.array(WaitResponseSchema),
     findings: z.array(FindingResponseSchema),
+    conditions: z
+      .array(ConditionSchema)
+      .optional()
+      .describe(
+        "the conditions of the cluster and its hosts that aren't True, root cause first. Equal ones of several hosts are merged, and those that are only Unknown because of another are left out",
+      ),
   })
   .meta({ id: 'LiveCluster' })
 export type ClusterOverview = z.infer<typeof ClusterOverviewSchema>

@@ -2,6 +2,7 @@ import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
+import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_ROUTES } from './host-routes.ts'
@@ -14,6 +15,7 @@ const TABLE = {
   ...COORDINATOR_ROUTES,
   ...HOST_ROUTES,
   ...CLUSTER_ROUTES,
+  ...CONDITION_ROUTES,
   ...PLAN_ROUTES,
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,

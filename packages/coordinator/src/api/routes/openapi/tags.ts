@@ -25,6 +25,7 @@ const COORDINATOR = { name: 'Coordinator', description: "The coordinator's statu
 export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   host: HOSTS,
   cluster: CLUSTERS,
+  condition: CLUSTERS,
   certificate: CLUSTERS,
   version: CLUSTERS,
   request: CLUSTERS,
