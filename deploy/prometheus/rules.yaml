@@ -26,6 +26,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Hosts of {{ $labels.cluster }} that are {{ $labels.state }}: {{ $value }}. Run drover status {{ $labels.cluster }}."
+      - alert: DroverConditionFailing
+        expr: drover_cluster_faults{reason!="HostUnreachable"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.condition }} is False in {{ $labels.cluster }} ({{ $labels.reason }}). Run drover status {{ $labels.cluster }}."
       - alert: DroverRunAsks
         expr: drover_run_state{state=~"asking|failed"} == 1
         for: 1m

@@ -1,4 +1,4 @@
-import type { Overview, ClusterOverview, HostOverview } from '@drover/protocol'
+import type { Condition, Overview, ClusterOverview, HostOverview } from '@drover/protocol'
 
 /** The timestamp of test overviews: 07:12 UTC. */
 export const TEST_OVERVIEW_TIMESTAMP = Date.UTC(2026, 11, 14, 7, 12)
@@ -84,4 +84,23 @@ export const buildTestOverview = (
       ]),
     ).values(),
   ],
+})
+
+/** Builds a condition that has just become False, with its reason as its message. */
+export const buildFalseCondition = (
+  type: Condition['type'],
+  reason: string,
+  patch: Partial<Condition> = {},
+): Condition => ({
+  type,
+  status: 'False',
+  reason,
+  message: `${reason}.`,
+  evidence: null,
+  remedy: null,
+  command: null,
+  hosts: [],
+  lastTransitionTime: TEST_OVERVIEW_TIMESTAMP,
+  muted: null,
+  ...patch,
 })

@@ -22,6 +22,7 @@ import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import { createTestHost, type TestHost } from '../wire/identity.ts'
 import { answerPortProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
+import { scriptedHealthOf } from './scripted-health.ts'
 import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
 import { executeScriptedOrder } from './scripted-orders.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
@@ -56,6 +57,8 @@ export type ScriptedHost = {
   stamp?: (snapshot: SnapshotFact) => SnapshotFact
   /** The volumes whose data is on the host's own disk. If omitted, the host doesn't report volumes. */
   volumes?: readonly string[]
+  /** Replaces the results of health checks, which otherwise pass while k3s is active. */
+  health?: ReportedFacts['health']
   /** The IDs of the probes that the host has answered. */
   readonly probed: Set<string>
   /**
@@ -298,9 +301,11 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
       .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),
     schedule: schedule === null ? null : { text: schedule, fired: {} },
     etcd: etcdOf(etcd, host.ip),
+    health: scriptedHealthOf(k3s, host.health),
   }
   return {
     ageMs: 0,
+    checkedNow: true,
     facts: structuredClone(facts) as ToCoordinatorBody<'facts'>['facts'],
     cluster: isServer ? { ready: k3s.state === 'active', nodes: 1 } : null,
   }

@@ -1,4 +1,8 @@
-import { buildTestOverview, buildOverviewServer } from '@drover/test/kit/builders/overview.ts'
+import {
+  buildTestOverview,
+  buildFalseCondition,
+  buildOverviewCluster,
+} from '@drover/test/kit/builders/overview.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { SAMPLE_CLUSTER, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { PassThrough } from 'node:stream'
@@ -31,7 +35,7 @@ it('status --watch refetches cluster details only after the event stream reports
   const sleep = async (): Promise<void> => {
     if ((seconds += 1) === 3)
       stream.write(
-        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, hosts: [buildOverviewServer('s2', { k3s: 'failed' })] })}\n\n`,
+        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, clusters: [buildOverviewCluster({ conditions: [buildFalseCondition('K3sRunning', 'K3sStopped')] })] })}\n\n`,
       )
     if (seconds === 8) throw new Error('enough')
     await setImmediate()
@@ -39,9 +43,6 @@ it('status --watch refetches cluster details only after the event stream reports
   await expect(runCli(['status', 'home', '--watch'], { ...io, client: () => client, sleep })).rejects.toThrow(
     'enough',
   )
-  expect(io.said.out.match(/home is healthy|k3s isn't running on s2/g)).toEqual([
-    'home is healthy',
-    "k3s isn't running on s2",
-  ])
+  expect(io.said.out.match(/home is healthy|K3sStopped/g)).toEqual(['home is healthy', 'K3sStopped'])
   expect(io.sent.filter((line) => line.endsWith('/home'))).toHaveLength(3)
 })

@@ -3,6 +3,7 @@ import { coordinatorHandlers } from './routes/coordinator.ts'
 import { artifactHandlers } from './routes/artifacts.ts'
 import { auditHandlers } from './routes/audit.ts'
 import { clusterHandlers } from './routes/clusters.ts'
+import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
@@ -24,6 +25,7 @@ export const HANDLERS: Handlers<string> = {
   ...coordinatorHandlers,
   ...hostHandlers,
   ...clusterHandlers,
+  ...conditionHandlers,
   ...planHandlers,
   ...runHandlers,
   ...tokenHandlers,

@@ -44,6 +44,11 @@ export const nextSnapshotAfter = (spec: ClusterRow['spec'], at: number): number 
   return next
 }
 
+/** Returns when a cluster's first scheduled snapshot was due, or null if it has no schedule. */
+export const firstSnapshotDueAt = memoizeByIdentity(({ spec, createdAt }: ClusterRow) =>
+  nextSnapshotAfter(spec, createdAt),
+)
+
 const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 16)}Z`
 
 /**

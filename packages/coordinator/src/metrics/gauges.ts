@@ -1,5 +1,7 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
 import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
+import type { CurrentConditions } from '../health/conditions/current.ts'
+import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
 import { certificatesView } from '../views/certificates.ts'
@@ -8,7 +10,8 @@ import type { TaskStatus } from '../state/tasks.ts'
 import { memberHostsOf } from '../state/fleet-state.ts'
 
 type Source = {
-  readonly context: Pick<Context, 'state' | 'keys' | 'now'>
+  readonly context: Pick<Context, 'state' | 'keys' | 'now' | 'wallTime'>
+  readonly conditions: readonly CurrentConditions[]
   readonly live: Overview
   readonly channels: readonly NotificationChannelResponse[]
   readonly now: number
@@ -116,6 +119,22 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
           ),
         ),
       ),
+  ],
+  drover_cluster_healthy: [
+    '1 if all conditions of the cluster and its hosts are True.',
+    ({ conditions }) => conditions.map(({ row, isHealthy }) => [{ cluster: row.name }, Number(isHealthy)]),
+  ],
+  drover_cluster_condition: [
+    'Each condition of a cluster: 1 for True, 0 for False, -1 for Unknown.',
+    ({ conditions }) => conditions.flatMap(clusterConditionSamples),
+  ],
+  drover_host_condition_hosts: [
+    "How many of a cluster's hosts have a condition with the status False or Unknown. Absent if none has.",
+    ({ conditions }) => conditions.flatMap(hostConditionSamples),
+  ],
+  drover_cluster_faults: [
+    'Conditions that are False, by reason, without effects of other faults and without muted ones.',
+    ({ context, conditions }) => conditions.flatMap((current) => failingRootSamples(context, current)),
   ],
   drover_cluster_voters: ['Servers that are etcd voters; 1 on SQLite.', perCluster(({ votes }) => votes.of)],
   drover_cluster_voters_up: ['Healthy etcd voters.', perCluster(({ votes }) => votes.up)],

@@ -1,5 +1,6 @@
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../context/context.ts'
+import { currentConditions } from '../health/conditions/current.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../store/notification-channels.ts'
 import { GAUGES } from './gauges.ts'
@@ -11,7 +12,8 @@ import { GAUGES } from './gauges.ts'
 export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<string> => {
   const registry = new Registry()
   const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
-  const source = { context, live: await overviewFeedOf(context).current(), channels, now: context.now() }
+  const [live, conditions] = [await overviewFeedOf(context).current(), await currentConditions(context)]
+  const source = { context, live, conditions, channels, now: context.now() }
   for (const [name, [help, measure]] of Object.entries(GAUGES)) {
     const samples = measure(source)
     const gauge = new Gauge({

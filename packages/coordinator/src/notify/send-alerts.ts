@@ -64,7 +64,7 @@ const sendDueAlertsTo = async (
   const [now, { cluster }] = [context.now(), stored.shown]
   const all = buildSummaries(
     overview,
-    { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor, newsMs: Infinity },
+    { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor },
     now,
   )
   let row = {

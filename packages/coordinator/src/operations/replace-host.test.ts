@@ -48,6 +48,9 @@ describe('replacing a permanently lost server', () => {
     expect(await replace('node-4')).toMatchObject({ status: 409 })
     expect(await replace('node-9')).toMatchObject({ status: 409 })
     await disconnectHost(fixture.coordinator, hostNamed('node-4'))
+    expect((await replace('node-4')).text).toContain('Wait until Kubernetes notices')
+    fixture.coordinator.clock.advance(90_000)
+    await advanceSeconds(1)
     expect((await replace('node-4')).text).toContain('k3s still runs there')
     delete fixture.site.nodes['node-4']
     await advanceSeconds(60)

@@ -11,6 +11,8 @@ import { refreshHostsForSpec } from './plans/refresh-inventory.ts'
 import { type PlanRequest, createPlan, type StoredPlan } from './plans/create-plan.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { assertNoActiveRun } from './requests/requests.ts'
+import { confirmedNodeLookup, newestServerReportAt } from '../state/confirmed-node.ts'
+import { observedClusterOf } from '../state/planner-view.ts'
 import { livenessSeenByCluster } from '../state/peer-liveness.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
@@ -78,7 +80,17 @@ export const throwIfHostAlive = ({ state, now }: Pick<Context, 'state' | 'now'>,
       'resource.conflict',
       `${name} is connected, so it isn't lost: to take it out of ${cluster.name}, remove it from the spec and apply that`,
     )
+  // Without an online server, the Node's last state proves nothing.
+  if (newestServerReportAt(state, cluster) === null) return
   const evidence = livenessSeenByCluster(state, { cluster, host }, now())
+  if (
+    evidence === 'node' &&
+    confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))(host) === undefined
+  )
+    throw new DroverError(
+      'resource.conflict',
+      `${name} has only just become unreachable, and its Node is still Ready. Wait until Kubernetes notices, which takes up to 90 s, then run drover replace host ${name} again`,
+    )
   if (evidence !== null)
     throw new DroverError(
       'resource.conflict',

@@ -1,10 +1,9 @@
-import { type ClusterOverview, parseCron, nextCronTime, wallClockOf } from '@drover/protocol'
+import type { ClusterOverview } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { restorePointOf } from '../backups/choose-snapshot.ts'
 import { currentDatastoreOf } from '../backups/restore-candidates.ts'
-import { memoizeByIdentity } from '../system/memoize.ts'
+import { firstSnapshotDueAt } from '../health/overdue-snapshot.ts'
 import { summarizePlanChanges } from '../views/plan-outline.ts'
-import type { ClusterRow } from '../store/clusters.ts'
 import { readPlanRow } from '../store/plans.ts'
 import type { RunRow } from '../store/runs.ts'
 import { newestBackupAt } from '../state/backups.ts'
@@ -12,12 +11,6 @@ import type { FleetState } from '../state/fleet-state.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
-
-const snapshotDueAt = memoizeByIdentity(({ spec: { snapshots }, createdAt }: ClusterRow): number | null => {
-  if (snapshots === false) return null
-  const [cron, clock] = [parseCron(snapshots.schedule), wallClockOf(snapshots.timeZone)]
-  return cron === null || clock === null ? null : nextCronTime(cron, clock, createdAt)
-})
 
 const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
   if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
@@ -53,7 +46,7 @@ export const pendingPlanEntry = async (context: Deps, plan: string): Promise<Clu
   return isFatal ? null : { forecast: plan, does, since: row.created_at }
 }
 
-/** Builds a cluster's entry in the live overview. */
+/** Builds a cluster's entry in the live overview, without its conditions. */
 export const buildClusterEntry = async (
   context: Deps,
   observed: ObservedCluster,
@@ -67,7 +60,7 @@ export const buildClusterEntry = async (
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),
-    snapshotDueAt: snapshotDueAt(row),
+    snapshotDueAt: firstSnapshotDueAt(row),
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
     ),

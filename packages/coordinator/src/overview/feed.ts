@@ -8,7 +8,7 @@ import { createOverviewEntryReader, type OverviewEntries } from './read-entries.
 
 export type OverviewDeps = Pick<
   Context,
-  'db' | 'state' | 'epoch' | 'startedAt' | 'version' | 'log' | 'now' | 'listen'
+  'db' | 'state' | 'epoch' | 'startedAt' | 'version' | 'log' | 'now' | 'wallTime' | 'listen'
 >
 
 /** Receives each change, together with the resulting overview. */

@@ -37,10 +37,11 @@ const machineOf = memoizeByIdentity((inventory: Inventory) => {
   return { ...hardwareOf(inventory), via, ip: source ?? '', freeMb, fsyncUs: fsyncP99Us }
 })
 
-const k3sOf = ({ facts }: HostRow): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
+const k3sOf = ({ facts }: HostRow, isOnline: boolean): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
   if (facts === null) return { k3s: null, fatal: null, version: null }
   const { k3s, binary } = facts.value.facts
   const version = k3s?.runs ?? binary?.version ?? null
+  if (!isOnline) return { k3s: k3s && 'unknown', fatal: null, version }
   return {
     k3s: k3s && k3s.state,
     fatal: k3s === null || k3s.state === 'active' ? null : k3s.lastFatal,
@@ -79,7 +80,7 @@ export const buildHostEntry = (
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,
     clockMs: roundedClockOffset(clockOffsetMs),
-    ...k3sOf(row),
+    ...k3sOf(row, online),
     ...machineOf(row.inventory.sections),
     ...membership,
   }

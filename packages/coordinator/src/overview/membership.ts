@@ -43,8 +43,10 @@ export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['vote
   const isExcusedByRun = (name: string | null): boolean =>
     hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)
   if (etcd === null || etcd.voters === 0) {
+    const { state, row } = observed
+    const installed = memberHostsOf(state, row.settled.roles).filter(({ facts }) => facts?.value.facts.k3s)
     const servers = members.filter(
-      ({ role, k3s }) => role === 'server' && k3s !== 'none' && k3s !== 'unknown',
+      ({ role, host }) => role === 'server' && installed.some(({ name }) => name === host),
     )
     const up = servers.filter(
       ({ host, online, k3s }) => !online || k3s === 'active' || isExcusedByRun(host),

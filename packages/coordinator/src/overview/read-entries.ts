@@ -1,5 +1,8 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { ClusterResponse, HostId, ClusterOverview, HostOverview } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
+import { conditionsOfView } from '../health/conditions/current.ts'
+import { overviewConditionsOf } from '../views/conditions.ts'
 import { cachedClusterView } from '../views/cached-clusters.ts'
 import { readPendingPlans } from '../store/plans.ts'
 import { createHostEntryCache } from './host-entries.ts'
@@ -7,7 +10,7 @@ import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import type { HostMembership } from './host-entry.ts'
 import { hostMembershipsOf, runningStepsByHost } from './membership.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'now'>
+type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime'>
 
 /** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
 export type OverviewEntries = {
@@ -36,7 +39,11 @@ const refreshClusters = async (
   const entries = [...state.clusters].map(async ([name, row]): Promise<readonly [string, CachedCluster]> => {
     const view = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
     const cached = before.get(name)
-    if (cached?.view === view) return [name, cached]
+    const conditions = overviewConditionsOf(context, conditionsOfView(context, row, view))
+    if (cached?.view === view)
+      return isDeepStrictEqual(cached.entry.conditions, conditions)
+        ? [name, cached]
+        : [name, { ...cached, entry: { ...cached.entry, conditions } }]
     const observed = { state, row, view, now }
     const memberships = hostMembershipsOf(observed, steps)
     return [
@@ -44,7 +51,7 @@ const refreshClusters = async (
       {
         view,
         memberships,
-        entry: await buildClusterEntry(context, observed, plans.get(name) ?? null),
+        entry: { ...(await buildClusterEntry(context, observed, plans.get(name) ?? null)), conditions },
       },
     ]
   })

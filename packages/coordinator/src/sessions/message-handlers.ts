@@ -129,6 +129,7 @@ const handleFacts = async (
   const row: HostRow = { ...host, facts, lastSeen: context.now() }
   if (changed) bufferHostReport(context, row)
   else patchState(context.state, { hosts: [row] })
+  if (body.checkedNow === true) context.state.awaitedChecks.delete(row.id)
   const member = clusterOfHost(context.state, row.id)
   if (member !== null && (changed || wasStale || hasEndedOrder(context, row.id))) context.wake(member.name)
   evictEndedOrders(context, row)

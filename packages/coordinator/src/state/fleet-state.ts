@@ -24,6 +24,8 @@ import type { ScheduledJob } from '../store/scheduled-job.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
+import type { ConditionMemory, K3sChange } from './condition-memory.ts'
+import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
 import type { RecoveryState } from './recovery.ts'
@@ -102,6 +104,13 @@ export type FleetState = {
   readonly disconnectTimes: Map<HostId, readonly Time[]>
   /** Each host's daily free disk space samples. */
   readonly freeSpace: Map<HostId, readonly FreeSpaceSample[]>
+  /** The history of each cluster's conditions. */
+  readonly conditions: Map<string, ConditionMemory>
+  /** Each cluster's muted conditions, by its UID. They are stored, and changed only after a commit. */
+  readonly mutes: Map<string, readonly Mute[]>
+  readonly k3sChanges: Map<HostId, K3sChange>
+  /** Hosts that were asked to run their health checks and haven't answered yet. */
+  readonly awaitedChecks: Set<HostId>
   /** The background tasks, by name. */
   readonly tasks: Map<string, TaskStatus>
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
@@ -176,6 +185,10 @@ export const emptyFleetState = (): MutableFleetState => ({
   backupRefusals: new Map(),
   disconnectTimes: new Map(),
   freeSpace: new Map(),
+  conditions: new Map(),
+  mutes: new Map(),
+  k3sChanges: new Map(),
+  awaitedChecks: new Set(),
   tasks: new Map(),
   unflushedHosts: new Set(),
   recovery: { restore: null, tokenReads: new Map() },

@@ -7,6 +7,8 @@ import { type OrderRow, readRecentOrders } from '../store/orders.ts'
 import { readOpenRequests } from '../store/requests.ts'
 import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
+import { recordK3sChange } from './condition-memory.ts'
+import { readMutes } from './mutes.ts'
 import { readFreeSpaceSamples } from './free-space.ts'
 import { type BackupLister, loadBackups } from './load-backups.ts'
 import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
@@ -66,6 +68,9 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   for (const run of await readLastRuns(db)) state.runs.set(run.cluster, run)
   for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
     state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
+  for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))
+    recordK3sChange(state.k3sChanges, order)
+  for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   for (const { cluster, key, since } of await readWaits(db)) {
     state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))

@@ -3,6 +3,7 @@ import { scheduledJobOf } from '../store/scheduled-job.ts'
 import { MAX_CACHED_JOBS } from '../store/scheduled-jobs.ts'
 import type { Changes, ChangeRows } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
+import { recordK3sChange } from './condition-memory.ts'
 import type { MutableFleetState, FleetState } from './fleet-state.ts'
 
 /** The patch for changes that have no in-memory counterpart. */
@@ -57,7 +58,10 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
       if (isNewest) runs.set(run.cluster, run)
     },
-    orders: ({ orders }, order) => void orders.set(order.id, order),
+    orders: ({ orders, k3sChanges }, order) => {
+      orders.set(order.id, order)
+      recordK3sChange(k3sChanges, order)
+    },
     scheduledJobs: ({ scheduledJobs }, order) => {
       const job = scheduledJobOf(order)
       if (job === null || !order.id.startsWith(`${order.host}/sched-`)) return
@@ -77,12 +81,13 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
     deletedEarlierCopies: ({ earlierBackups }, { uid, snapshot }) =>
       void earlierBackups.delete(backupKey(uid, snapshot.name)),
     deletedClusters: (
-      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks },
+      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks, conditions },
       name,
     ) => {
       clusters.delete(name)
       networkChecks.delete(name)
       plans.delete(name)
+      conditions.delete(name)
       waiting.delete(name)
       backupErrors.delete(name)
       recovery.tokenReads.delete(name)

@@ -5,6 +5,7 @@ import { createAuditHashSender } from '../sessions/audit-witnesses.ts'
 import { type WriteDatabaseBackup, backUpDatabaseHourly } from './database-backups.ts'
 import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
+import { currentConditions } from '../health/conditions/current.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
@@ -35,6 +36,12 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     summary: 'Writes the latest reports of hosts to the database',
     everyMs: 5 * SECOND_MS,
     run: flushHostReportsTask,
+  },
+  {
+    name: 'evaluate-conditions',
+    summary: 'Evaluates the health conditions, to record when they change',
+    everyMs: 5 * SECOND_MS,
+    run: (deps) => currentConditions(deps),
   },
   {
     name: 'send-alerts',

@@ -2,6 +2,7 @@ import { type ClusterResponse, type ResolvedConfig, STALE_AFTER_MS } from '@drov
 import { apiUrl } from '../core/planner/cluster-state/api-url.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { confirmedNodeLookup, newestServerReportAt } from '../state/confirmed-node.ts'
 import { observedClusterOf } from '../state/planner-view.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { addonsView } from './addons.ts'
@@ -31,7 +32,10 @@ export const clusterView = (
   const schedules = schedulesView(state, cluster, now)
   const etcd = etcdView(state, cluster, now)
   const addons = addonsView(state, cluster)
-  const fresh = api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host
+  const fresh =
+    api !== undefined &&
+    newestServerReportAt(state, cluster) !== null &&
+    now - api.seenAt <= STALE_AFTER_MS.host
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
@@ -40,7 +44,12 @@ export const clusterView = (
     apiEndpoint: apiUrl(cluster.settled.apiEndpoint),
     api: fresh ? api.value : 'unknown',
     ...vipView(state, cluster, now),
-    members: clusterMembersView({ state, cluster, observation, now }),
+    members: clusterMembersView({
+      state,
+      cluster,
+      nodeOf: confirmedNodeLookup(state, cluster, observation),
+      now,
+    }),
     etcd,
     schedules,
     ...(cluster.spec.addons === undefined ? {} : { addons }),

@@ -3,7 +3,8 @@ import { keyFingerprint } from '@drover/protocol/node'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
-import { type ObservedCluster, observedClusterOf, staleSectionsOf } from '../state/planner-view.ts'
+import { confirmedNodeLookup, type NodeLookup } from '../state/confirmed-node.ts'
+import { observedClusterOf, staleSectionsOf } from '../state/planner-view.ts'
 import { firewallView } from './firewall.ts'
 import { clusterOfHost, type HostConnection, type FleetState } from '../state/fleet-state.ts'
 
@@ -31,11 +32,12 @@ export const hostView = (state: FleetState, host: HostRow, now: number): HostRes
  * once.
  */
 export const createHostViewBuilder = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
-  const seen = new Map<string, ObservedCluster>()
+  const seen = new Map<string, NodeLookup>()
   const nodeOf = (cluster: ClusterRow, host: HostRow): HostResponse['node'] => {
-    const observation = seen.get(cluster.name) ?? observedClusterOf(state, cluster)
-    seen.set(cluster.name, observation)
-    return observation.nodeOf(host) ?? null
+    const lookup =
+      seen.get(cluster.name) ?? confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))
+    seen.set(cluster.name, lookup)
+    return lookup(host) ?? null
   }
   return (host) => {
     const cluster = clusterOfHost(state, host.id)
@@ -70,7 +72,9 @@ const baseView = (
     seenAt: seenAtOf(host),
     stale: staleSectionsOf(host, now),
     findings: [...host.findings],
-    ...(host.facts === null ? NO_REPORTED_FIELDS : reportedFieldsOf(host.facts.value)),
+    ...(host.facts === null
+      ? NO_REPORTED_FIELDS
+      : (live.online ? reportedFieldsOf : lastingFieldsOf)(host.facts.value)),
   }
 }
 
@@ -99,3 +103,9 @@ const reportedFieldsOf = memoizeByIdentity(
         : { state: k3s.state, version: binary === null ? null : binary.version, lastFatal: k3s.lastFatal },
   }),
 )
+
+/** What a disconnected host last reported about running services proves nothing, so it is left out. */
+const lastingFieldsOf = memoizeByIdentity((value: StoredFacts['value']): ReportedFields => {
+  const { firewall, k3s } = reportedFieldsOf(value)
+  return { firewall, etcd: null, k3s: k3s && { ...k3s, state: 'unknown', lastFatal: null } }
+})

@@ -2,7 +2,8 @@ import type { ClusterResponse, HostFacts, HostId } from '@drover/protocol'
 import { hasFreshReport } from '../core/planner/cluster-state/freshness.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { hostNameOf } from '../state/host-name.ts'
-import { plannerFactsOf, type ObservedCluster } from '../state/planner-view.ts'
+import type { NodeLookup } from '../state/confirmed-node.ts'
+import { plannerFactsOf } from '../state/planner-view.ts'
 import { isHostOnline, type FleetState } from '../state/fleet-state.ts'
 import { firewallView } from './firewall.ts'
 import { serversFirst } from './servers-first.ts'
@@ -11,7 +12,7 @@ type Member = ClusterResponse['members'][number]
 type ViewInputs = {
   readonly state: FleetState
   readonly cluster: ClusterRow
-  readonly observation: ObservedCluster
+  readonly nodeOf: NodeLookup
   readonly now: number
 }
 
@@ -22,7 +23,7 @@ export const clusterMembersView = (inputs: ViewInputs): Member[] =>
     .toSorted(serversFirst)
 
 const memberView = (
-  { state, cluster, observation, now }: ViewInputs,
+  { state, cluster, nodeOf, now }: ViewInputs,
   id: HostId,
   role: Member['role'],
 ): Member => {
@@ -30,14 +31,14 @@ const memberView = (
   const ip = cluster.settled.node[id]?.ip ?? ''
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
   const { own, seenAt } = plannerFactsOf(host)
-  const isKnown = seenAt !== null
+  const [isKnown, online] = [seenAt !== null, isHostOnline(state, host)]
   return {
     host: host.name,
     role,
     ip,
-    online: isHostOnline(state, host),
-    node: observation.nodeOf(host) ?? 'unknown',
-    k3s: isKnown ? stateOf(own.k3s) : 'unknown',
+    online,
+    node: nodeOf(host) ?? 'unknown',
+    k3s: isKnown && online ? stateOf(own.k3s) : 'unknown',
     version: own.k3s?.runs ?? versionOf(own.binary),
     firewall: isKnown ? firewallView(own.firewall).state : 'unknown',
     seenAt,

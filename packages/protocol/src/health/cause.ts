@@ -16,3 +16,6 @@ export type Causes = Readonly<Record<string, Cause>>
 
 /** Makes a cluster's hosts match its approved spec again. */
 export const APPLY_COMMAND = 'drover apply {cluster}'
+
+/** A remedy for one cluster, used where the right one depends on more than the reason. */
+export type CauseFix = Pick<Cause, 'advice' | 'command'>

@@ -1,4 +1,78 @@
-import type { Causes } from './cause.ts'
+import { APPLY_COMMAND, type Causes } from './cause.ts'
+
+const CHECK_NOW = 'run the checks again with `drover doctor {cluster}`'
+const READ_LOG = 'see why with `drover logs {host} --unit {unit}`'
 
 /** The causes that the coordinator derives from facts and its own records. */
-export const COORDINATOR_CAUSES = {} as const satisfies Causes
+export const COORDINATOR_CAUSES = {
+  NotApplicable: { message: "This doesn't apply here" },
+  Checking: { message: "A health check in {cluster} hasn't reported yet" },
+  Recovering: { message: '{cluster} is recovering from a fault, and {subject} is expected to follow' },
+  RunInProgress: { message: 'A run is changing {cluster}, or has only just ended' },
+  Reconnecting: { message: 'Waiting for {host} to reconnect' },
+  HostUnreachable: {
+    message: '{host} is unreachable',
+    advice:
+      'check its power and network, and `systemctl status drover-agent` there. If it is permanently lost, run `drover replace host {host}`',
+  },
+  ReportsStale: {
+    message: 'The Drover agent on {host} is connected, but has stopped reporting',
+    advice:
+      'look for a hanging disk or mount on {host}, then run `sudo systemctl restart drover-agent` there',
+  },
+  AgentTooOld: {
+    message: 'The Drover agent on {host} is too old to run health checks',
+    advice: 'to update it, run `drover join-command` and paste its output on {host}',
+  },
+  CheckFailed: { message: 'A health check on {host} fails', advice: READ_LOG },
+  ServersDisagree: {
+    message: "{host} reports {subject} for {cluster}, but most servers don't",
+    advice: `${CHECK_NOW}; if it lasts, ${READ_LOG}`,
+  },
+  FailingOnHosts: { message: 'This fails on {subject}' },
+  UnknownOnHosts: { message: "This isn't known for {subject}" },
+
+  ClockSkew: {
+    message: "The clock of {host} is {subject} the coordinator's",
+    advice:
+      "run `sudo timedatectl set-ntp true` on {host} and check that it reaches a time server, or correct the coordinator's clock",
+  },
+  K3sNotInstalled: { message: "k3s isn't installed on {host}", command: APPLY_COMMAND },
+  K3sExited: { message: 'k3s on {host} has exited with an error', advice: READ_LOG },
+
+  ConfigChanged: { message: 'The k3s settings on {host} differ from the spec', command: APPLY_COMMAND },
+  UnitChanged: {
+    message: 'The systemd unit of k3s on {host} was changed or deleted',
+    command: APPLY_COMMAND,
+  },
+  TokenChanged: { message: 'A token file of k3s on {host} was changed or deleted', command: APPLY_COMMAND },
+  NodePasswordMissing: {
+    message: "The node password on {host} is missing, so k3s couldn't join again after a restart",
+    command: APPLY_COMMAND,
+  },
+  RestartPending: { message: 'k3s on {host} needs a restart to match the spec', command: APPLY_COMMAND },
+  SpecNotApplied: { message: '{host} needs a step to match the spec: {subject}', command: APPLY_COMMAND },
+
+  EtcdMemberNotResponding: { message: "The etcd member on {host} isn't responding", advice: READ_LOG },
+  EtcdLearner: {
+    message: 'The etcd member on {host} is still a learner',
+    advice: 'follow it with `drover get members {cluster}`',
+  },
+  EtcdNoLeader: {
+    message: 'The etcd member on {host} has no leader',
+    advice: 'let the servers reach each other on tcp/2380; `drover check network {cluster}` tests the paths',
+  },
+  EtcdMemberUnhealthy: {
+    message: 'The etcd member on {host} fails its health check, because of an alarm or a stalled disk',
+    advice: READ_LOG,
+  },
+  QuorumLost: { message: "{cluster} can't accept writes: {subject}" },
+  QuorumAtRisk: { message: 'If one more server fails, {cluster} stops accepting writes' },
+  VoterMissing: { message: '{cluster} has no etcd vote from {subject}' },
+  APIDown: { message: "{cluster} can't accept writes: no API server answers" },
+  EndpointServerDown: {
+    message: 'Kubeconfigs for {cluster} point to {host}, whose API server is down',
+    advice: 'until it is back, get one that works with `drover kubeconfig {cluster} --server {subject}`',
+  },
+  NoRestorePoint: { message: '{cluster} has no restore point', command: 'drover snapshot create {cluster}' },
+} as const satisfies Causes

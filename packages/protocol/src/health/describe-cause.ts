@@ -1,7 +1,7 @@
 import type { Role } from '../view.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
 import { ensureFullStop } from '../messages/format-text.ts'
-import type { Cause, Causes } from './cause.ts'
+import type { Cause, CauseFix, Causes } from './cause.ts'
 import { CHECK_CAUSES } from './check-causes.ts'
 import { COORDINATOR_CAUSES } from './coordinator-causes.ts'
 import { K3S_CAUSES } from './k3s-causes.ts'
@@ -21,6 +21,7 @@ export type CauseContext = {
   readonly host?: string | undefined
   readonly role?: Role | undefined
   readonly subject?: string | undefined
+  readonly fix?: CauseFix | undefined
 }
 
 /** The texts of a cause. `remedy` includes the command, or says that Drover can't fix it. */
@@ -30,7 +31,7 @@ export type CauseText = {
   readonly command: string | null
 }
 
-const remedyOf = ({ advice, command }: Cause): string | null => {
+const remedyOf = ({ advice, command }: CauseFix): string | null => {
   if (command === undefined) return advice === undefined ? null : `Drover can't fix this: ${advice}.`
   return advice === undefined
     ? `To fix it, run \`${command}\`.`
@@ -44,10 +45,11 @@ export const describeCause = (reason: string, context: CauseContext): CauseText 
   const fill = (text: string): string =>
     text.replaceAll(/\{(\w+)\}/g, (all, key: string) => values[key] ?? all)
   const cause = (Object.hasOwn(CAUSES, reason) ? CAUSES[reason] : undefined) ?? UNKNOWN_CAUSE
-  const remedy = remedyOf(cause)
+  const fix = context.fix ?? cause
+  const remedy = remedyOf(fix)
   return {
     message: ensureFullStop(fill(cause.message)),
     remedy: remedy === null ? null : fill(remedy),
-    command: cause.command === undefined ? null : fill(cause.command),
+    command: fix.command === undefined ? null : fill(fix.command),
   }
 }

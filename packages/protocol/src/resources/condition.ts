@@ -57,12 +57,17 @@ export const ConditionSchema = z
     causedBy: z
       .string()
       .optional()
-      .describe('the reason of the root cause, if this is only its effect; an effect has no alert of its own'),
+      .describe(
+        'the reason of the root cause, if this is only its effect; an effect has no alert of its own',
+      ),
     findings: z
       .array(z.string())
       .optional()
       .describe("the codes of the cluster's findings that it stands for"),
-    lastTransitionTime: TimeSchema.describe("when its status last changed, or the coordinator's start"),
+    fromFinding: z.literal(true).optional().describe('its message is that of one of these findings'),
+    lastTransitionTime: TimeSchema.describe(
+      "when its status or reason last changed, or the coordinator's start",
+    ),
     muted: z
       .strictObject({ reason: z.string(), by: z.string(), until: TimeSchema.nullable() })
       .nullable()

@@ -1,4 +1,5 @@
 import {
+  buildFalseCondition,
   buildTestOverview,
   buildOverviewCluster,
   buildOverviewHost,
@@ -6,13 +7,26 @@ import {
   TEST_OVERVIEW_TIMESTAMP,
 } from '@drover/test/kit/builders/overview.ts'
 import { expect, it } from 'vitest'
+import type { Condition } from '../resources/condition.ts'
 import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
 import { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 import { createMessage } from '../messages/format-message.ts'
 
 const SILENT = { silentSince: TEST_OVERVIEW_TIMESTAMP - 480_000 } as const
 const DOWN = { ...SILENT, others: { node: 'notReady', reached: false } } as const
-const UNREADY = { others: { node: 'notReady', reached: true } } as const
+const up = (count: number, of = 3): Partial<ClusterOverview> => ({
+  votes: { of, up: count, needed: Math.floor(of / 2) + 1 },
+})
+const on = (...hosts: string[]): Partial<Condition> => ({ hosts })
+const STOPPED = buildFalseCondition('K3sRunning', 'K3sStopped', { ...on('s2'), remedy: 'Apply.' })
+const UNREACHABLE = buildFalseCondition('Reachable', 'HostUnreachable', on('s2'))
+const NO_RESTORE_POINT = buildFalseCondition('SnapshotRecent', 'NoRestorePoint')
+const CHECKING = buildFalseCondition('DNSReachable', 'Checking', { status: 'Unknown' })
+const MUTED = { reason: 'in repair', by: 'anna', until: null }
+const quorum = (reason: string, causedBy: string): Condition =>
+  buildFalseCondition('EtcdQuorum', reason, { ...on('s2'), causedBy })
+const AT_RISK = { ...up(2), conditions: [UNREACHABLE, quorum('QuorumAtRisk', 'HostUnreachable')] }
+const having = (...conditions: Condition[]): Overview => buildTestOverview({ conditions })
 const RUN = {
   id: 'r',
   forecast: 'f',
@@ -27,9 +41,6 @@ const PLAN = {
   does: [createMessage('outline.add', { hosts: '2 servers' })],
   since: TEST_OVERVIEW_TIMESTAMP - 420_000,
 }
-const up = (count: number, of = 3): Partial<ClusterOverview> => ({
-  votes: { of, up: count, needed: Math.floor(of / 2) + 1 },
-})
 const servers = (patch: Partial<HostOverview>, ...names: readonly string[]): HostOverview[] =>
   names.map((name) => buildOverviewServer(name, patch))
 const presses = (patch: Partial<HostOverview>): HostOverview[] =>
@@ -45,41 +56,45 @@ const headlines = (live: Overview): readonly string[] =>
 
 it.each<[string, Overview]>([
   [
-    "lost: home can't accept writes: 1 of its 3 servers is left, and 2 must agree.",
-    buildTestOverview(up(0), [
-      ...servers(DOWN, 's2', 's3'),
-      buildOverviewServer('s1', { k3s: 'starting', fatal: 'leaderelection lost' }),
-    ]),
+    'lost: QuorumLost.',
+    buildTestOverview(
+      { conditions: [UNREACHABLE, quorum('QuorumLost', 'HostUnreachable')] },
+      servers(DOWN, 's2'),
+    ),
   ],
-  [
-    "lost: home can't accept writes: its 3 servers have no leader.",
-    buildTestOverview(up(0), servers({ others: DOWN.others }, 's1', 's2', 's3')),
-  ],
-  ["lost: home can't accept writes: k3s isn't running on its only server.", alone({ k3s: 'failed' }, 0)],
+  ['lost: K3sStopped. QuorumLost. Apply.', having(STOPPED, quorum('QuorumLost', 'K3sStopped'))],
   [
     'silent: All hosts in home have been unreachable since 07:04 UTC.',
     buildTestOverview(up(0), servers(SILENT, 's1', 's2', 's3')),
   ],
-  ['lost: home has no restore point.', buildTestOverview({ restorePoint: null })],
+  ['lost: NoRestorePoint.', having(NO_RESTORE_POINT)],
   [
     'ask: The run on home needs attention: that is the approved limit.',
     buildTestOverview({ run: { ...RUN, state: 'asking', said: createMessage('run.limit') } }),
   ],
-  [
-    'lost: s2 has been down since 07:04 UTC. If one more server fails, home stops accepting writes.',
-    buildTestOverview(up(2), servers(DOWN, 's2')),
-  ],
-  [
-    "lost: k3s isn't running on s2. If one more server fails, home stops accepting writes.",
-    buildTestOverview(up(2), servers({ k3s: 'stopped' }, 's2')),
-  ],
-  ["lost: s2 isn't voting.", buildTestOverview(up(4, 5), servers({ others: DOWN.others }, 's2'))],
-  ["ask: The Node of s2 isn't Ready.", buildTestOverview({}, servers(UNREADY, 's2'))],
-  ["ask: The Nodes of s2, s3 aren't Ready.", buildTestOverview({}, servers(UNREADY, 's2', 's3'))],
-  ['wait: k3s is starting on s2.', buildTestOverview({}, servers({ ...UNREADY, k3s: 'starting' }, 's2'))],
+  ['lost: s2 has been down since 07:04 UTC. QuorumAtRisk.', buildTestOverview(AT_RISK, servers(DOWN, 's2'))],
+  ['lost: K3sStopped. QuorumAtRisk. Apply.', having(STOPPED, quorum('QuorumAtRisk', 'K3sStopped'))],
+  ['lost: K3sStopped. Apply.', having(STOPPED, quorum('VoterMissing', 'K3sStopped'))],
+  ['wait: Checking the health of home.', having(CHECKING, CHECKING)],
   [
     'work: Drover is changing home; 11 of 14 steps are done.',
-    buildTestOverview({ run: RUN }, servers(UNREADY, 's2')),
+    buildTestOverview({ run: RUN, conditions: [CHECKING] }),
+  ],
+  [
+    'ask: EtcdFull.',
+    buildTestOverview({
+      findings: [{ level: 'asks', said: { code: 'finding.etcd-full', args: {} }, on: [] }],
+      conditions: [
+        buildFalseCondition('EtcdAlarmsClear', 'EtcdFull', {
+          findings: ['finding.etcd-full'],
+          fromFinding: true,
+        }),
+      ],
+    }),
+  ],
+  [
+    'next: The coordinator is too old to check the health of clusters.',
+    buildTestOverview({ conditions: undefined }),
   ],
   ['silent: s2 has been unreachable since 07:04 UTC.', buildTestOverview({}, servers(SILENT, 's2'))],
   [
@@ -115,7 +130,7 @@ it.each<[string, Overview]>([
     },
   ],
   [
-    'well: home is healthy: 3/4 nodes Ready, 3 servers (tolerates 1 failure).',
+    'lost: old has been down since 2026-12-13 07:12 UTC.',
     buildTestOverview({}, [
       buildOverviewHost('old', { ...DOWN, silentSince: TEST_OVERVIEW_TIMESTAMP - 86_400_000 }),
     ]),
@@ -144,7 +159,7 @@ it.each<[string, Overview]>([
 
 it('the status summary still reports a long-dead server while fault tolerance is reduced', () => {
   const old = { ...DOWN, silentSince: TEST_OVERVIEW_TIMESTAMP - 9 * 86_400_000 }
-  expect(headlines(buildTestOverview(up(2), servers(old, 's2')))).toEqual([
+  expect(headlines(buildTestOverview(AT_RISK, servers(old, 's2')))).toEqual([
     expect.stringContaining('down since 2026-12-05 07:12 UTC'),
   ])
 })
@@ -153,12 +168,15 @@ it('buildSummaries sorts status summaries by severity and can filter them by clu
   const live = buildTestOverview({ run: RUN }, presses({}))
   const both = {
     ...live,
-    clusters: [...live.clusters, buildOverviewCluster({ name: 'shop', pending: PLAN, restorePoint: null })],
+    clusters: [
+      ...live.clusters,
+      buildOverviewCluster({ name: 'shop', pending: PLAN, conditions: [NO_RESTORE_POINT] }),
+    ],
   }
   const kinds = (cluster?: string): readonly string[] =>
     buildSummaries(both, { cluster, clock: String }, TEST_OVERVIEW_TIMESTAMP).map(({ kind }) => kind)
   expect([kinds(), kinds('shop')]).toEqual([
-    ['no-restore-point', 'silent', 'plan', 'run'],
+    ['silent', 'no-restore-point', 'plan', 'run'],
     ['no-restore-point', 'plan'],
   ])
 })
@@ -171,4 +189,19 @@ it('hosts that became unreachable more than a minute apart get separate status s
   expect(headlines(buildTestOverview({}, hosts)).join()).toMatch(
     /^silent: b has .* 07:05 UTC.,silent: a has /,
   )
+})
+
+it('a muted outage is still shown, but after everything that is not muted', () => {
+  const conditions = [
+    { ...UNREACHABLE, muted: MUTED },
+    quorum('QuorumAtRisk', 'HostUnreachable'),
+    NO_RESTORE_POINT,
+  ]
+  const live = buildTestOverview({ conditions }, servers(DOWN, 's2'))
+  expect(
+    buildSummaries(live, { clock: String }, live.at).map(({ kind, isMuted }) => [kind, isMuted]),
+  ).toEqual([
+    ['no-restore-point', undefined],
+    ['no-spare', true],
+  ])
 })

@@ -8,33 +8,27 @@ import {
   formatServerCount,
   clusterFaultTolerance,
 } from './concern.ts'
+import { rootConditionsOf, serverLossOf, summarizeConditions } from './condition-concerns.ts'
 import { isHostUnreachable } from './host-status.ts'
 import {
   summarizeAllUnreachable,
-  summarizeFailedHosts,
   summarizeNoRedundancy,
-  summarizeLostQuorum,
+  summarizeNoWrites,
   summarizeUnreachableHosts,
-  summarizeUnreadyHosts,
 } from './host-concerns.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import {
   summarizeFindings,
-  summarizeNoRestorePoint,
   summarizePendingPlan,
   summarizeBlockedRun,
   summarizeRunInProgress,
 } from './work-concerns.ts'
 
-/**
- * `cluster` limits the summaries to one cluster, and `clock` formats times. `newsMs` is how long the
- * summaries keep mentioning an unreachable host, one day by default.
- */
+/** `cluster` limits the summaries to one cluster, and `clock` formats times. */
 export type SummaryOptions = {
   readonly cluster?: string | undefined
   readonly clock: StatusCheckContext['clock']
   readonly remedy?: StatusCheckContext['remedy']
-  readonly newsMs?: number
 }
 
 /**
@@ -42,36 +36,49 @@ export type SummaryOptions = {
  * earlier check has mentioned.
  */
 const HOST_CONCERNS: readonly ClusterStatusCheck[] = [
-  summarizeLostQuorum,
+  summarizeNoWrites,
   summarizeAllUnreachable,
   summarizeNoRedundancy,
   summarizeUnreachableHosts,
-  summarizeFailedHosts,
-  summarizeUnreadyHosts,
 ]
-const WORK_CONCERNS: readonly ClusterStatusCheck[] = [
-  summarizeNoRestorePoint,
+const OTHER_CONCERNS: readonly ClusterStatusCheck[] = [
+  summarizeConditions,
   summarizeBlockedRun,
   summarizePendingPlan,
   summarizeRunInProgress,
   summarizeFindings,
 ]
 
+/** An outage is muted if `Reachable` is muted on all its hosts, or the cluster's own condition is. */
+const withOutageMute = (
+  context: StatusCheckContext,
+  summary: Omit<Summary, 'cluster'>,
+): Omit<Summary, 'cluster'> => {
+  const muted = [
+    serverLossOf(context),
+    ...rootConditionsOf(context).filter(({ type }) => type === 'Reachable'),
+  ]
+  const mutes = summary.about.map(
+    (host) => muted.find((one) => one?.muted && one.hosts.includes(host))?.muted,
+  )
+  const [mute] = mutes
+  return summary.isMuted === true || !mute || mutes.includes(undefined)
+    ? summary
+    : { ...summary, isMuted: true, lines: [...summary.lines, `Muted by ${mute.by}: ${mute.reason}`] }
+}
+
 const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
   const mentioned = new Set<string>()
   const isNew = ({ name }: HostOverview): boolean => !mentioned.has(name)
   const ofHosts = HOST_CONCERNS.flatMap((concern) => {
-    const found = concern({ ...context, silent: context.silent.filter(isNew) }).filter(({ about }) =>
-      about.some((name) => !mentioned.has(name)),
-    )
+    const found = concern({ ...context, silent: context.silent.filter(isNew) })
     for (const name of found.flatMap(({ about }) => about)) mentioned.add(name)
-    return found
+    return found.map((one) => withOutageMute(context, one))
   })
-  const isRepeated = ({ kind, about }: Omit<Summary, 'cluster'>): boolean =>
-    kind === 'finding' && about.some((one) => one.startsWith('finding.no-quorum')) && mentioned.size > 0
-  return [...ofHosts, ...WORK_CONCERNS.flatMap((concern) => concern(context))]
-    .filter((one) => !isRepeated(one))
-    .map((one) => ({ ...one, cluster: context.cluster.name }))
+  return [...ofHosts, ...OTHER_CONCERNS.flatMap((concern) => concern(context))].map((one) => ({
+    ...one,
+    cluster: context.cluster.name,
+  }))
 }
 
 const simpleSummary = (
@@ -147,6 +154,8 @@ const healthySummary = (
         ? 'No hosts yet.'
         : `${pluralize(hosts.length, 'host')} ${hosts.length === 1 ? 'is' : 'are'} free. Describe the cluster you want.`,
     ])
+  if (only.conditions === undefined)
+    return simpleSummary('well', 'next', ['The coordinator is too old to check the health of clusters.'])
   if (clusters.length > 1)
     return simpleSummary('well', 'well', [`All ${pluralize(clusters.length, 'cluster')} are healthy.`])
   if (only.votes.of > 0)
@@ -160,13 +169,17 @@ const healthySummary = (
   ])
 }
 
+/** What is muted, and a mere notice, never hides anything else. */
+const rankOf = ({ kind, mark, isMuted }: Summary): number =>
+  SUMMARY_KINDS.indexOf(kind) + (isMuted === true ? 20 : 0) + (mark === 'next' ? 40 : 0)
+
 /** Builds the status summaries for an overview, most serious first. The first one is the headline. */
 export const buildSummaries = (
   live: Overview,
   options: SummaryOptions,
   now: number,
 ): readonly [Summary, ...Summary[]] => {
-  const { cluster: only, clock, remedy = () => null, newsMs = 86_400_000 } = options
+  const { cluster: only, clock, remedy = () => null } = options
   const clusters = live.clusters.filter(({ name }) => only === undefined || name === only)
   const members = Map.groupBy(live.hosts, ({ cluster }) => cluster)
   const shown = only === undefined ? live.hosts : (members.get(only) ?? [])
@@ -174,15 +187,11 @@ export const buildSummaries = (
     ...clusters.flatMap((cluster) => {
       const hosts = members.get(cluster.name) ?? []
       const silent = hosts.filter((host) => isHostUnreachable(host, live, now))
-      return summarizeCluster({ live, cluster, hosts, silent, now, clock, remedy, newsMs })
+      return summarizeCluster({ live, cluster, hosts, silent, now, clock, remedy })
     }),
     ...summarizePendingHosts(shown),
     ...summarizeReconnectingHosts(live, shown, now),
-  ].toSorted(
-    (a, b) =>
-      SUMMARY_KINDS.indexOf(a.kind) - SUMMARY_KINDS.indexOf(b.kind) ||
-      compareNames(a.cluster ?? '', b.cluster ?? ''),
-  )
+  ].toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.cluster ?? '', b.cluster ?? ''))
   return [first, ...rest]
 }
 

@@ -9,11 +9,11 @@ export type StatusIconKind = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' 
 export const SUMMARY_KINDS = [
   'no-writes',
   'all-silent',
-  'no-restore-point',
-  'asks',
   'no-spare',
   'silent',
   'failed',
+  'no-restore-point',
+  'asks',
   'plan',
   'run',
   'finding',
@@ -34,6 +34,8 @@ export type Summary = {
   readonly lines: readonly string[]
   /** A link to the relevant screen of the web page. */
   readonly to: { readonly path: string; readonly text: string } | null
+  /** Set if an operator has muted its alert. */
+  readonly isMuted?: true
 }
 
 /**
@@ -49,8 +51,6 @@ export type StatusCheckContext = {
   readonly clock: (at: number) => string
   /** Looks up the remedy for a finding. */
   readonly remedy: (message: Message) => string | null
-  /** How long the summaries keep mentioning an unreachable host. */
-  readonly newsMs: number
 }
 
 /** Checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */

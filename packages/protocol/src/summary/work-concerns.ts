@@ -5,32 +5,11 @@ import { formatNameList } from '../messages/host-names.ts'
 import { formatMessage } from '../messages/format-message.ts'
 import { withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 
-/** A snapshot may start up to an hour after its planned time. */
-const SNAPSHOT_GRACE_MS = 3_600_000
-
 const planPath = ({ cluster }: StatusCheckContext, planId: string): string =>
   `/c/${cluster.name}/plan/${planId}`
 
 const remedyLines = (next: string | null): readonly string[] =>
   next === null ? [] : [`Next: ${ensureFullStop(next)}`]
-
-/** Reports a cluster that has no restore point although its first snapshot is overdue. */
-export const summarizeNoRestorePoint: ClusterStatusCheck = ({
-  cluster: { name, restorePoint, snapshotDueAt, votes },
-  now,
-}) =>
-  restorePoint !== null || snapshotDueAt === null || now < snapshotDueAt + SNAPSHOT_GRACE_MS || votes.of === 0
-    ? []
-    : [
-        {
-          kind: 'no-restore-point',
-          mark: 'lost',
-          about: [name],
-          sentence: `${name} has no restore point.`,
-          lines: ['If it lost its servers, all its data would be gone. Take a snapshot now.'],
-          to: { path: `/c/${name}/snapshots`, text: 'See its snapshots' },
-        },
-      ]
 
 /** Reports a run that is paused or needs the operator's attention. */
 export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
@@ -91,10 +70,17 @@ export const summarizeRunInProgress: ClusterStatusCheck = (context) => {
   ]
 }
 
-/** Reports the cluster's errors and warnings, grouping similar ones. Informational findings are left out. */
+/**
+ * Reports the cluster's errors and warnings, grouping similar ones. Informational findings are left out, and
+ * so are those that a condition stands for.
+ */
 export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
   groupSimilar(
-    cluster.findings.filter(({ level }) => level !== 'note'),
+    cluster.findings.filter(
+      ({ level, said }) =>
+        level !== 'note' &&
+        cluster.conditions?.some(({ findings }) => findings?.includes(said.code)) !== true,
+    ),
     (finding) => finding,
   ).map((group) => ({
     kind: 'finding',

@@ -37,6 +37,16 @@ const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Scenario): readonly st
 it.each<[string, Scenario, readonly string[]]>([
   ['none for a brief problem', { causes: (at) => (at < 25 ? [silent('a')] : []) }, []],
   [
+    'none for a muted problem',
+    { causes: (at) => [{ ...silent('a'), ...(at > 10 && { isMuted: true }) }] },
+    [],
+  ],
+  [
+    'no resolution for a problem that is only muted',
+    { causes: (at) => (at < 600 ? [{ ...silent('a'), ...(at > 100 && { isMuted: true }) }] : []) },
+    ['30 begun silent a', '660 over silent a'],
+  ],
+  [
     'one for a flapping problem, and one when it is resolved',
     { causes: (at) => (at < 300 && at % 80 < 40 ? [silent('a')] : []) },
     ['30 begun silent a', '340 over silent a'],

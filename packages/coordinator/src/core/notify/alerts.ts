@@ -61,7 +61,7 @@ const refreshAlert = (
 ): readonly TrackedAlert[] => {
   const cause = causes.find((one) => overlaps(one, alert.cause))
   if (cause === undefined) return alert.isTold ? [{ ...alert, goneAt: alert.goneAt ?? now }] : []
-  if (!alert.isTold) return [{ ...alert, cause }]
+  if (!alert.isTold) return cause.isMuted === true ? [] : [{ ...alert, cause }]
   const about = [...new Set([...alert.cause.about, ...cause.about])]
   return [{ ...alert, cause: { ...alert.cause, about }, goneAt: null }]
 }
@@ -69,6 +69,7 @@ const refreshAlert = (
 /**
  * Updates the tracked alerts from the current problems. A problem keeps its alert while it involves any of
  * the same hosts, and gets a new one if it worsens. A problem that ends before its alert is sent is dropped.
+ * A muted problem gets no alert, and one that it already has is resolved only when the problem ends.
  */
 export const updateAlerts = (
   before: readonly TrackedAlert[],
@@ -80,7 +81,9 @@ export const updateAlerts = (
     kept.some((alert) => overlaps(cause, alert.cause) && !isWorse(cause, alert.cause))
   return [
     ...kept,
-    ...causes.filter((cause) => !isKnown(cause)).map((cause) => createAlert(cause, now, newId())),
+    ...causes
+      .filter((cause) => cause.isMuted !== true && !isKnown(cause))
+      .map((cause) => createAlert(cause, now, newId())),
   ]
 }
 

@@ -124,6 +124,9 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
   boots: z.looseObject({ seen: StringListSchema, at: number }),
   foretold: StringListSchema,
+  mutes: storedMapSchema(
+    z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
+  ),
   'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
   restore: z.looseObject({
     since: number,

@@ -1,0 +1,38 @@
+import { type ClusterConditions, DroverError } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { currentConditions } from '../../health/conditions/current.ts'
+import { muteCondition, unmuteCondition } from '../../operations/mute-condition.ts'
+import { runHealthChecks } from '../../sessions/request-health-checks.ts'
+import { conditionsView } from '../../views/conditions.ts'
+import type { Handlers } from '../types.ts'
+import { requireCluster } from './helpers/lookups.ts'
+
+const respond = async (
+  context: Pick<Context, 'db' | 'state' | 'now' | 'wallTime'>,
+  name: string,
+): Promise<ClusterConditions> => {
+  const [current] = await currentConditions(context, [name])
+  if (current === undefined) throw new DroverError('resource.unknown', `there is no cluster called ${name}`)
+  return conditionsView(context, current)
+}
+
+/** Handlers that list, check and mute the conditions of a cluster and its hosts. */
+export const conditionHandlers: Handlers<'condition'> = {
+  'condition.list': (context, { params }) => respond(context, params.name),
+
+  'condition.check': async (context, { params }) => {
+    await runHealthChecks(context, requireCluster(context, params.name))
+    return respond(context, params.name)
+  },
+
+  'condition.mute': async (context, { params: { name, type }, body, principal }) => {
+    const mute = { ...body, type, by: principal.name, until: body.until ?? null }
+    await muteCondition(context, requireCluster(context, name), mute)
+    return respond(context, name)
+  },
+
+  'condition.unmute': async (context, { params: { name, type }, query }) => {
+    await unmuteCondition(context, requireCluster(context, name), { type, host: query.host })
+    return respond(context, name)
+  },
+}

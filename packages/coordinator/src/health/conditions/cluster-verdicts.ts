@@ -1,0 +1,181 @@
+import type { ClusterConditionType, HealthCheck, HostConditionType } from '@drover/protocol'
+import { formatNameList, isApiEndpoint } from '@drover/protocol/summary'
+import { ifK3sDown } from './explain-host.ts'
+import { verdictOfFindings } from './finding-sources.ts'
+import { verdictOfCheck } from './host-verdicts.ts'
+import type { ConditionInput, EvaluatedMember } from './input.ts'
+import { namesOf, outageOf, quorumVerdict } from './quorum.ts'
+import {
+  AGENT_TOO_OLD,
+  asEffectOf,
+  CHECKING,
+  type ClusterVerdicts,
+  failed,
+  isFalse,
+  isTrue,
+  NOT_APPLICABLE,
+  PASSED,
+  unknown,
+  type Verdict,
+  worstOf,
+} from './verdict.ts'
+
+/** The host conditions that a cluster condition sums up. Muting it mutes them too. */
+export const SUMMED_UP: Partial<Readonly<Record<string, readonly HostConditionType[]>>> = {
+  EtcdQuorum: ['EtcdMemberHealthy'],
+  APIAvailable: ['APIServerAvailable', 'EndpointReachable'],
+  NodesReady: ['NodeReady'],
+  PodNetworkAvailable: ['PodNetworkReachable'],
+  DNSAvailable: ['DNSReachable'],
+} satisfies Partial<Record<ClusterConditionType, readonly HostConditionType[]>>
+
+const isUp = ({ verdicts }: EvaluatedMember): boolean =>
+  isTrue(verdicts.Reachable) && ifK3sDown(verdicts.K3sRunning) === undefined
+
+/** What is only known through the servers is Unknown while none of them is up. */
+const withoutServers = (servers: readonly EvaluatedMember[]): Verdict | undefined => {
+  const [first] = servers
+  if (first === undefined || servers.some(isUp)) return undefined
+  return asEffectOf(CHECKING, first.verdicts.K3sRunning)
+}
+
+type Report = { readonly name: string; readonly verdict: Verdict }
+
+const combineReports = (all: readonly Report[]): Verdict => {
+  const failing = all.filter(({ verdict }) => isFalse(verdict))
+  const passing = all.filter(({ verdict }) => isTrue(verdict))
+  const first = failing[0] ?? all.find(({ verdict }) => !isTrue(verdict))
+  if (first === undefined) return passing[0]?.verdict ?? CHECKING
+  if (failing.length === 0)
+    return passing.length * 2 > all.length ? PASSED : { ...first.verdict, hosts: [first.name] }
+  const hosts = failing.map(({ name }) => name)
+  if (failing.length >= passing.length) return { ...first.verdict, hosts }
+  return unknown('ServersDisagree', {
+    subject: first.verdict.reason,
+    evidence: first.verdict.evidence,
+    hosts,
+  })
+}
+
+/**
+ * Combines a check that every working server runs on the whole cluster. A fault needs as many servers as deny
+ * it, and any server that reports one keeps the condition from being True.
+ */
+const combineServers = (servers: readonly EvaluatedMember[], check: HealthCheck): Verdict => {
+  const capable = servers.filter(({ member }) => member.canCheck)
+  const reports = capable
+    .filter((server) => isUp(server) && !isFalse(server.verdicts.APIServerAvailable))
+    .map(({ member }) => ({ name: member.name, verdict: verdictOfCheck(member, check) }))
+  return withoutServers(servers) ?? (capable.length === 0 ? AGENT_TOO_OLD : combineReports(reports))
+}
+
+const apiFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
+  outageOf(verdicts) ?? [verdicts.APIServerAvailable].find(isFalse)
+
+/** Judges the API as a whole: some server must answer, and so must the one that kubeconfigs point to. */
+const apiVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict => {
+  const broken = servers.filter((server) => apiFaultOf(server) !== undefined)
+  const proven = broken.find(({ verdicts }) => isTrue(verdicts.Reachable))
+  if (proven === undefined && broken.length === servers.length) return withoutServers(servers) ?? CHECKING
+  if (proven !== undefined && broken.length === servers.length)
+    return asEffectOf(failed('APIDown', { hosts: namesOf(broken) }), apiFaultOf(proven))
+  const endpoint = view.members.find(
+    (member) => isApiEndpoint(view, member) && (member.online || member.node !== 'ready'),
+  )
+  const down = broken.find(({ member }) => member.name === endpoint?.host)
+  if (down === undefined) return withoutServers(servers) ?? PASSED
+  const subject = servers.find((server) => !broken.includes(server))?.member.name
+  return asEffectOf(failed('EndpointServerDown', { subject, hosts: [down.member.name] }), apiFaultOf(down))
+}
+
+/** A member that passes etcd's health check has no alarm, and Drover reads NOSPACE directly. */
+const etcdVerdict = (
+  servers: readonly EvaluatedMember[],
+  { view }: ConditionInput,
+  type: 'EtcdAlarmsClear' | 'EtcdSpaceAvailable',
+): Verdict => {
+  if (view.etcd === null) return NOT_APPLICABLE
+  const members = servers.map(({ verdicts }) => verdicts.EtcdMemberHealthy)
+  const unread = members.some(isTrue) ? PASSED : asEffectOf(CHECKING, members[0])
+  const own = verdictOfFindings(view.findings, type)
+  const alarm = verdictOfFindings(view.findings, 'EtcdAlarmsClear')
+  const isFull = type === 'EtcdSpaceAvailable' && isFalse(alarm)
+  return worstOf(isFull ? asEffectOf(alarm, alarm) : own, unread)
+}
+
+const addonsVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict => {
+  const { addons = [], findings } = view
+  if (addons.length === 0) return NOT_APPLICABLE
+  const unready = addons.every(({ ready }) => ready) ? PASSED : CHECKING
+  return withoutServers(servers) ?? worstOf(verdictOfFindings(findings, 'AddonsAvailable'), unready)
+}
+
+const snapshotVerdict = ({ view, hasRestorePoint, isFirstSnapshotOverdue }: ConditionInput): Verdict => {
+  if (view.spec?.snapshots === false) return NOT_APPLICABLE
+  const verdict = verdictOfFindings(view.findings, 'SnapshotRecent')
+  if (hasRestorePoint || !isFirstSnapshotOverdue) return verdict
+  const advice = 'check with `drover get snapshots {cluster}` why the scheduled ones are missing or unusable'
+  return failed('NoRestorePoint', verdict.reason === 'SnapshotFailed' ? { fix: { advice } } : {})
+}
+
+const backupVerdict = ({ view }: ConditionInput): Verdict => {
+  const verdict = verdictOfFindings(view.findings, 'BackupRecent')
+  return isTrue(verdict) && view.spec?.snapshots === false ? NOT_APPLICABLE : verdict
+}
+
+/** Judges the cluster. What only sums up the hosts is True here, and is filled in by {@link sumUpHosts}. */
+export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
+  const servers = hosts.filter(({ member }) => member.role === 'server')
+  const { findings } = input.view
+  return {
+    HostsHealthy: PASSED,
+    EtcdQuorum: quorumVerdict(servers, input),
+    EtcdAlarmsClear: etcdVerdict(servers, input, 'EtcdAlarmsClear'),
+    EtcdSpaceAvailable: etcdVerdict(servers, input, 'EtcdSpaceAvailable'),
+    APIAvailable: apiVerdict(servers, input),
+    APIAcceptsWrites: combineServers(servers, 'writes'),
+    PodsAdmitted: combineServers(servers, 'admission'),
+    NodesReady: PASSED,
+    PodNetworkAvailable: verdictOfFindings(findings, 'PodNetworkAvailable'),
+    ComponentsAvailable: worstOf(
+      combineServers(servers, 'components'),
+      verdictOfFindings(findings, 'ComponentsAvailable'),
+    ),
+    DNSAvailable: PASSED,
+    AddonsAvailable: addonsVerdict(servers, input),
+    SnapshotRecent: snapshotVerdict(input),
+    BackupRecent: backupVerdict(input),
+  }
+}
+
+const sumUp = (
+  hosts: readonly EvaluatedMember[],
+  pick: (host: EvaluatedMember) => readonly Verdict[],
+): Verdict => {
+  const worst = hosts.map((host) => worstOf(...pick(host)))
+  const verdict = worst.find(isFalse) ?? worst.find((one) => !isTrue(one))
+  if (verdict === undefined)
+    return worst.every(({ reason }) => reason === NOT_APPLICABLE.reason) ? NOT_APPLICABLE : PASSED
+  const names = namesOf(hosts.filter((_, index) => worst[index]?.status === verdict.status))
+  const details = { subject: formatNameList(names), hosts: names }
+  return asEffectOf(
+    isFalse(verdict) ? failed('FailingOnHosts', details) : unknown('UnknownOnHosts', details),
+    verdict,
+  )
+}
+
+/** Adds the hosts' verdicts to the cluster conditions that sum them up, as their effects. */
+export const sumUpHosts = (cluster: ClusterVerdicts, hosts: readonly EvaluatedMember[]): ClusterVerdicts => {
+  const add = (type: ClusterConditionType): Verdict => {
+    const summed = sumUp(hosts, ({ verdicts }) => SUMMED_UP[type]?.map((one) => verdicts[one]) ?? [])
+    return isTrue(cluster[type]) && type !== 'APIAvailable' ? summed : worstOf(cluster[type], summed)
+  }
+  return {
+    ...cluster,
+    HostsHealthy: sumUp(hosts, ({ verdicts }) => Object.values(verdicts)),
+    APIAvailable: add('APIAvailable'),
+    NodesReady: add('NodesReady'),
+    PodNetworkAvailable: add('PodNetworkAvailable'),
+    DNSAvailable: add('DNSAvailable'),
+  }
+}

@@ -1,0 +1,196 @@
+import type { HostConditionType } from '@drover/protocol'
+import type { ConditionInput, EvaluatedMember } from './input.ts'
+import { damagedDatastoreFix, outageOf } from './quorum.ts'
+import {
+  asEffectOf,
+  type ClusterVerdicts,
+  type HostVerdicts,
+  isFalse,
+  isRootFault,
+  isTrue,
+  mapVerdicts,
+  type Verdict,
+} from './verdict.ts'
+
+/** The verdicts of a cluster and its members. */
+export type Evaluation = { readonly cluster: ClusterVerdicts; readonly hosts: readonly EvaluatedMember[] }
+
+/** The faults that can have effects on other hosts. */
+type SharedCauses = {
+  /** Why the API is down, or why nothing is known about it. */
+  readonly api: Verdict | undefined
+  readonly endpoint: Verdict | undefined
+  /** Why each host is down or its Node isn't Ready, by name. */
+  readonly down: ReadonlyMap<string, Verdict | undefined>
+  /** The first of those. */
+  readonly host: Verdict | undefined
+  /** The same, while Kubernetes may not have moved the host's pods yet. */
+  readonly pods: Verdict | undefined
+  readonly network: Verdict | undefined
+}
+
+/** The pod network fails between two hosts, and these reasons don't say at which end. */
+const BETWEEN_HOSTS: ReadonlySet<string> = new Set(['PodNetworkBlocked', 'PeerUnreachable'])
+/** What a k3s without its API servers, or without their quorum, reports about itself. */
+const STRANDED: ReadonlySet<string> = new Set([
+  'WaitingForPeers',
+  'K3sStarting',
+  'StartStalled',
+  'CrashLoop',
+  'K3sExited',
+  'ServerUnreachable',
+  'EtcdJoinFailed',
+])
+/** No fault of a host or of the network explains these. */
+const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
+  'ImagePullFailing',
+  'ComponentScaledToZero',
+  'ComponentMissing',
+])
+const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
+const NO_SERVICE_RULES = 'ServiceRulesMissing'
+
+const hostFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
+  outageOf(verdicts) ?? [verdicts.NodeReady].find(isFalse)
+
+const apiCauseOf = ({ EtcdQuorum: quorum, APIAvailable: api, EtcdAlarmsClear }: ClusterVerdicts) => {
+  if (quorum.reason === 'QuorumLost') return quorum
+  return isTrue(api) || api.reason === 'EndpointServerDown' ? [EtcdAlarmsClear].find(isFalse) : api
+}
+
+/** Returns why the peer is down that a fault of the pod network names. */
+const downPeerOf = ({ subject = '' }: Verdict, down: SharedCauses['down']): Verdict | undefined =>
+  subject
+    .split(' ')
+    .map((word) => down.get(word))
+    .find((fault) => fault !== undefined)
+
+/** Prefers a fault with a local cause, and then the path that most hosts complain about. */
+const networkCauseOf = (
+  hosts: readonly EvaluatedMember[],
+  down: SharedCauses['down'],
+): Verdict | undefined => {
+  const faults = hosts
+    .flatMap(({ verdicts: { PodNetworkReachable: network, DNSReachable: dns } }) =>
+      dns.reason === NO_SERVICE_RULES ? [network, dns] : [network],
+    )
+    .filter((verdict) => isRootFault(verdict) && downPeerOf(verdict, down) === undefined)
+  const byPeer = [...Map.groupBy(faults, ({ subject }) => subject).values()]
+  return (
+    faults.find(({ reason }) => !BETWEEN_HOSTS.has(reason)) ??
+    byPeer.toSorted((a, b) => b.length - a.length)[0]?.[0]
+  )
+}
+
+/** A failing webhook can also refuse Leases, while a datastore that refuses writes causes no webhook error. */
+const explainWrites = (cluster: ClusterVerdicts, { api, pods, network }: SharedCauses) => {
+  const { APIAcceptsWrites: writes, PodsAdmitted: admission } = cluster
+  const below = api ?? pods ?? network
+  if (admission.reason === 'WebhookFailing') {
+    const webhook = asEffectOf(admission, below)
+    return { APIAcceptsWrites: asEffectOf(writes, webhook), PodsAdmitted: webhook }
+  }
+  const explained = asEffectOf(writes, api)
+  return {
+    APIAcceptsWrites: explained,
+    PodsAdmitted: asEffectOf(admission, [explained].find(isFalse) ?? below),
+  }
+}
+
+const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): ClusterVerdicts => {
+  const { api, host, pods, network } = causes
+  const writes = explainWrites(cluster, causes)
+  const platform = api ?? Object.values(writes).find(isFalse) ?? pods ?? network
+  const ofWorkloads = (verdict: Verdict): Verdict =>
+    asEffectOf(verdict, OWN_FAULT_OF_WORKLOAD.has(verdict.reason) ? api : platform)
+  return {
+    ...cluster,
+    ...writes,
+    PodNetworkAvailable: asEffectOf(cluster.PodNetworkAvailable, api ?? host ?? network),
+    ComponentsAvailable: ofWorkloads(cluster.ComponentsAvailable),
+    AddonsAvailable: ofWorkloads(cluster.AddonsAvailable),
+    SnapshotRecent: asEffectOf(cluster.SnapshotRecent, api),
+    BackupRecent: asEffectOf(cluster.BackupRecent, api),
+  }
+}
+
+type CauseLookup = (
+  verdict: Verdict,
+  causes: SharedCauses & { readonly dns: Verdict | undefined },
+) => Verdict | undefined
+
+const byApi: CauseLookup = (_verdict, { api }) => api
+const byEndpoint: CauseLookup = (_verdict, { api, endpoint }) => api ?? endpoint
+
+/** Which faults elsewhere explain each host condition. */
+const CAUSES_ELSEWHERE: Partial<Readonly<Record<HostConditionType, CauseLookup>>> = {
+  K3sRunning: ({ reason }, { api }) => (STRANDED.has(reason) ? api : undefined),
+  APIServerAvailable: byApi,
+  EtcdMemberHealthy: byApi,
+  EndpointReachable: byEndpoint,
+  NodeReady: byApi,
+  PodNetworkReachable: (verdict, { api, down, network }) => {
+    if (isFalse(verdict) && !BETWEEN_HOSTS.has(verdict.reason)) return downPeerOf(verdict, down)
+    return downPeerOf(verdict, down) ?? api ?? (network === verdict ? undefined : network)
+  },
+  DNSReachable: ({ reason }, { api, pods, network, dns }) =>
+    api ?? (reason === NO_SERVICE_RULES ? undefined : (dns ?? pods ?? network)),
+  MatchesSpec: ({ reason }, { api, host }) => (reason === 'SpecNotApplied' ? (api ?? host) : undefined),
+}
+
+const explainFromElsewhere = (host: HostVerdicts, causes: Parameters<CauseLookup>[1]): HostVerdicts =>
+  mapVerdicts(host, (verdict, type) => {
+    const cause = isTrue(verdict) ? undefined : CAUSES_ELSEWHERE[type]?.(verdict, causes)
+    // A root cause must not become the effect of its own effect.
+    return cause?.causedBy === verdict.reason ? verdict : asEffectOf(verdict, cause)
+  })
+
+/** Returns the fault of the packaged components if it may be what keeps DNS from answering. */
+const dnsCauseOf = ({ ComponentsAvailable: components }: ClusterVerdicts): Verdict | undefined =>
+  !isTrue(components) && /coredns/i.test(`${components.subject ?? ''} ${components.evidence ?? ''}`)
+    ? components
+    : undefined
+
+const withDatastoreFix = (
+  host: HostVerdicts,
+  cluster: ClusterVerdicts,
+  input: ConditionInput,
+): HostVerdicts =>
+  mapVerdicts(host, (verdict) =>
+    LOST_DATA.has(verdict.reason)
+      ? { ...verdict, fix: damagedDatastoreFix(cluster.EtcdQuorum, input) }
+      : verdict,
+  )
+
+/**
+ * Marks the verdicts that follow from a fault of the cluster or of another host. `isRecent` says whether a
+ * host failed so recently that its pods may not run elsewhere yet.
+ */
+export const explainAcrossHosts = (
+  { cluster, hosts }: Evaluation,
+  input: ConditionInput,
+  isRecent: (host: EvaluatedMember) => boolean,
+): Evaluation => {
+  const down = hosts.filter((host) => hostFaultOf(host) !== undefined)
+  const faults = new Map(down.map((host) => [host.member.name, hostFaultOf(host)]))
+  const causes: SharedCauses = {
+    down: faults,
+    api: apiCauseOf(cluster),
+    endpoint: [cluster.APIAvailable].find(isFalse),
+    host: down.map(hostFaultOf)[0],
+    pods: down.filter(isRecent).map(hostFaultOf)[0],
+    network: networkCauseOf(hosts, faults),
+  }
+  const explained = explainServices(cluster, causes)
+  const shared = { ...causes, dns: dnsCauseOf(explained) }
+  const old = hosts.find(({ member }) => !member.canCheck)
+  return {
+    cluster: mapVerdicts(explained, (verdict) =>
+      asEffectOf(verdict, old !== undefined && verdict.reason === 'AgentTooOld' ? verdict : undefined),
+    ),
+    hosts: hosts.map(({ member, verdicts }) => ({
+      member,
+      verdicts: withDatastoreFix(explainFromElsewhere(verdicts, shared), cluster, input),
+    })),
+  }
+}

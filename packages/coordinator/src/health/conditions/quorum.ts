@@ -1,0 +1,126 @@
+import { type CauseFix, quorumOf } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
+import { verdictOfFindings } from './finding-sources.ts'
+import type { ConditionInput, EvaluatedMember } from './input.ts'
+import {
+  asEffectOf,
+  CHECKING,
+  failed,
+  type HostVerdicts,
+  isFalse,
+  isTrue,
+  NOT_APPLICABLE,
+  type Verdict,
+} from './verdict.ts'
+
+const RESTORE = 'drover restore {cluster} --latest'
+
+/** Without a quorum, k3s also exits on servers that have no fault of their own. */
+const SYMPTOMS_OF_LOST_QUORUM: ReadonlySet<string> = new Set([
+  'WaitingForPeers',
+  'StartStalled',
+  ,
+  'CrashLoop',
+  'K3sExited',
+])
+
+export const namesOf = (hosts: readonly EvaluatedMember[]): readonly string[] =>
+  hosts.map(({ member }) => member.name)
+
+/** Returns why a host's k3s is unreachable or not running, or undefined. */
+export const outageOf = ({ Reachable, K3sRunning }: HostVerdicts): Verdict | undefined =>
+  [Reachable, K3sRunning].find((one) => isFalse(one) || one.reason === 'WaitingForPeers')
+
+/** Returns why a server's etcd member doesn't vote. An unreachable server counts while its peers reach it. */
+const lostVoteOf = ({ member, verdicts }: EvaluatedMember, { view }: ConditionInput): Verdict | undefined => {
+  const listed = view.etcd?.members.find(({ host }) => host === member.name)
+  if (member.facts.k3s?.wasActive !== true && listed?.member !== 'voter') return undefined
+  if (isFalse(verdicts.Reachable)) return listed?.healthy === true ? undefined : verdicts.Reachable
+  return outageOf(verdicts) ?? [verdicts.EtcdMemberHealthy].find(isFalse)
+}
+
+type LostServer = EvaluatedMember & { readonly cause: Verdict }
+
+const lostQuorumFix = (gone: readonly LostServer[], { hasRestorePoint }: ConditionInput): CauseFix => {
+  if (gone.length === 0)
+    return { advice: 'let the servers reach each other; `drover check network {cluster}` tests the paths' }
+  const names = formatNameList(namesOf(gone))
+  if (!hasRestorePoint) return { advice: `bring ${names} back, because there is no snapshot to restore` }
+  const without = namesOf(gone.filter(({ verdicts }) => isFalse(verdicts.Reachable)))
+  return {
+    advice: `bring ${names} back. If that is impossible, make sure that k3s stays off there`,
+    command: without.length === 0 ? RESTORE : `${RESTORE} --without ${without.join(' ')}`,
+  }
+}
+
+const lostQuorum = (
+  lost: readonly LostServer[],
+  { voters, input }: { readonly voters: number; readonly input: ConditionInput },
+): Verdict => {
+  const gone = lost.filter(({ verdicts }) => {
+    const outage = outageOf(verdicts)
+    return outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason)
+  })
+  const [left, needed] = [voters - gone.length, quorumOf(voters)]
+  const subject =
+    left >= needed
+      ? 'etcd has no leader'
+      : `${String(left)} of its ${String(voters)} servers ${left === 1 ? 'is' : 'are'} left, and ${String(needed)} must agree`
+  const verdict = failed('QuorumLost', { subject, hosts: namesOf(lost), fix: lostQuorumFix(gone, input) })
+  // A fault that has a name and a remedy comes before a server that is merely unreachable.
+  const causes = [...gone, ...lost.filter(({ verdicts }) => isFalse(verdicts.K3sRunning))]
+  const first = gone.find(({ verdicts }) => isTrue(verdicts.Reachable)) ?? causes[0]
+  return asEffectOf(verdict, first?.cause)
+}
+
+const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) => {
+  const { voters: listed = 0, healthy = 0 } = input.view.etcd ?? {}
+  const started = servers.filter(({ member }) => member.facts.k3s?.wasActive === true)
+  // Servers on which k3s has exited list no members.
+  const voters = Math.max(listed, input.isRunOpen ? 0 : started.length)
+  const lost = servers.flatMap((server): LostServer[] => {
+    const cause = lostVoteOf(server, input)
+    return cause === undefined ? [] : [{ ...server, cause }]
+  })
+  const pending = started.filter(
+    ({ member, verdicts }) =>
+      !isTrue(verdicts.EtcdMemberHealthy) &&
+      !isFalse(verdicts.Reachable) &&
+      !lost.some((one) => one.member === member),
+  )
+  const admitted = lost.filter(({ verdicts }) => isTrue(verdicts.Reachable))
+  return { voters, lost, pending, up: Math.min(voters - admitted.length, healthy + pending.length) }
+}
+
+/** Judges etcd's quorum. It is True only if every voter votes. */
+export const quorumVerdict = (servers: readonly EvaluatedMember[], input: ConditionInput): Verdict => {
+  if (input.view.etcd === null) return NOT_APPLICABLE
+  if (!servers.some(({ verdicts }) => isTrue(verdicts.Reachable)))
+    return asEffectOf(CHECKING, servers[0]?.verdicts.Reachable)
+  const { voters, lost, pending, up } = countVotes(servers, input)
+  const [first] = lost
+  if (first === undefined)
+    return pending.length > 0 || voters === 0
+      ? asEffectOf(CHECKING, pending[0]?.verdicts.EtcdMemberHealthy)
+      : verdictOfFindings(input.view.findings, 'EtcdQuorum')
+  const spare = up - quorumOf(voters)
+  if (spare < 0) return lostQuorum(lost, { voters, input })
+  const details = { subject: formatNameList(namesOf(lost)), hosts: namesOf(lost) }
+  return asEffectOf(failed(spare === 0 ? 'QuorumAtRisk' : 'VoterMissing', details), first.cause)
+}
+
+/** Returns the remedy for a server whose datastore is damaged, which depends on who else has the data. */
+export const damagedDatastoreFix = (quorum: Verdict, { hasRestorePoint, view }: ConditionInput): CauseFix => {
+  if (view.etcd !== null && view.etcd.voters > 1 && quorum.reason !== 'QuorumLost')
+    return {
+      advice:
+        'copy what you need from its local volumes and run `sudo k3s-uninstall.sh` on {host}, which lets it rejoin with the data of the other servers',
+      command: 'drover apply {cluster}',
+    }
+  return hasRestorePoint
+    ? { command: quorum.fix?.command ?? RESTORE }
+    : {
+        advice:
+          'there is no snapshot to restore, so restore /var/lib/rancher/k3s/server on {host} from your own backup',
+      }
+}

@@ -1,0 +1,129 @@
+import {
+  type Action,
+  Capability,
+  type ClusterResponse,
+  DEFAULT_REPORTED_FACTS,
+  STALE_AFTER_MS,
+} from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
+import type { Context } from '../../context/context.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import type { K3sChange } from '../../state/condition-memory.ts'
+import { type FleetState, isHostOnline, memberHostsOf } from '../../state/fleet-state.ts'
+import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { firstSnapshotDueAt } from '../overdue-snapshot.ts'
+import type { ConditionInput, MemberInput } from './input.ts'
+import { CHECKING, failed, PASSED, unknown, type Verdict } from './verdict.ts'
+
+/** How long after a restart of k3s its pods may take to return, and the checks to notice. */
+const SETTLE_MS = 120_000
+/** A snapshot may start up to an hour after its planned time. */
+const SNAPSHOT_GRACE_MS = 3_600_000
+/** While one host runs these steps, k3s may exit on the others. */
+const CLUSTER_WIDE_STEPS: ReadonlySet<string> = new Set(['k3s.restore', 'k3s.rotate', 'k3s.to-etcd'])
+/** After these steps, k3s stays down until the run starts it again. */
+const STOPPING_STEPS: ReadonlySet<string> = new Set([
+  'k3s.set-aside',
+  'k3s.uninstall',
+  'k3s.release',
+  'etcd.leave',
+  'etcd.discard',
+])
+
+const [UNREACHABLE, RECONNECTING] = [failed('HostUnreachable'), unknown('Reconnecting')]
+
+const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
+  const { online = false, onlineAt = 0, lastMessageAt = onlineAt } = state.live.get(host.id) ?? {}
+  if (!online) return now - lastMessageAt >= UNREACHABLE_AFTER_MS ? UNREACHABLE : RECONNECTING
+  const seenAt = host.facts?.seenAt ?? 0
+  if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
+  return now - Math.max(onlineAt, seenAt) > STALE_AFTER_MS.host ? failed('ReportsStale') : CHECKING
+}
+
+/** Steps that serve a request, take snapshots or need no approval aren't drift. */
+const isDrift = ({ kind, params, authority, class: stepClass }: Action): boolean =>
+  authority === undefined &&
+  stepClass !== 'observe' &&
+  !('request' in params) &&
+  !kind.startsWith('snapshot.')
+
+/** What a cluster's last run means for its conditions. */
+type RunPhase = {
+  readonly isOpen: boolean
+  readonly isChanging: boolean
+  /** Returns a host's last change of k3s while that still excuses anything. */
+  readonly recentChangeOf: (host: HostRow) => K3sChange | undefined
+}
+
+const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): RunPhase => {
+  if (run === undefined || state.conditions.get(run.cluster)?.verifiedRun === run.id)
+    return { isOpen: false, isChanging: false, recentChangeOf: () => undefined }
+  const isOpen = run.endedAt === null || run.state.kind === 'failed'
+  const isWorking = isRunActive(run) && !isWaitingForUpgradeWindow(state, run.cluster)
+  return {
+    isOpen,
+    isChanging: isWorking || (run.state.kind === 'done' && now - (run.endedAt ?? 0) < SETTLE_MS),
+    recentChangeOf: ({ id }) => {
+      const change = state.k3sChanges.get(id)
+      if (change?.run !== run.id) return undefined
+      return now - (change.endedAt ?? now) < SETTLE_MS || (isOpen && STOPPING_STEPS.has(change.kind))
+        ? change
+        : undefined
+    },
+  }
+}
+
+const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
+  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
+
+const reportOf = (
+  { facts }: HostRow,
+  role: MemberInput['role'],
+): Pick<MemberInput, 'facts' | 'observation'> =>
+  facts === null
+    ? { facts: DEFAULT_REPORTED_FACTS, observation: null }
+    : { facts: facts.value.facts, observation: role === 'server' ? facts.value.cluster : null }
+
+/** Collects what a cluster's conditions are computed from. */
+export const readConditionInput = (
+  context: Pick<Context, 'db' | 'state' | 'now'>,
+  cluster: ClusterRow,
+  view: ClusterResponse,
+): ConditionInput => {
+  const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.settled]
+  const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
+  const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
+  const hosts = memberHostsOf(state, roles)
+  const memberOf = (host: HostRow): MemberInput => {
+    const { id, name } = host
+    const role = roles[id] ?? 'agent'
+    const report = reportOf(host, role)
+    const isJoiningOrLeaving = report.facts.k3s?.wasActive !== true || leaving.includes(id)
+    return {
+      id,
+      name,
+      role,
+      ...report,
+      reachable: reachabilityOf(state, host, now),
+      canCheck: host.capability >= Capability.healthChecks,
+      clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? 0,
+      steps: steps === undefined ? null : (steps.get(id) ?? []),
+      isChanging: (run.isOpen && isJoiningOrLeaving) || run.recentChangeOf(host) !== undefined,
+    }
+  }
+  return {
+    view,
+    members: hosts.map(memberOf),
+    hasRestorePoint: hasRestorePoint(context, cluster),
+    isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
+    isRunOpen: run.isOpen,
+    isChanging: run.isChanging,
+    isChangingAllHosts:
+      run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? '')),
+    now,
+  }
+}

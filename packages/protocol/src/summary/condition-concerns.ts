@@ -1,0 +1,107 @@
+import type { Condition } from '../resources/condition.ts'
+import { pluralize } from '../messages/format-text.ts'
+import type { ClusterStatusCheck, StatusCheckContext, Summary } from './concern.ts'
+
+type ClusterSummary = Omit<Summary, 'cluster'>
+
+/** A condition that stays Unknown for this long needs attention. */
+const UNKNOWN_TOO_LONG_MS = 180_000
+
+/** These have their own summaries, which group hosts and show times. */
+const REACHABILITY = ['HostUnreachable', 'Reconnecting']
+/** A host with one of these conditions False is out of service. */
+const OUT_OF_SERVICE = ['K3sRunning', 'APIServerAvailable', 'EtcdMemberHealthy', 'NodeReady']
+
+/** Links to a host, to a list of several, or to the cluster if there is none. */
+export const linkTo = (
+  { cluster }: StatusCheckContext,
+  hosts: readonly string[],
+  differs = '',
+): Summary['to'] => {
+  const [name = cluster.name] = hosts
+  return hosts.length < 2
+    ? { path: `/${hosts.length === 0 ? 'c' : 'h'}/${name}`, text: `See ${name}` }
+    : {
+        path: differs === '' ? `/c/${cluster.name}` : `/hosts?cluster=${cluster.name}&differs=${differs}`,
+        text: `See the ${pluralize(hosts.length, 'host')}`,
+      }
+}
+
+/** Returns the conditions that aren't the effect of another, the root cause first. */
+export const rootConditionsOf = ({ cluster }: StatusCheckContext): readonly Condition[] =>
+  (cluster.conditions ?? []).filter(({ causedBy }) => causedBy === undefined)
+
+/** Returns the condition that says how a failure of servers affects the whole cluster. */
+export const serverLossOf = ({ cluster }: StatusCheckContext): Condition | undefined =>
+  cluster.conditions?.find(({ reason }) => ['QuorumLost', 'APIDown', 'QuorumAtRisk'].includes(reason))
+
+/** Returns the fault that explains a loss of servers, unless they are merely unreachable. */
+export const causeOfServerLoss = (context: StatusCheckContext): Condition | undefined => {
+  const loss = serverLossOf(context)
+  const roots = rootConditionsOf(context).filter(
+    ({ reason, hosts }) => !REACHABILITY.includes(reason) && hosts.some((host) => loss?.hosts.includes(host)),
+  )
+  return roots.find(({ reason }) => reason === loss?.causedBy)
+}
+
+/** The first line for a condition: what is wrong, its impact, and what to do. */
+export const describeCondition = (
+  { message, remedy, evidence, muted }: Condition,
+  impact?: string,
+): Pick<Summary, 'sentence' | 'lines' | 'isMuted'> => ({
+  sentence: [message, impact, remedy].filter(Boolean).join(' '),
+  lines: [evidence ?? '', muted === null ? '' : `Muted by ${muted.by}: ${muted.reason}`].filter(Boolean),
+  ...(muted === null ? {} : { isMuted: true }),
+})
+
+const kindAndMarkOf = (
+  condition: Condition,
+  { cluster, now }: StatusCheckContext,
+): readonly [Summary['kind'], Summary['mark']] => {
+  const { type, status, reason, fromFinding, lastTransitionTime } = condition
+  if (reason === 'NoRestorePoint') return ['no-restore-point', 'lost']
+  if (reason === 'AgentTooOld') return ['finding', 'next']
+  if (fromFinding === true) return ['finding', 'ask']
+  if (status === 'False') return ['failed', type === 'K3sRunning' ? 'lost' : 'ask']
+  return cluster.run !== null || reason === 'RunInProgress' || now - lastTransitionTime < UNKNOWN_TOO_LONG_MS
+    ? ['reconnecting', 'wait']
+    : ['failed', 'ask']
+}
+
+/** Alerts with a common subject count as one problem, so unrelated faults of a host get different ones. */
+const subjectsOf = (
+  { type, reason, hosts, fromFinding, findings = [] }: Condition,
+  cluster: string,
+): readonly string[] => {
+  if (reason === 'NoRestorePoint') return [cluster]
+  if (OUT_OF_SERVICE.includes(type)) return hosts
+  return (fromFinding === true ? findings : [type]).flatMap((name) =>
+    hosts.length === 0 ? [name] : hosts.map((host) => `${name} ${host}`),
+  )
+}
+
+const summarizeCondition = (context: StatusCheckContext, condition: Condition): ClusterSummary => {
+  const { cluster } = context
+  const [kind, mark] = kindAndMarkOf(condition, context)
+  const text =
+    mark === 'wait'
+      ? { sentence: `Checking the health of ${cluster.name}.`, lines: [condition.message] }
+      : describeCondition(condition)
+  return {
+    kind,
+    mark,
+    about: subjectsOf(condition, cluster.name),
+    ...text,
+    to: linkTo(context, condition.hosts),
+  }
+}
+
+/** Reports each root cause that has no summary of its own, and once that checks are outstanding. */
+export const summarizeConditions: ClusterStatusCheck = (context) => {
+  const shown = [serverLossOf(context), causeOfServerLoss(context)]
+  const all = rootConditionsOf(context)
+    .filter((one) => !shown.includes(one) && !REACHABILITY.includes(one.reason))
+    .map((condition) => summarizeCondition(context, condition))
+  const checking = context.cluster.run === null ? all.find(({ mark }) => mark === 'wait') : undefined
+  return all.filter((one) => one.mark !== 'wait' || one === checking)
+}
