@@ -37,17 +37,22 @@ const machineOf = memoizeByIdentity((inventory: Inventory) => {
   return { ...hardwareOf(inventory), via, ip: source ?? '', freeMb, fsyncUs: fsyncP99Us }
 })
 
-const k3sOf = ({ facts }: HostRow, isOnline: boolean): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
+const k3sOf = ({ facts }: HostRow): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
   if (facts === null) return { k3s: null, fatal: null, version: null }
   const { k3s, binary } = facts.value.facts
   const version = k3s?.runs ?? binary?.version ?? null
-  if (!isOnline) return { k3s: k3s && 'unknown', fatal: null, version }
   return {
     k3s: k3s && k3s.state,
     fatal: k3s === null || k3s.state === 'active' ? null : k3s.lastFatal,
     version,
   }
 }
+
+const withoutLastState = ({ k3s, version }: ReturnType<typeof k3sOf>): ReturnType<typeof k3sOf> => ({
+  k3s: k3s && 'unknown',
+  fatal: null,
+  version,
+})
 
 /**
  * Every heartbeat remeasures the clock offset. Small offsets are ignored and the rest rounded, so that jitter
@@ -80,7 +85,7 @@ export const buildHostEntry = (
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,
     clockMs: roundedClockOffset(clockOffsetMs),
-    ...k3sOf(row, online),
+    ...(online ? k3sOf(row) : withoutLastState(k3sOf(row))),
     ...machineOf(row.inventory.sections),
     ...membership,
   }

@@ -58,9 +58,12 @@ const refreshClusters = async (
   return new Map(await Promise.all(entries))
 }
 
+const k3sStatesOf = (hosts: readonly HostOverview[]): string =>
+  JSON.stringify(hosts.map(({ k3s, fatal }) => [k3s, fatal]))
+
 /**
  * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
- * entries and is cheap.
+ * entries and is cheap, unless a k3s has changed its state, which changes its cluster's conditions.
  */
 export const createOverviewEntryReader = (
   context: Deps,
@@ -69,12 +72,17 @@ export const createOverviewEntryReader = (
   let clusters: ReadonlyMap<string, CachedCluster> = new Map()
   let memberships: ReadonlyMap<HostId, HostMembership> = new Map()
   let entries: readonly ClusterOverview[] = []
+  let hosts: readonly HostOverview[] = []
   return async (only) => {
-    if (only === undefined) {
-      clusters = await refreshClusters(context, clusters)
-      memberships = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
-      entries = [...clusters.values()].map(({ entry }) => entry)
+    if (only !== undefined) {
+      const before = hosts
+      hosts = hostsWith(memberships, only)
+      if (hosts === before || k3sStatesOf(hosts) === k3sStatesOf(before)) return { clusters: entries, hosts }
     }
-    return { clusters: entries, hosts: hostsWith(memberships, only) }
+    clusters = await refreshClusters(context, clusters)
+    memberships = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
+    entries = [...clusters.values()].map(({ entry }) => entry)
+    hosts = hostsWith(memberships)
+    return { clusters: entries, hosts }
   }
 }

@@ -3,7 +3,7 @@ import { apiUrl } from '../core/planner/cluster-state/api-url.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { confirmedNodeLookup, newestServerReportAt } from '../state/confirmed-node.ts'
-import { observedClusterOf } from '../state/planner-view.ts'
+import { type ObservedCluster, observedClusterOf } from '../state/planner-view.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
@@ -18,6 +18,9 @@ const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterRespo
   why.map((message) => ({ code: message.code, args: { ...message.args } })),
 )
 
+const apiStateOf = (api: ObservedCluster['api'], now: number): ClusterResponse['api'] =>
+  api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host ? api.value : 'unknown'
+
 /** Builds a cluster's API response as of `now` (ms). `pending` is the ID of a plan that awaits approval. */
 export const clusterView = (
   state: FleetState,
@@ -28,21 +31,17 @@ export const clusterView = (
   const observation = observedClusterOf(state, cluster)
   const round = state.plans.get(cluster.name)
   const since = state.waiting.get(cluster.name)
-  const { api } = observation
+  const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
   const schedules = schedulesView(state, cluster, now)
   const etcd = etcdView(state, cluster, now)
   const addons = addonsView(state, cluster)
-  const fresh =
-    api !== undefined &&
-    newestServerReportAt(state, cluster) !== null &&
-    now - api.seenAt <= STALE_AFTER_MS.host
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
     revision: cluster.revision,
     incarnation: cluster.settled.incarnation,
     apiEndpoint: apiUrl(cluster.settled.apiEndpoint),
-    api: fresh ? api.value : 'unknown',
+    api: apiStateOf(api, now),
     ...vipView(state, cluster, now),
     members: clusterMembersView({
       state,

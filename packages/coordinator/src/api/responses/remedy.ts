@@ -41,7 +41,7 @@ const lineOf = (name: RouteName): string => `${ROUTES[name].method} ${ROUTES[nam
 
 /** Returns the list route for the same resource as the given route. */
 const listRouteFor = (calledRoute: RouteName | undefined): RouteName => {
-  const noun = calledRoute?.slice(0, calledRoute.indexOf('.'))
+  const noun = calledRoute?.slice(0, calledRoute.indexOf('.')).replace('condition', 'cluster')
   return ROUTE_NAMES.find((name) => name === `${String(noun)}.list`) ?? 'api.description'
 }
 

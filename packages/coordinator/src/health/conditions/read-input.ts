@@ -10,7 +10,7 @@ import { listRestoreCandidates } from '../../backups/restore-candidates.ts'
 import type { Context } from '../../context/context.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { K3sChange } from '../../state/condition-memory.ts'
-import { type FleetState, isHostOnline, memberHostsOf } from '../../state/fleet-state.ts'
+import { type FleetState, type HostConnection, isHostOnline, memberHostsOf } from '../../state/fleet-state.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -36,12 +36,17 @@ const STOPPING_STEPS: ReadonlySet<string> = new Set([
 
 const [UNREACHABLE, RECONNECTING] = [failed('HostUnreachable'), unknown('Reconnecting')]
 
+const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
+
+const offlineVerdict = ({ onlineAt, lastMessageAt = onlineAt }: HostConnection, now: number): Verdict =>
+  now - lastMessageAt >= UNREACHABLE_AFTER_MS ? UNREACHABLE : RECONNECTING
+
 const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
-  const { online = false, onlineAt = 0, lastMessageAt = onlineAt } = state.live.get(host.id) ?? {}
-  if (!online) return now - lastMessageAt >= UNREACHABLE_AFTER_MS ? UNREACHABLE : RECONNECTING
+  const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  if (!live.online) return offlineVerdict(live, now)
   const seenAt = host.facts?.seenAt ?? 0
   if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
-  return now - Math.max(onlineAt, seenAt) > STALE_AFTER_MS.host ? failed('ReportsStale') : CHECKING
+  return now - Math.max(live.onlineAt, seenAt) > STALE_AFTER_MS.host ? failed('ReportsStale') : CHECKING
 }
 
 /** Steps that serve a request, take snapshots or need no approval aren't drift. */
