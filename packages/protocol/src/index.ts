@@ -358,6 +358,7 @@ export {
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
 export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './seal-context.ts'
+export type { CauseFix } from './health/cause.ts'
 export { HEALTH_CHECKS, type HealthCheck, type HealthResult } from './facts/health.ts'
 export {
   CLUSTER_CONDITIONS,

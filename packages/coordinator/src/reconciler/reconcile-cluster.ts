@@ -1,6 +1,6 @@
 import type { Plan, PlannerInput } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
-import { decideRound } from '../core/reconciler/decide-round.ts'
+import { decideRound, type RoundDecision } from '../core/reconciler/decide-round.ts'
 import { planRound } from '../core/planner/plan-round.ts'
 import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
 import { membersOf } from '../core/planner/cluster-state/members.ts'
@@ -14,6 +14,7 @@ import type { RunRow } from '../store/runs.ts'
 import { isRunStalled } from '../state/run-stalled.ts'
 import { recentAttemptsOf } from '../state/recent-attempts.ts'
 import { openRequests } from '../state/fleet-state.ts'
+import { requestHealthChecks } from '../sessions/request-health-checks.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
@@ -45,10 +46,18 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
   const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
   context.state.plans.set(name, round.plan)
   await executePlanningRound(context, { cluster, run, round })
+  checkHealthAfterRun(context, name, round)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isRunStalled(context.state, name, context.now()))
     await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
+}
+
+/** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
+const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster !== undefined && end !== null && run?.state.kind === 'done')
+    requestHealthChecks(context, cluster)
 }
 
 /**

@@ -3,7 +3,7 @@ import { asEffectOf, type HostVerdicts, isFalse, isTrue, mapVerdicts, type Verdi
 /** Reasons that say that k3s isn't up, but not why. */
 const UNEXPLAINED: ReadonlySet<string> = new Set(['CrashLoop', 'K3sExited', 'K3sStarting', 'StartStalled'])
 /** Reasons for which a shortage on the host has the more exact description. */
-const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', , 'DiskReadOnly', 'OutOfMemory'])
+const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', 'DiskReadOnly', 'OutOfMemory'])
 /** Reasons that a wrong clock can cause. */
 const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
 /** Drift that says only that the planner has a step, which it also has for most other faults. */

@@ -19,7 +19,6 @@ const RESTORE = 'drover restore {cluster} --latest'
 const SYMPTOMS_OF_LOST_QUORUM: ReadonlySet<string> = new Set([
   'WaitingForPeers',
   'StartStalled',
-  ,
   'CrashLoop',
   'K3sExited',
 ])
