@@ -31,7 +31,7 @@ import {
   createUnitActions,
   createWhich,
 } from '@drover/agent'
-import { runK3sVersion } from '../host-model/k3s.ts'
+import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
 import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
@@ -161,6 +161,7 @@ const loopbackOf =
   async (request) => {
     const other = answer?.(request)
     if (other !== undefined) return other
+    if (request.url.includes(':10248/')) return kubeletHealth(Object.entries(readHostState(root).units))
     if (!isUp(root)) return null
     return request.url.startsWith('https://127.0.0.1:6443/')
       ? handleSimApiRequest(root, request.url)

@@ -1,10 +1,18 @@
-import type { RunResult } from '@drover/agent'
+import type { LoopbackResponse, RunResult } from '@drover/agent'
 import { type ServerStartMode, startModeOf } from '../etcd-model/start-mode.ts'
 
 export const K3S_UNITS = ['k3s', 'k3s-agent'] as const
 export type K3sUnit = (typeof K3S_UNITS)[number]
 
 export const isK3sUnit = (name: string): name is K3sUnit => K3S_UNITS.includes(name as K3sUnit)
+
+/** Models the kubelet's /healthz, which responds while a k3s unit is active. */
+export const kubeletHealth = (
+  units: readonly (readonly [name: string, unit: { readonly active: string }])[],
+): LoopbackResponse | null =>
+  units.some(([name, { active }]) => isK3sUnit(name) && active === 'active')
+    ? { status: 200, body: 'ok' }
+    : null
 
 export const toRunResult = (code: number, stdout: string, stderr = ''): RunResult => ({
   code,

@@ -19,7 +19,7 @@ import {
   healthResponse,
 } from '../etcd-model/gateway.ts'
 import { peerUrl } from '../etcd-model/member.ts'
-import { runK3sVersion } from '../host-model/k3s.ts'
+import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { diskWriter, type SimDisk, writeDiskText, diskReader, readDiskText } from './disk.ts'
 import { canReachPeer, etcdLeaderOf, tryPromoteLearner, reachesLeader, tryRemoveMember } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
@@ -90,6 +90,7 @@ const handleLoopback = (
   const { port, pathname } = new URL(url)
   const { k3s } = machine
   if (k3s === null) return null
+  if (port === '10248') return kubeletHealth([...machine.units])
   if (port === '6443') return handleSimulatedApi(sim, machine, pathname)
   const member = gatewayStateOf(sim, machine)
   if (member === null) return null

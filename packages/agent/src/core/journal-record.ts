@@ -24,7 +24,12 @@ const JOURNAL_RECORD_SCHEMAS = {
   FAILED: z.strictObject({ ...failure, undone, elapsedMs }),
   REFUSED: z.strictObject({ code: ErrorCodeSchema, message: z.string() }),
   UNDOING: z.strictObject(failure),
-  UNDONE: z.strictObject({ undone, why: z.string() }),
+  UNDONE: z.strictObject({
+    undone,
+    why: z.string(),
+    code: ErrorCodeSchema.optional(),
+    outcome: z.string().optional(),
+  }),
   ACKED: z.strictObject({}),
   FIRED: z.strictObject({
     kind: z.string(),

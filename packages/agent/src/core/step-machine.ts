@@ -3,6 +3,9 @@ import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-re
 
 export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
+/** What an undo has to say. `code` replaces the failure's code, and `outcome` is appended to its message. */
+export type UndoReport = { readonly undone: UndoOutcome; readonly code: ErrorCode; readonly outcome: string }
+
 /** How far a step has got on this host, derived from its on-disk journal. */
 export type StepState =
   | { readonly at: 'empty' }
@@ -79,8 +82,14 @@ const endedState = (_state: StepState, end: FinalRecord): StepState => ({
   acknowledged: false,
 })
 
-const withUndoError = (failure: StepFailure, why: string): StepFailure =>
-  why === '' ? failure : { ...failure, message: `${failure.message}; the rollback failed: ${why}` }
+const MAX_MESSAGE_LENGTH = 2000
+
+const afterUndo = (failure: StepFailure, { why, code, outcome }: RecordOfType<'UNDONE'>): StepFailure => {
+  if (code === undefined || outcome === undefined)
+    return why === '' ? failure : { ...failure, message: `${failure.message}; the rollback failed: ${why}` }
+  const cause = failure.message.replace(/\.$/, '').slice(0, MAX_MESSAGE_LENGTH - outcome.length - 2)
+  return { ...failure, code, message: `${cause}. ${outcome}` }
+}
 
 const TRANSITIONS: Transitions = {
   RECEIVED: () => ({ at: 'received' }),
@@ -104,8 +113,10 @@ const TRANSITIONS: Transitions = {
     began: applyAttemptsOf(state),
     failure: { code, message, evidence },
   }),
-  UNDONE: (state, { undone, why }) =>
-    state.at === 'undoing' ? { at: 'undone', failure: withUndoError(state.failure, why), undone } : state,
+  UNDONE: (state, record) =>
+    state.at === 'undoing'
+      ? { at: 'undone', failure: afterUndo(state.failure, record), undone: record.undone }
+      : state,
   ACKED: (state) => (state.at === 'ended' ? { ...state, acknowledged: true } : state),
   DONE: endedState,
   FAILED: endedState,

@@ -1,5 +1,15 @@
-import type { HealthResult, Role } from '@drover/protocol'
+import { type HealthResult, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
+import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
+import { redactSecrets } from '../core/redact-secrets.ts'
 import type { HostReader } from '../host/host.ts'
+import { absolutePath, joinPath } from '../host/path.ts'
+import { DATASTORE_PATHS } from '../host/read/datastore.ts'
+import { isProcessFrozen } from '../host/read/is-frozen.ts'
+import { isK3sUp } from '../host/read/is-k3s-up.ts'
+import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { isUnitRunning, type UnitState } from '../host/units.ts'
 
 /**
  * Checks that k3s is up, and otherwise works out why not. It remembers earlier calls to recognise a crash
@@ -7,5 +17,128 @@ import type { HostReader } from '../host/host.ts'
  */
 export type DiagnoseK3s = (host: HostReader, role: Role) => Promise<HealthResult>
 
-/** Creates the `k3s` health check. */
-export const createK3sDiagnosis = (): DiagnoseK3s => async () => ({ status: 'unknown' })
+/** A crash loop is over once one k3s process has been up for this long. */
+const STABLE_MS = 20_000
+const STALLED_MS = 300_000
+const MAX_LINES = 60
+const MAX_LINE_LENGTH = 1000
+
+/** What is known about the time since k3s last ran stably. */
+type Outage = {
+  /** systemd's restart counter at that time. */
+  restarts: number
+  /** The current process, whether it is up, and since when both hold. */
+  state: string
+  since: number
+  cursor: string
+  lines: readonly string[]
+}
+
+const failed = (reason: string, subject?: string): HealthResult => ({
+  status: 'failed',
+  reason,
+  ...(subject === undefined ? {} : { subject }),
+})
+
+const STARTING: HealthResult = { status: 'unknown', reason: 'K3sStarting' }
+
+/** Finds the faults that need no log, and that systemd's `active` can hide. */
+const checkProcess = async (host: HostReader, role: Role, unit: UnitState): Promise<HealthResult | null> => {
+  if (unit.load === 'masked') return failed('K3sMasked')
+  if (!(await host.files.has(absolutePath(k3sUnitFileOf(role))))) return failed('K3sUninstalled')
+  if (unit.pid !== undefined && (await isProcessFrozen(host, unit.pid))) return failed('K3sFrozen')
+  const isRemoved =
+    role === 'server' &&
+    unit.active === 'active' &&
+    (await host.files.has(joinPath(DATASTORE_PATHS.etcd, 'tombstone')))
+  return isRemoved ? failed('MemberRemoved') : null
+}
+
+const checkBinary = async ({ files }: HostReader): Promise<HealthResult | null> => {
+  const stat = await files.stat(HOST_PATHS.binary)
+  if (stat === null) return failed('BinaryMissing', K3S_LAYOUT.binary)
+  return (stat.mode & 0o111) === 0 ? failed('BinaryNotExecutable', K3S_LAYOUT.binary) : null
+}
+
+/** systemd counts a restart only when it begins, five seconds after the exit. */
+const isCrashLooping = (unit: UnitState, outage: Outage): boolean =>
+  unit.restarts - outage.restarts + (unit.sub.startsWith('auto-restart') ? 1 : 0) >= 2
+
+const faultInLog = async (
+  host: HostReader,
+  lines: readonly string[],
+  isDown: boolean,
+): Promise<HealthResult | null> => {
+  const found = findK3sStartFault(lines, isDown)
+  if (found === null) return null
+  const { reason, subject, message } = await completeFault(host, found)
+  return { ...failed(reason, subject?.slice(0, 200)), evidence: message.slice(0, 400) }
+}
+
+const diagnoseStopped = async (host: HostReader, { lines }: Outage): Promise<HealthResult> => {
+  if (!lines.slice(-3).some((line) => line.includes('Start request repeated'))) return failed('K3sStopped')
+  const fault = await faultInLog(host, lines, true)
+  return fault === null || fault.reason === 'CrashLoop' ? { ...fault, ...failed('StartLimitHit') } : fault
+}
+
+type Observation = { readonly unit: UnitState; readonly outage: Outage; readonly elapsedMs: number }
+
+const diagnoseStarting = async (
+  host: HostReader,
+  role: Role,
+  { unit, outage, elapsedMs }: Observation,
+): Promise<HealthResult> => {
+  const { lines } = outage
+  const isDown = isCrashLooping(unit, outage)
+  const isWaiting = isWaitingForEtcd(lines) && (await hasEtcdPeers(host, role))
+  // A server exits when etcd loses its quorum, so earlier exits don't count against one that is now waiting.
+  const fault = await faultInLog(host, lines, isDown && !isWaiting)
+  if (fault !== null) return fault
+  if (isWaiting) return { status: 'unknown', reason: 'WaitingForPeers' }
+  if (isDown) return failed('CrashLoop', 'it logs no error')
+  return elapsedMs > STALLED_MS ? failed('StartStalled') : STARTING
+}
+
+const diagnose = async (host: HostReader, role: Role, seen: Observation): Promise<HealthResult> => {
+  const { unit, outage } = seen
+  const more = await readK3sLog(host, role, { after: outage.cursor, isWanted: isDiagnosticLine })
+  const lines = more.lines.slice(-MAX_LINES).map((line) => redactSecrets(line, []).slice(0, MAX_LINE_LENGTH))
+  outage.cursor = more.cursor
+  outage.lines = [...outage.lines, ...lines].slice(-MAX_LINES)
+  const isStopped = !isUnitRunning(unit) && unit.active !== 'deactivating'
+  return (
+    (await checkBinary(host)) ??
+    (isStopped ? diagnoseStopped(host, outage) : diagnoseStarting(host, role, seen))
+  )
+}
+
+/** Ignores the numbers in k3s's errors, such as times and source ports, so that they cause no new report. */
+const identityOf = (result: HealthResult): string =>
+  `${JSON.stringify(result).replaceAll(/\d+/g, '')}${result.reason === 'CrashLoop' ? '' : (result.subject ?? '')}`
+
+/** Creates the `k3s` health check. While k3s is up, it reads only the unit's state and a few small files. */
+export const createK3sDiagnosis = (now: () => number = () => performance.now()): DiagnoseK3s => {
+  const outage: Outage = { restarts: Infinity, state: '', since: 0, cursor: '', lines: [] }
+  let last = STARTING
+  const observe = async (host: HostReader, role: Role): Promise<HealthResult> => {
+    const unit = await host.units.state(k3sUnitOf(role))
+    const fault = await checkProcess(host, role, unit)
+    if (fault !== null) return fault
+    const isUp = await isK3sUp(host, role, unit)
+    const state = `${unit.invocation} ${String(isUp)}`
+    if (state !== outage.state) Object.assign(outage, { state, since: now() })
+    // Restarts from before the first call don't count, and a restart by hand resets systemd's counter.
+    outage.restarts = Math.min(outage.restarts, unit.restarts)
+    const elapsedMs = now() - outage.since
+    if (isUp && elapsedMs >= STABLE_MS)
+      Object.assign(outage, { restarts: unit.restarts, cursor: '', lines: [] })
+    const hasJustFailed = last.status === 'failed' && unit.restarts > outage.restarts
+    if (isUp && !isCrashLooping(unit, outage) && !hasJustFailed) return { status: 'passed' }
+    return diagnose(host, role, { unit, outage, elapsedMs })
+  }
+  return async (host, role) => {
+    const result = await observe(host, role)
+    if (identityOf(result) !== identityOf(last)) last = result
+    return last
+  }
+}

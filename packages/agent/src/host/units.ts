@@ -11,6 +11,8 @@ export type UnitState = {
   readonly invocation: string
   /** The unit file has changed since systemd read it. */
   readonly stale: boolean
+  /** The main process, if it is running. */
+  readonly pid?: number
 }
 
 /** Returns true if a unit is inactive or failed. A unit in an unknown state may still be running. */

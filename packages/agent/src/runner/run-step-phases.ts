@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError, type Json, type StepKind, STEPS, type TypedOrder } from '@drover/protocol'
 import type { AgentSettings } from '../core/agent-settings.ts'
-import type { JournalRecord, UndoOutcome } from '../core/journal-record.ts'
+import type { JournalRecord } from '../core/journal-record.ts'
 import type { PolicyDenial } from '../core/policy.ts'
 import { redactSecrets } from '../core/redact-secrets.ts'
 import {
@@ -256,20 +256,28 @@ const waitToSettle = async (work: Promise<unknown>, ms: number): Promise<void> =
   timer.abort()
 }
 
-const undo = async (running: StepRun, notes: Json | null): Promise<{ undone: UndoOutcome; why: string }> => {
+type UndoResult = Omit<Extract<JournalRecord, { type: 'UNDONE' }>, 'type'>
+
+const undo = async (running: StepRun, notes: Json | null): Promise<UndoResult> => {
   const { module } = running.options
   if (module.undo === 'irreversible' || module.undo === 'nothing-to-undo')
     return { undone: module.undo, why: '' }
   if (notes === null) return { undone: 'nothing-to-undo', why: '' }
+  // The step's `reportProgress` takes the phase from the original run.
+  running.phase = 'undoing'
   const undoRun: StepRun = {
     ...running,
-    phase: 'undoing',
     context: { ...running.context, signal: running.clock.timeout(UNDO_TIMEOUT_MS) },
   }
   const { undo: undoStep } = module
   try {
-    await runPhase(undoRun, 'undoing', (host, context) => undoStep(host, context, notes))
-    return { undone: 'undone', why: '' }
+    const report = await runPhase(
+      undoRun,
+      'undoing',
+      async (host, context) => (await undoStep(host, context, notes)) ?? null,
+    )
+    if (report === null) return { undone: 'undone', why: '' }
+    return { ...report, why: '', outcome: masked(running, report.outcome, 1000) }
   } catch (error) {
     return { undone: 'undo-failed', why: failureOf(undoRun, error).message }
   }

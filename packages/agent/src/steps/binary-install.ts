@@ -23,7 +23,7 @@ const REQUIRED_FREE_BYTES = 1024 * MIB
 const INCOMING = absolutePath('/usr/local/bin/k3s-incoming')
 const LINKS = K3S_LAYOUT.links.map((path) => absolutePath(path))
 const UNPACK_TIMEOUT_MS = 300_000
-const PREVIOUS = absolutePath(`${DROVER_LAYOUT.state}/previous/k3s`)
+const PREVIOUS = absolutePath(DROVER_LAYOUT.previousBinary)
 
 const imagePath = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, name)
 const incomingImage = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, `.${name}.drover-incoming`)

@@ -26,6 +26,7 @@ import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/r
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { checkTokenOverwrite } from './preconditions/token-guard.ts'
 import { removeTokenList } from './k3s/token-list.ts'
+import { saveWorkingSettings } from './k3s/working-settings.ts'
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 
 type Context = StepContext<'k3s.config'>
@@ -162,6 +163,7 @@ const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Con
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   await migrateSettingsDigest(host, context)
+  await saveWorkingSettings(host, context.params.role)
   const files = await outdatedFiles(host, context)
   const pinned = await readPinnedCaHash(host, context.params.role)
   for (const file of files) await host.files.write(absolutePath(file.path), file.text, file.mode)

@@ -400,8 +400,9 @@ describe('k3s.start', () => {
       units: { log: async () => ({ lines: [ended], cursor: 'c' }) },
     })
     expect(await executeStepOnFakeHost({ root, order: order({}, 2), host: later })).toMatchObject({
-      message:
-        'k3s failed to start: Shutdown request received: "kubelet exited: failed to validate kubelet configuration, error: cgroup v1"',
+      message: expect.stringMatching(
+        /^k3s can't start on one: it rejects an option of the kubelet: failed to validate kubelet configuration, error: cgroup v1\. Its log says: /,
+      ) as string,
     })
     expect(await executeStepOnFakeHost({ root, order: order({}, 1), host: unresponsive })).toMatchObject({
       message: expect.stringMatching(/^\/readyz isn't responding(?:: |$)/) as string,

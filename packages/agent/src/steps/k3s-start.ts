@@ -1,25 +1,15 @@
-import { DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { DroverError, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
-import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
-import { requiredK3sPorts } from '../core/k3s/required-ports.ts'
-import { withStartProgress } from '../core/k3s/start-progress.ts'
-import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
-import { readOpenPorts } from '../host/read/open-ports.ts'
-import { absolutePath, joinPath } from '../host/path.ts'
-import { readPinnedCaHash, tokenFiles } from '../host/read/tokens.ts'
-import { isK3sUp } from '../host/read/is-k3s-up.ts'
-import { type UnitState, isUnitRunning } from '../host/units.ts'
+import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
+import { joinPath } from '../host/path.ts'
 import { poll } from '../host/poll.ts'
-import { toSecureToken } from '../core/k3s/install/token.ts'
-import { matchClaim } from './preconditions/claim.ts'
-import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
-import { checkFirstServerStart, hasServerToJoin } from './preconditions/first-server.ts'
-import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
-import { waitUntilK3sUp, openStartLog } from './k3s/wait-until-up.ts'
+import { checkK3sStart } from './k3s-start-check.ts'
+import { noteK3sStart, undoK3sStart } from './k3s-start-undo.ts'
+import { hasServerToJoin } from './preconditions/first-server.ts'
+import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './k3s/wait-until-stable.ts'
+import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
 import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './k3s/flannel-cleanup.ts'
 import {
   resetFirstStart,
@@ -27,119 +17,15 @@ import {
   canResetFirstStart,
   wasFirstStartReset,
 } from './k3s/first-start-recovery.ts'
-import { k3sNotReadyReason } from './k3s/readiness.ts'
+import { pinTokens } from './k3s/pin-tokens.ts'
 import { needsCertificateRenewal, renewCertificates } from './rotation/renew-certificates.ts'
 import { type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
-import {
-  type BlockedCheck,
-  blocked,
-  type StepCheckResult,
-  type StepContext,
-  type StepModule,
-} from './shared/step.ts'
-import {
-  removeRejectedCredFiles,
-  isTokenListUnsaved,
-  isCredFilesRejectedError,
-  saveTokenList,
-} from './k3s/token-list.ts'
-import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
+import type { StepContext, StepModule } from './shared/step.ts'
+import { removeRejectedCredFiles, isCredFilesRejectedError, saveTokenList } from './k3s/token-list.ts'
 
 type Context = StepContext<'k3s.start'>
 
-/** Sets or removes the CA hash in a role's token files. The credentials stay the same, and nothing restarts. */
-const pinTokens = async (host: HostWriter, role: Role, ca: string | null): Promise<void> => {
-  for (const { path, user } of tokenFiles(role)) {
-    const text = await host.files.text(path)
-    const wanted = text === null ? null : toSecureToken(text, user, ca)
-    if (wanted !== null && wanted !== text) await host.files.write(path, wanted, 0o600)
-  }
-}
-
-/** If starting k3s would initialize a new cluster on this host, checks that this is allowed. */
-const checkMayInitialize = async (
-  host: HostReader,
-  { order, params }: Context,
-  seed: string,
-): Promise<BlockedCheck | null> => {
-  if (params.initialises && seed !== order.audience) return blocked('k3s.seed', `the first server is ${seed}`)
-  const joins = await hasServerToJoin(host)
-  if (params.role === 'server' && !params.initialises && !joins)
-    return blocked('k3s.seed', 'its settings name no server to join through, so it would create a cluster')
-  return params.initialises ? checkFirstServerStart(host, joins) : null
-}
-
-const checkClaim = async (host: HostReader, context: Context): Promise<BlockedCheck | null> => {
-  const claim = await matchClaim(host, context.params)
-  return typeof claim === 'string'
-    ? blocked('order.claim', claim)
-    : checkMayInitialize(host, context, claim.seed)
-}
-
-const checkInstallation = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
-  const unit = await host.files.text(absolutePath(k3sUnitFileOf(params.role)))
-  if (unit === null) return blocked('k3s.start', `${k3sUnitFileOf(params.role)} is missing`)
-  if (!hasDroverHeader(unit))
-    return blocked('k3s.foreign', `${k3sUnitFileOf(params.role)} wasn't written by Drover`)
-  if (!(await host.files.has(HOST_PATHS.binary)))
-    return blocked('k3s.start', `${K3S_LAYOUT.binary} is missing`)
-  const backupBlocker = await checkUnplannedEtcdMigration(
-    host,
-    yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? ''),
-  )
-  return backupBlocker === null ? null : blocked('k3s.uncopied', backupBlocker)
-}
-
-const portsInUse = async (host: HostReader, { params }: Context): Promise<readonly number[]> => {
-  const open = await readOpenPorts(host)
-  const keys = yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '')
-  return requiredK3sPorts(params.role, keys).filter((port) => open.has(port))
-}
-
-const restartReason = async (host: HostReader, { params }: Context): Promise<string> =>
-  (await needsCertificateRenewal(host, params.certificates))
-    ? 'it is still running with its old certificates'
-    : 'it is still running with its old settings'
-
-/** True if k3s is up and will start again after a reboot. */
-const isUpAndEnabled = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> =>
-  unit.enabled && (await isK3sUp(host, role, unit)) && !(await isTokenListUnsaved(host))
-
-const checkRestart = async (host: HostReader, context: Context): Promise<StepCheckResult> =>
-  (await checkEtcdSpaceForRestart(host)) ??
-  (await checkQuorumForRestart(host)) ?? { is: 'needed', said: await restartReason(host, context) }
-
-const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const blocker = (await checkClaim(host, context)) ?? (await checkInstallation(host, context))
-  if (blocker !== null) return blocker
-  const { role } = context.params
-  const unit = await host.units.state(k3sUnitOf(role))
-  const current = isRunningK3sUpToDate(
-    await readK3sStartRecord(host),
-    await readInstalledK3sState(host, role),
-    context.params,
-  )
-  if (isUnitRunning(unit) && current)
-    return (await isUpAndEnabled(host, role, unit))
-      ? { is: 'satisfied', said: 'it is running with these settings' }
-      : { is: 'partial', said: `it is ${unit.active}` }
-  if (isUnitRunning(unit)) return checkRestart(host, context)
-  // Skip the port check while k3s is stopping, as after an interrupted restart: k3s itself still holds the
-  // ports.
-  if (unit.active === 'deactivating') return { is: 'needed', said: 'it is stopping' }
-  const [port] = await portsInUse(host, context)
-  return port === undefined
-    ? { is: 'needed', said: `it is ${unit.active}` }
-    : blocked('k3s.port', `tcp/${String(port)} is in use`)
-}
-
 const ReceiptSchema = z.strictObject({ seconds: z.int(), cured: z.boolean() })
-const NotesSchema = z.strictObject({
-  pinned: z.string().nullable().optional(),
-  active: z.boolean(),
-  enabled: z.boolean(),
-  started: z.string().nullable(),
-})
 
 const startOf = ({ order, params }: Context): K3sStartOptions => ({
   role: params.role,
@@ -216,94 +102,25 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   return { seconds: Math.round(context.elapsed() / 1000), cured: await wasFirstStartReset(host, context) }
 }
 
+/** A k3s that this step didn't start needs no watching. After a first start, its kubelet only has to respond. */
+const pollsToWatch = async (host: HostReader, { order }: Context): Promise<number> => {
+  const started = await readK3sStartRecord(host)
+  if (started?.order !== order.id) return 0
+  return started.before === '' ? 1 : POLLS_AFTER_RESTART
+}
+
 const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt) => {
-  const log = openStartLog(
-    host,
-    k3sUnitOf(context.params.role),
-    (await readK3sStartRecord(host))?.cursor ?? '',
-  )
-  const status = await poll(
-    host,
-    { intervalMs: 500, retries: MAX_POLLS, signal: context.signal, until: (last) => last === null },
-    async () => {
-      const reason = await k3sNotReadyReason(host, context.params)
-      if (reason === null) return null
-      await log.poll(await host.units.state(k3sUnitOf(context.params.role)))
-      const progress = withStartProgress(reason, log.lines)
-      context.reportProgress(progress)
-      return progress
-    },
-  )
-  if (status !== null)
-    throw new DroverError('k3s.start', status, { evidence: log.lines.slice(-40).join('\n') })
+  const { role, datastore } = context.params
+  await waitUntilK3sStable(host, context, { role, datastore, polls: await pollsToWatch(host, context) })
   return ReceiptSchema.parse(receipt ?? { seconds: 0, cured: false })
-}
-
-/**
- * True if this joining server may already be an etcd voter, even if its etcd doesn't respond. Stopping it
- * could cost the others their quorum, so it is left running. The member directory only exists once etcd has
- * admitted it.
- */
-const mayVote = async (host: HostReader, { params }: Context): Promise<boolean> =>
-  params.role === 'server' && (await host.files.has(DATASTORE_PATHS.member)) && (await hasServerToJoin(host))
-
-const MAX_UNDO_POLLS = 60
-
-/**
- * Renewing certificates stops k3s instead of restarting it, so undo has to start it again. Waits up to a
- * minute for it.
- */
-const startAgain = async (host: HostWriter, name: string, started: string): Promise<void> => {
-  await host.files.write(HOST_PATHS.started, started, 0o644)
-  await host.units.start(name)
-  await poll(
-    host,
-    { intervalMs: 1000, retries: MAX_UNDO_POLLS },
-    async () => (await host.units.state(name)).active === 'active',
-  )
-}
-
-const restoreStartRecord = async (
-  host: HostWriter,
-  { params: { role, certificates } }: Context,
-  { started, active }: z.infer<typeof NotesSchema>,
-): Promise<void> => {
-  if (started === null) await host.files.remove(HOST_PATHS.started)
-  else if (!active) await host.files.write(HOST_PATHS.started, started, 0o644)
-  else if (certificates !== undefined) await startAgain(host, k3sUnitOf(role), started)
-}
-
-const rollBack = async (
-  host: HostWriter,
-  context: Context,
-  before: z.infer<typeof NotesSchema>,
-): Promise<void> => {
-  const name = k3sUnitOf(context.params.role)
-  if (!before.active && (await mayVote(host, context)))
-    throw new DroverError(
-      'k3s.start',
-      'k3s is left running: its etcd member may be a voter, and stopping it could cost the quorum',
-    )
-  if (!before.active) await host.units.stop(name)
-  if (!before.active && before.pinned !== undefined) await pinTokens(host, context.params.role, before.pinned)
-  if (!before.enabled && (await host.units.state(name)).enabled) await host.units.disable(name)
-  await restoreStartRecord(host, context, before)
 }
 
 /** Starts k3s, or restarts it if it runs with outdated settings, and waits until it is up. */
 export const k3sStartStep: StepModule<'k3s.start'> = {
   kind: 'k3s.start',
-  check,
-  note: async (host, context) => {
-    const unit = await host.units.state(k3sUnitOf(context.params.role))
-    return {
-      pinned: await readPinnedCaHash(host, context.params.role),
-      active: isUnitRunning(unit),
-      enabled: unit.enabled,
-      started: await host.files.text(HOST_PATHS.started),
-    }
-  },
+  check: checkK3sStart,
+  note: noteK3sStart,
   apply,
   verify,
-  undo: (host, context, notes) => rollBack(host, context, NotesSchema.parse(notes)),
+  undo: undoK3sStart,
 }

@@ -1,5 +1,12 @@
-import { compareK3sVersions, datastoreOf, type HostId, type Message, createMessage } from '@drover/protocol'
-import { canDowngradeInPlace, preUpgradeSnapshotName } from '../core/planner/upgrade/rollback.ts'
+import {
+  canDowngradeInPlace,
+  compareK3sVersions,
+  datastoreOf,
+  type HostId,
+  type Message,
+  createMessage,
+} from '@drover/protocol'
+import { preUpgradeSnapshotName } from '../core/planner/upgrade/rollback.ts'
 import { canRetryRun } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'

@@ -124,6 +124,18 @@ export const STEP_ERRORS = {
     cause: 'k3s failed to start.',
     remedy: 'The evidence has its last fatal line; `drover logs HOST` shows more.',
   },
+  'k3s.rolled-back': {
+    status: 500,
+    retryable: false,
+    cause: "k3s didn't come up after a change, so the host returned to its last working settings and binary.",
+    remedy: 'Correct the spec and apply it. To try the same change again, run `drover retry RUN`.',
+  },
+  'k3s.no-rollback': {
+    status: 500,
+    retryable: false,
+    cause: "k3s didn't come up after a change, and a rollback wasn't safe or didn't help.",
+    remedy: 'Fix the cause that the message names, then run `drover retry RUN`.',
+  },
   'k3s.token': {
     status: 500,
     retryable: false,

@@ -1,4 +1,173 @@
-import type { Causes } from './cause.ts'
+import { APPLY_COMMAND, type Causes } from './cause.ts'
+
+const READ_THE_LOG = 'read its log with `drover logs {host} --unit {unit}`'
 
 /** Why k3s is not up on a host, as its Drover agent diagnoses it. */
-export const K3S_CAUSES = {} as const satisfies Causes
+export const K3S_CAUSES = {
+  K3sStarting: { message: 'k3s is starting on {host}' },
+  WaitingForPeers: { message: 'k3s on {host} is waiting for the other servers, because etcd needs a quorum' },
+  StartStalled: {
+    message: 'k3s on {host} has been starting for more than 5 minutes',
+    advice: READ_THE_LOG,
+  },
+  CrashLoop: { message: 'k3s on {host} keeps exiting: {subject}', advice: READ_THE_LOG },
+
+  // The unit and the process.
+  K3sStopped: { message: 'k3s is stopped on {host}', command: APPLY_COMMAND },
+  K3sMasked: {
+    message: "k3s can't start on {host}: its systemd unit is masked",
+    advice: 'run `sudo systemctl unmask {unit}` on {host}',
+    command: APPLY_COMMAND,
+  },
+  K3sUninstalled: { message: 'k3s has been uninstalled from {host}', command: APPLY_COMMAND },
+  K3sFrozen: {
+    message: 'k3s is frozen on {host}: its process was stopped by a signal, or its cgroup is frozen',
+    command: APPLY_COMMAND,
+  },
+  StartLimitHit: {
+    message: 'systemd no longer restarts k3s on {host}, because it started too often',
+    command: APPLY_COMMAND,
+  },
+  OutOfMemory: {
+    message: 'k3s on {host} was killed because it ran out of memory',
+    advice: 'free or add memory on {host}, and remove any MemoryMax that `systemctl cat {unit}` shows there',
+    command: APPLY_COMMAND,
+  },
+  BinaryMissing: {
+    message: "k3s can't start on {host}: its binary {subject} is missing",
+    command: APPLY_COMMAND,
+  },
+  BinaryDamaged: {
+    message: "k3s can't start on {host}: its binary {subject} is damaged",
+    command: APPLY_COMMAND,
+  },
+  BinaryNotExecutable: {
+    message: "k3s can't start on {host}: its binary {subject} isn't executable",
+    advice: "run `sudo chmod 755 {subject}` on {host} and check that its file system isn't mounted noexec",
+    command: APPLY_COMMAND,
+  },
+
+  // Settings.
+  InvalidConfig: {
+    message: "k3s can't start on {host}: {subject} isn't valid YAML",
+    advice: 'correct or remove that file',
+    command: APPLY_COMMAND,
+  },
+  DropInDamaged: {
+    message: "k3s can't start on {host}: Drover's file {subject} isn't valid YAML",
+    command: APPLY_COMMAND,
+  },
+  InvalidOption: {
+    message: "k3s can't start on {host}: it rejects {subject}",
+    advice: 'correct or remove the option, in the spec or in your own config files on {host}',
+  },
+  SettingsMismatch: {
+    message: "k3s on {host} can't join: {subject} must be the same on all servers",
+    advice: 'remove the differing values from the files under /etc/rancher/k3s on {host}',
+    command: APPLY_COMMAND,
+  },
+  ContainerdFailing: {
+    message: "k3s can't start containerd on {host}",
+    advice:
+      'correct or remove your templates and drop-ins in /var/lib/rancher/k3s/agent/etc/containerd on {host} (`drover logs {host} --component containerd` shows the error)',
+    command: APPLY_COMMAND,
+  },
+
+  // The host.
+  PortInUse: {
+    message: "k3s can't start on {host}: another program is listening on {subject}",
+    advice: 'stop that program (`sudo ss -ltnp` on {host} shows it)',
+    command: APPLY_COMMAND,
+  },
+  DataNotExecutable: {
+    message: "k3s can't start on {host}: it may not run its programs, as on a file system mounted noexec",
+    advice: 'mount the file system of /var/lib/rancher/k3s on {host} without noexec',
+    command: APPLY_COMMAND,
+  },
+  InotifyExhausted: {
+    message: "k3s can't run on {host}: the kernel's inotify limits are used up",
+    advice: 'raise the sysctls fs.inotify.max_user_instances and fs.inotify.max_user_watches on {host}',
+    command: APPLY_COMMAND,
+  },
+  NoDefaultRoute: {
+    message: "k3s can't start on {host}: the host has no default route",
+    advice: 'restore the default route of {host}',
+    command: APPLY_COMMAND,
+  },
+  InterfaceMissing: {
+    message: "k3s can't start on {host}: the network interface {subject} is missing or has no address",
+    advice: 'bring that interface up on {host}, or correct flannel-iface under /etc/rancher/k3s there',
+    command: APPLY_COMMAND,
+  },
+  NodeAddressMissing: {
+    message: "k3s can't start on {host}: the host no longer has its node IP",
+    advice:
+      'give {host} its previous address again (to keep a new one, see docs/guides/multiple-networks.md)',
+    command: APPLY_COMMAND,
+  },
+  CgroupsUnusable: {
+    message: "k3s can't start on {host}: it needs cgroup v2 with the cpu, cpuset and memory controllers",
+    advice:
+      'add `systemd.unified_cgroup_hierarchy=1 cgroup_enable=memory` to the kernel command line of {host} and reboot it',
+  },
+  KernelDefaultsChanged: {
+    message: "the kubelet can't start on {host}: protect-kernel-defaults needs another value of {subject}",
+    command: APPLY_COMMAND,
+  },
+
+  // Tokens and certificates.
+  TokenMissing: { message: "k3s can't start on {host}: its token is missing", command: APPLY_COMMAND },
+  TokenRejected: {
+    message: "k3s can't start on {host}: its token isn't the cluster's token",
+    command: APPLY_COMMAND,
+  },
+  CAMismatch: {
+    message: "k3s on {host} can't join: the server has another CA than its token or certificates expect",
+    advice: 'check that the address which {host} joins through leads to a server of {cluster}',
+    command: APPLY_COMMAND,
+  },
+  NodePasswordRejected: {
+    message: "k3s on {host} can't join: the server rejects its node password",
+    command: APPLY_COMMAND,
+  },
+  CertificateExpired: { message: 'a certificate of k3s on {host} has expired', command: APPLY_COMMAND },
+  CertificateNotYetValid: {
+    message: "k3s can't start on {host}: a certificate isn't valid yet, so a clock is or was wrong",
+    advice: 'correct the clocks of {host} and the servers',
+    command: APPLY_COMMAND,
+  },
+  FilesNewerThanDatastore: {
+    message: "k3s can't start on {host}: the datastore has an older version of {subject}",
+    advice: 'move those files away on {host}, so that k3s restores them from the datastore',
+    command: APPLY_COMMAND,
+  },
+
+  // The datastore and the other hosts.
+  DatastoreDamaged: {
+    message: "k3s can't start on {host}: its datastore is damaged",
+    command: 'drover restore {cluster} --latest',
+  },
+  EtcdDataDamaged: {
+    message: "k3s can't start on {host}: the data of its etcd member is damaged",
+    advice:
+      'check that the other servers are healthy, stop k3s on {host} and move /var/lib/rancher/k3s/server/db away',
+    command: APPLY_COMMAND,
+  },
+  MemberRemoved: {
+    message: 'the etcd member of {host} has been removed from the cluster',
+    command: APPLY_COMMAND,
+  },
+  DuplicateNodeName: {
+    message: "k3s on {host} can't join: another etcd member has the same Node name",
+    advice: 'if that member is no longer running, remove it with `kubectl delete node {host}`',
+    command: APPLY_COMMAND,
+  },
+  EtcdJoinFailed: {
+    message: "k3s on {host} can't join: etcd doesn't accept it as a member",
+    advice: 'check that all servers are running and can reach each other on TCP 2379 and 2380',
+  },
+  ServerUnreachable: {
+    message: "k3s on {host} can't join: the server that it joins through isn't responding",
+    advice: 'check that k3s is running on the servers, and that {host} can reach their TCP port 6443',
+  },
+} as const satisfies Causes

@@ -39,6 +39,9 @@ export const DROVER_LAYOUT = {
   started: '/var/lib/drover/k3s-started.json',
   held: '/var/lib/drover/k3s-held.json',
   installed: '/var/lib/drover/k3s-installed.json',
+  /** The k3s binary and the settings from before the last change, for a rollback. */
+  previousBinary: '/var/lib/drover/previous/k3s',
+  workingSettings: '/var/lib/drover/previous/settings.json',
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',
   schedules: '/var/lib/drover/schedules.json',

@@ -23,3 +23,22 @@ export const compareK3sVersions = (a: string, b: string): number => {
   }
   return 0
 }
+
+/** The last k3s release before those that may ship etcd 3.6, whose data an older etcd can't use. */
+export const LAST_K3S_WITH_ETCD_3_5 = 'v1.33.7+k3s3'
+
+const hasEtcd36 = (version: string): boolean => compareK3sVersions(version, LAST_K3S_WITH_ETCD_3_5) > 0
+
+/**
+ * True if k3s can be downgraded without a restore: within a minor version and, on etcd, without crossing from
+ * etcd 3.6 to 3.5.
+ */
+export const canDowngradeInPlace = (
+  { from, to }: { readonly from: string; readonly to: string },
+  isOnEtcd: boolean,
+): boolean => {
+  const [major, minor] = parseK3sVersion(from)
+  const [majorBefore, minorBefore] = parseK3sVersion(to)
+  const isSameLine = major === majorBefore && minor === minorBefore
+  return isSameLine && !(isOnEtcd && hasEtcd36(from) !== hasEtcd36(to))
+}

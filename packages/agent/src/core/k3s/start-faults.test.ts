@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { lastLogMessage, findK3sStartFault } from './start-faults.ts'
+import { lastLogMessage, messageOf } from './log-lines.ts'
+import { findK3sStartFault, isWaitingForEtcd } from './start-faults.ts'
 
 const line = (level: string, text: string): string =>
   `time="2026-11-21T09:42:03Z" level=${level} msg="${text}"`
@@ -82,7 +83,7 @@ describe('findK3sStartFault', () => {
     ],
     ['k3s.port', line('fatal', 'starting kubernetes: listen tcp :6443: bind: address already in use')],
   ] as const)('the k3s startup failure %s is detected from a single unambiguous log line', (code, fatal) => {
-    expect(findK3sStartFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
+    expect(findK3sStartFault([...NOISE, fatal])).toMatchObject({ code, message: messageOf(fatal) })
   })
 
   it.each([
@@ -122,8 +123,8 @@ describe('findK3sStartFault', () => {
   ] as const)(
     'the k3s startup failure %s is detected from an ambiguous log line only once it repeats',
     (code, vague) => {
-      expect(findK3sStartFault([vague, ...NOISE, vague])).toBeNull()
-      expect(findK3sStartFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
+      expect(findK3sStartFault([...NOISE, vague, vague])).toBeNull()
+      expect(findK3sStartFault([...NOISE, vague, vague, vague])).toMatchObject({ code })
     },
   )
 
@@ -166,8 +167,8 @@ describe('findK3sStartFault', () => {
       'fatal',
       `${prepare} failed to validate server configuration: critical configuration value mismatch between servers`,
     )
-    expect(findK3sStartFault([...NOISE, ...warned, fatal])?.explanation).toBe(
-      'settings differ that must be the same on all servers (disable-helm-controller, ClusterIPRange.IP.slice[13])',
+    expect(findK3sStartFault([...NOISE, ...warned, fatal])?.subject).toBe(
+      'disable-helm-controller, ClusterIPRange.IP.slice[13]',
     )
   })
 
@@ -179,8 +180,122 @@ describe('findK3sStartFault', () => {
     expect(findK3sStartFault([...NOISE, failed])).toBeNull()
     expect(findK3sStartFault([failed, ...NOISE, failed])).toMatchObject({
       code: 'k3s.join',
-      explanation: "etcd doesn't accept it as a member",
+      reason: 'EtcdJoinFailed',
     })
+  })
+})
+
+const START = 'Starting k3s.service - Lightweight Kubernetes, server (k3s)...'
+const STOP = 'Stopping k3s.service - Lightweight Kubernetes, server (k3s)...'
+const RESTART = 'k3s.service: Scheduled restart job, restart counter is at 1.'
+const KILLED = 'k3s.service: Main process exited, code=killed, status=9/KILL'
+const fatalLine = (text: string): string => line('fatal', `Error: ${text}`)
+const shutdown = (text: string): string =>
+  `level=error msg=${JSON.stringify(`Shutdown request received: ${JSON.stringify(text)}`)}`
+const notReady = (text: string): string =>
+  line('info', `Waiting to retrieve agent configuration; server is not ready: ${text}`)
+const PORT = fatalLine('listen tcp :6443: bind: address already in use')
+
+describe('the cause of a k3s that is down', () => {
+  it.each([
+    ['OutOfMemory', "k3s.service: Failed with result 'oom-kill'."],
+    [
+      'InotifyExhausted',
+      'E1121 15:11:38.147452 1921 kubelet.go:1] "Failed to start cAdvisor" err="inotify_init: too many open files"',
+    ],
+    ['DiskFull /var/lib/rancher/k3s', fatalLine('write state.db-wal: no space left on device')],
+    ['DiskReadOnly /var/lib/rancher/k3s', fatalLine('open server/token: read-only file system')],
+    [
+      'DataNotExecutable',
+      fatalLine('exec /var/lib/rancher/k3s/data/e5/bin/k3s-agent failed: permission denied'),
+    ],
+    [
+      'BinaryDamaged /usr/local/bin/k3s',
+      'k3s.service: Failed to execute /usr/local/bin/k3s: Exec format error',
+    ],
+    ['PortInUse port 6443', PORT],
+    ['PortInUse one of its ports', fatalLine('address already in use')],
+    ['NoDefaultRoute', fatalLine('no default routes found in /proc/net/route')],
+    ['InterfaceMissing eth9', fatalLine('interface eth9 does not have a correct global unicast ip')],
+    ['NodeAddressMissing', fatalLine('listen tcp 10.0.0.11:2380: bind: cannot assign requested address')],
+    ['CgroupsUnusable', fatalLine('failed to find memory cgroup (v2)')],
+    [
+      'DatastoreDamaged',
+      '{"level":"fatal","ts":"t","msg":"failed to read WAL, cannot be repaired","error":"walpb: crc mismatch"}',
+    ],
+    [
+      'FilesNewerThanDatastore /a.crt, /b.key',
+      line('fatal', '/a.crt, /b.key newer than datastore and could cause a cluster outage.'),
+    ],
+    ['SettingsMismatch some settings', fatalLine('critical configuration value mismatch between servers')],
+    [
+      'InvalidOption the option --true',
+      shutdown('kubelet exited: failed to parse kubelet flag: unknown flag: --true'),
+    ],
+    [
+      'InvalidOption the option --max-pods',
+      shutdown('kubelet exited: invalid argument "x" for "--max-pods" flag: bad'),
+    ],
+    [
+      'InvalidOption the option --cluster-cidr',
+      fatalLine('invalid cluster-cidr 10.42: invalid CIDR address'),
+    ],
+    [
+      'InvalidOption an option of the apiserver: plugin "A" is unknown',
+      shutdown('apiserver exited: plugin "A" is unknown'),
+    ],
+    ['ContainerdFailing', shutdown('containerd exited: exit status 1')],
+    ['CrashLoop panic: nil map', 'panic: nil map'],
+    [`CrashLoop ${KILLED}`, KILLED],
+    ['CrashLoop it logs no error', RESTART],
+  ])('an exit is diagnosed as %s', (expected, error) => {
+    const { reason, subject = '' } = findK3sStartFault([START, ...NOISE, error, RESTART, START], true) ?? {}
+    expect(`${reason ?? ''} ${subject}`.trim()).toBe(expected)
+  })
+
+  it.each([
+    [
+      'DatastoreDamaged',
+      'k3s.start',
+      line('error', 'Failed to ping database connection: database disk image is malformed'),
+    ],
+    ['InvalidConfig', 'k3s.start', notReady('yaml: line 1: did not find expected node content')],
+    [
+      'CertificateExpired',
+      null,
+      notReady('x509: certificate has expired or is not yet valid: current time 2 is after 1'),
+    ],
+    [
+      'CertificateNotYetValid',
+      null,
+      notReady('x509: certificate has expired or is not yet valid: current time 1 is before 2'),
+    ],
+    [
+      'ServerUnreachable',
+      null,
+      line('error', 'Failed to validate connection to cluster: failed to get CA certs: EOF'),
+    ],
+  ])('an error that k3s keeps retrying is diagnosed as %s', (reason, code, error) => {
+    expect(findK3sStartFault([START, error, error, error])).toMatchObject({ reason, code })
+    expect(findK3sStartFault([START, error, error, error, line('info', 'k3s is up and running')])).toBeNull()
+  })
+
+  it('the error of an earlier process is ignored once a newer one has failed', () => {
+    const lines = [START, PORT, RESTART, START, KILLED, RESTART, START]
+    expect(findK3sStartFault(lines)).toBeNull()
+    expect(findK3sStartFault(lines, true)?.reason).toBe('CrashLoop')
+  })
+
+  it('errors before and during a requested stop are ignored', () => {
+    expect(findK3sStartFault([START, PORT, START, STOP, PORT], true)).toBeNull()
+    expect(findK3sStartFault([START, PORT, START, STOP, PORT, START], true)).toBeNull()
+  })
+
+  it('a server waits for etcd until its member runs or the process exits', () => {
+    const waiting = [START, line('info', WAITING[3] ?? '')]
+    const later = [[], [line('info', 'ETCD server is now running')], [KILLED], [START]]
+    expect(later.map((more) => isWaitingForEtcd([...waiting, ...more]))).toEqual([true, false, false, false])
+    expect(isWaitingForEtcd([])).toBe(false)
   })
 })
 

@@ -1,4 +1,4 @@
-import { lastLogMessage } from './start-faults.ts'
+import { lastLogMessage } from './log-lines.ts'
 
 /**
  * Maps k3s log messages (observed with v1.36) to the startup stage that they indicate. The last match wins,

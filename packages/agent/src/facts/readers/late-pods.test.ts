@@ -27,7 +27,18 @@ const tableOf = (pods: readonly string[]): string =>
   })
 
 const fresh = createPreparedHostFactory()
-const api = { pods: null as readonly string[] | null, asked: [] as string[] }
+const api = {
+  pods: null as readonly string[] | null,
+  asked: [] as string[],
+  deployments: {} as Record<string, object>,
+}
+
+const deployment = (status: object): object => ({
+  metadata: { generation: 2 },
+  spec: { replicas: 1 },
+  status: { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1, ...status },
+})
+
 describe('pod recovery after a k3s restart', () => {
   let host: HostWriter
 
@@ -39,9 +50,19 @@ describe('pod recovery after a k3s restart', () => {
   beforeEach(async () => {
     const root = await fresh('k3s.start')
     await executeStepOnFakeHost({ root, order: orderForCase('k3s.start') })
-    Object.assign(api, { pods: ['web 1/1 Running', 'db 2/2 Running', 'broken 0/1 Error'], asked: [] })
+    Object.assign(api, {
+      pods: ['web 1/1 Running', 'db 2/2 Running', 'broken 0/1 Error'],
+      asked: [],
+      deployments: {},
+    })
     host = fakeHostAt(root, ({ url }) => {
       api.asked.push(decodeURIComponent(url))
+      const [, name] = url.split('/deployments/')
+      if (name !== undefined)
+        return {
+          status: name in api.deployments ? 200 : 404,
+          body: JSON.stringify(api.deployments[name] ?? {}),
+        }
       return api.pods === null ? null : { status: 200, body: tableOf(api.pods) }
     })
     const about = { commonName: 'system:node:one', organization: 'system:nodes', use: 'client' } as const
@@ -51,7 +72,9 @@ describe('pod recovery after a k3s restart', () => {
 
   it("lists pods that were ready before an upgrade and aren't now, excluding deleted ones", async () => {
     await restartWith(K3S_LAYOUT.nextBinary)
-    expect(api.asked).toEqual([expect.stringContaining('spec.nodeName=one,')])
+    expect(api.asked.filter((url) => url.includes('/pods'))).toEqual([
+      expect.stringContaining('spec.nodeName=one,'),
+    ])
     expect(await readUnrecoveredPods(host)).toEqual([])
     api.pods = ['web 0/1 CrashLoopBackOff', 'db 1/2 Running', 'broken 0/1 Error', 'new 0/1 Pending']
     expect(await readUnrecoveredPods(host)).toEqual(['shop/web (CrashLoopBackOff)', 'shop/db (1/2 ready)'])
@@ -59,6 +82,22 @@ describe('pod recovery after a k3s restart', () => {
     expect(await readUnrecoveredPods(host)).toEqual([])
     api.pods = null
     expect(await readUnrecoveredPods(host)).toBeNull()
+  })
+
+  it("lists the packaged Deployments that were available before an upgrade and aren't now", async () => {
+    const down = deployment({ availableReplicas: 0 })
+    api.deployments = { coredns: deployment({}), traefik: deployment({}), 'metrics-server': down }
+    await restartWith(K3S_LAYOUT.nextBinary)
+    expect(await readUnrecoveredPods(host)).toEqual([])
+    api.deployments = {
+      coredns: down,
+      traefik: deployment({ observedGeneration: 1 }),
+      'metrics-server': down,
+    }
+    expect(await readUnrecoveredPods(host)).toEqual([
+      'Deployment kube-system/coredns (0/1 available)',
+      'Deployment kube-system/traefik (still rolling out)',
+    ])
   })
 
   it("doesn't query pods after a restart that isn't an upgrade", async () => {

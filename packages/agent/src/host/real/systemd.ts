@@ -3,7 +3,8 @@ import type { RunResult } from '../tools.ts'
 import type { LogLines, UnitState, UnitVerb } from '../units.ts'
 import { runProgram, toolPath } from './exec.ts'
 
-const PROPERTIES = 'LoadState,ActiveState,SubState,UnitFileState,NRestarts,InvocationID,NeedDaemonReload'
+const PROPERTIES =
+  'LoadState,ActiveState,SubState,UnitFileState,NRestarts,InvocationID,NeedDaemonReload,MainPID'
 const LOG_LINES = '400'
 /**
  * iptables-save output is fed to iptables-restore, so it must not be truncated. This fits more than 20,000
@@ -56,6 +57,7 @@ export const parseUnitState = (text: string): UnitState => {
     restarts: Number(pairs.get('NRestarts')) || 0,
     invocation: pairs.get('InvocationID') ?? '',
     stale: pairs.get('NeedDaemonReload') === 'yes',
+    ...(Number(pairs.get('MainPID')) > 0 ? { pid: Number(pairs.get('MainPID')) } : {}),
   }
 }
 

@@ -1,4 +1,4 @@
-import { type OrderId, type Role, k3sUnitOf } from '@drover/protocol'
+import { type Role, k3sUnitOf } from '@drover/protocol'
 import {
   isRunningK3sUpToDate,
   type InstalledK3sState,
@@ -16,13 +16,14 @@ import {
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { readLocalPods } from '../../host/read/local-pods.ts'
+import { readPackagedDeployments } from '../../host/read/packaged-deployments.ts'
 import { activatePreUnpackedK3s } from './pre-unpack.ts'
 
 /**
  * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
  * aren't in k3s's config files, such as renewed certificates.
  */
-export type K3sStartOptions = RequiredK3sRevisions & { readonly role: Role; readonly order: OrderId }
+export type K3sStartOptions = RequiredK3sRevisions & { readonly role: Role; readonly order: string }
 
 /** The binary's version, if Drover installed it. */
 const installedVersion = async (host: HostReader): Promise<{ version?: string }> => {
@@ -32,18 +33,33 @@ const installedVersion = async (host: HostReader): Promise<{ version?: string }>
 
 type Change = { readonly before: K3sStartRecord | null; readonly onDisk: InstalledK3sState }
 
-/** On a version change, lists the pods that are ready now, because they should be ready again afterwards. */
-const readyPodsBeforeUpgrade = async (
+type ReadyWorkloads = Pick<K3sStartRecord, 'pods' | 'deployments'>
+
+const listed = (pods: readonly string[] = [], deployments: readonly string[] = []): ReadyWorkloads => ({
+  ...(pods.length === 0 ? {} : { pods: [...pods] }),
+  ...(deployments.length === 0 ? {} : { deployments: [...deployments] }),
+})
+
+/**
+ * On a version change, lists the pods that are ready and the packaged Deployments that are available now,
+ * because they should be so again afterwards.
+ */
+const readyBeforeUpgrade = async (
   host: HostReader,
   role: Role,
   { before, onDisk }: Change,
-): Promise<Pick<K3sStartRecord, 'pods'>> => {
+): Promise<ReadyWorkloads> => {
   if (before === null) return {}
-  // Reuse the list saved by an earlier attempt that was interrupted before it restarted k3s.
-  if (before.before === onDisk.invocation && before.pods !== undefined) return { pods: before.pods }
+  // Reuse the lists saved by an earlier attempt that was interrupted before it restarted k3s.
+  if (before.before === onDisk.invocation && before.binary === onDisk.binary)
+    return listed(before.pods, before.deployments)
   if (before.binary === onDisk.binary) return {}
-  const pods = ((await readLocalPods(host, role)) ?? []).flatMap(({ uid, isReady }) => (isReady ? [uid] : []))
-  return pods.length === 0 ? {} : { pods }
+  const pods = (await readLocalPods(host, role)) ?? []
+  const deployments = role === 'server' ? await readPackagedDeployments(host) : null
+  return listed(
+    pods.flatMap(({ uid, isReady }) => (isReady ? [uid] : [])),
+    deployments?.flatMap(({ name, problem }) => (problem === null ? [name] : [])),
+  )
 }
 
 /** Moves a staged binary into place, so that k3s starts with it from now on. */
@@ -75,10 +91,12 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
     cursor,
     order,
     ...(await installedVersion(host)),
-    ...(await readyPodsBeforeUpgrade(host, role, { before, onDisk })),
+    ...(await readyBeforeUpgrade(host, role, { before, onDisk })),
     ...(shared === undefined ? {} : { shared }),
     ...(certificates === undefined ? {} : { certificates }),
   }
   await host.files.write(HOST_PATHS.started, renderStateFile(record), 0o644)
+  // systemd refuses to start a unit that has hit its start limit.
+  if (unit.active === 'failed') await host.units.resetFailed(name)
   await host.units[isUnitRunning(unit) ? 'restart' : 'start'](name)
 }

@@ -1,6 +1,6 @@
 import { DroverError, k3sUnitOf } from '@drover/protocol'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
-import { lastLogMessage } from '../../core/k3s/start-faults.ts'
+import { lastLogMessage } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { isUnitStopped, type UnitState } from '../../host/units.ts'
@@ -29,6 +29,12 @@ const exitError = (unit: UnitState, lines: readonly string[]): DroverError =>
     },
   )
 
+/** A start fault without a code of its own is reported as a failed migration. */
+const asMigrationError = (error: unknown): never => {
+  if (!(error instanceof DroverError) || error.code !== 'k3s.start') throw error
+  throw new DroverError('k3s.to-etcd', error.message, { evidence: error.evidence })
+}
+
 /** Derives a progress message from the log, in which k3s mentions each object that it migrates. */
 const progressMessage = (lines: readonly string[]): string => {
   const moved = lines.filter((line) => line.includes('Migrating etcd key')).length
@@ -44,12 +50,12 @@ export const waitForEtcdMigration = async (
   context: StepContext<'k3s.to-etcd'>,
 ): Promise<void> => {
   const { cursor, before } = (await readK3sStartRecord(host)) ?? { cursor: '', before: '' }
-  const log = openStartLog(host, UNIT, cursor)
+  const log = openStartLog(host, 'server', cursor)
   const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     const unit = await host.units.state(UNIT)
     if (unit.active === 'active' || context.signal.aborted) return true
-    await log.poll(unit)
+    await log.poll(unit).catch(asMigrationError)
     if (hasExited(unit, before)) throw exitError(unit, log.lines)
     report(progressMessage(log.lines))
     return false

@@ -1,51 +1,92 @@
 import { DroverError, type Role, type StepKind, k3sUnitOf } from '@drover/protocol'
-import { lastLogMessage, type K3sStartFault, findK3sStartFault } from '../../core/k3s/start-faults.ts'
+import { describeCause } from '@drover/protocol/health'
+import { isDiagnosticLine } from '../../core/k3s/log-lines.ts'
+import { parseK3sConfigFile } from '../../core/k3s/settings/config-file.ts'
+import { type K3sStartFault, findK3sStartFault } from '../../core/k3s/start-faults.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { completeFault, hasEtcdPeers, readK3sLog } from '../../host/read/k3s-fault.ts'
+import { HOST_PATHS, readClaimFile } from '../../host/read/k3s-markers.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
 export type K3sStartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
 
-/** The k3s log from a cursor onwards. `poll` reads new lines and throws if they show that waiting won't help. */
+/** The k3s log from a cursor onwards. */
 export type K3sStartLog = {
+  /** The last 400 lines. */
   readonly lines: readonly string[]
+  /** The last 400 lines that may explain a failure. They reach back over several starts. */
+  readonly diagnostic: readonly string[]
+  /** Reads new lines. */
+  readonly read: () => Promise<void>
+  /** Reads new lines, and throws if they show that waiting won't help. */
   readonly poll: (unit: UnitState) => Promise<void>
 }
 
-/** Creates a log reader that keeps the last 400 lines. Nothing is read until it is polled. */
-export const openStartLog = (host: HostReader, name: string, from: string): K3sStartLog => {
-  const lines: string[] = []
+const append = (lines: string[], more: readonly string[]): void => {
+  lines.push(...more.slice(-400))
+  lines.splice(0, Math.max(0, lines.length - 400))
+}
+
+/** Reads the names of this host and its cluster. A Node is named after its host. */
+const readNames = async (host: HostReader): Promise<{ cluster: string; host: string }> => {
+  const claim = await readClaimFile(host)
+  const settings = parseK3sConfigFile((await host.files.text(HOST_PATHS.dropIn)) ?? '')
+  return {
+    cluster: claim === null || claim === 'damaged' ? 'CLUSTER' : claim.cluster,
+    host: settings.find(({ key }) => key === 'node-name')?.values?.[0] ?? 'HOST',
+  }
+}
+
+/** Describes a fault with the same cause and remedy as `drover status`, and adds k3s's own words. */
+const failureMessage = async (host: HostReader, role: Role, found: K3sStartFault): Promise<string> => {
+  const { reason, subject, message: logged } = await completeFault(host, found)
+  // The other members still have the data, so restoring a snapshot would lose writes for nothing.
+  const isOneMember = reason === 'DatastoreDamaged' && (await hasEtcdPeers(host, role))
+  const { message, remedy } = describeCause(isOneMember ? 'EtcdDataDamaged' : reason, {
+    ...(await readNames(host)),
+    role,
+    subject,
+  })
+  const quote = reason === 'CrashLoop' ? [] : [`Its log says: ${logged.slice(0, 300).replace(/\.$/, '')}.`]
+  return [message, ...quote, remedy ?? ''].join(' ').trim()
+}
+
+const isGone = (unit: UnitState): boolean => unit.active === 'failed' || unit.load !== 'loaded'
+
+/** Creates a reader of a role's k3s log. Nothing is read until it is asked to. */
+export const openStartLog = (host: HostReader, role: Role, from: string): K3sStartLog => {
+  const [lines, diagnostic]: [string[], string[]] = [[], []]
   let cursor = from
+  const read = async (): Promise<void> => {
+    const more = await readK3sLog(host, role, { after: cursor })
+    cursor = more.cursor
+    append(lines, more.lines)
+    append(diagnostic, more.lines.filter(isDiagnosticLine))
+  }
   return {
     lines,
+    diagnostic,
+    read,
     poll: async (unit) => {
-      const more = await host.units.log(name, cursor)
-      cursor = more.cursor
-      lines.push(...more.lines)
-      lines.splice(0, Math.max(0, lines.length - 400))
-      const fault = findK3sStartFault(lines)
-      if (fault !== null) throw startError(fault, lines, unit.restarts)
+      await read()
+      const fault = findK3sStartFault(diagnostic)
+      if (fault === null || fault.code === null) return
+      // The error may be far from the end of the log, because k3s logs a lot while it shuts down.
+      const errors = diagnostic.slice(-5).filter((line) => !lines.slice(-40).includes(line))
+      throw new DroverError(fault.code, await failureMessage(host, role, fault), {
+        evidence: [`restarts: ${String(unit.restarts)}`, ...errors, ...lines.slice(-40)].join('\n'),
+      })
     },
   }
 }
 
 /** The interval between polls of the unit. Every second poll also reads its log. Each poll spawns a process. */
 const POLL_INTERVAL_MS = 500
-
-const startError = (fault: K3sStartFault, lines: readonly string[], restarts: number): DroverError =>
-  new DroverError(
-    fault.code,
-    `k3s failed to start: ${fault.explanation === '' ? '' : `${fault.explanation}: `}${lastLogMessage([fault.line]) || fault.line.slice(0, 200)}`,
-    {
-      evidence: `restarts: ${String(restarts)}\n${lines.slice(-40).join('\n')}`,
-    },
-  )
-
-const isGone = (unit: UnitState): boolean => unit.active === 'failed' || unit.load !== 'loaded'
 
 const progressMessage = (unit: UnitState, restarts: number, lines: readonly string[]): string => {
   const again = restarts > 0 ? ` (restarts: ${String(restarts)})` : ''
@@ -62,11 +103,10 @@ export const waitUntilK3sUp = async (
   context: Pick<StepContext<StepKind>, 'reportProgress' | 'signal'>,
   from: K3sStartBaseline,
 ): Promise<void> => {
-  const name = k3sUnitOf(from.role)
-  const log = openStartLog(host, name, from.cursor)
+  const log = openStartLog(host, from.role, from.cursor)
   const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
-    const unit = await host.units.state(name)
+    const unit = await host.units.state(k3sUnitOf(from.role))
     if (await isK3sUp(host, from.role, unit)) return true
     if (polls % 2 === 0 || isGone(unit)) await log.poll(unit)
     if (isGone(unit))

@@ -1,5 +1,5 @@
 import { DroverError } from '@drover/protocol'
-import { lastLogMessage } from '../../core/k3s/start-faults.ts'
+import { lastLogMessage } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'

@@ -5,6 +5,7 @@ import type { HostWriter } from '../../host/host.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import type { StepContext } from '../shared/step.ts'
 import { readServerToken } from '../k3s/token-list.ts'
+import { watchReencryption } from './watch-reencryption.ts'
 import { poll } from '../../host/poll.ts'
 
 /** The three stages of k3s's key rotation: the value to request, and the reported stages that mean it is done. */
@@ -33,6 +34,7 @@ export const advanceEncryptionKeyRotation = async (
 ): Promise<void> => {
   const { stage, done } = ROTATION_STAGES[(to - 1) % KEY_ROTATION_STAGES] ?? ROTATION_STAGES[0]
   const token = await readServerToken(host)
+  const watch = await watchReencryption(host, { signal, reportProgress })
   let last = ''
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     if (signal.aborted)
@@ -42,7 +44,8 @@ export const advanceEncryptionKeyRotation = async (
     const answer = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
     const status = parseJsonAs(StatusSchema, answer?.body ?? '') ?? UNKNOWN_STATUS
     if (done.some((one) => one === status.stage)) return true
-    if (status.hashmatch && status.stage !== 'reencrypt_active')
+    if (status.stage === 'reencrypt_active') await watch()
+    else if (status.hashmatch)
       last = describeResponse(
         await host.kube.changeShared({ path: '/v1-k3s/encrypt/config', body: { stage }, token }),
       )

@@ -1,6 +1,7 @@
 import type { ErrorCode, Json, StepKind, StepParams, StepResult, TypedOrder } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import type { AgentSettings } from '../../core/agent-settings.ts'
+import type { UndoReport } from '../../core/step-machine.ts'
 
 /** The result of a step's check phase. `partial` means that the work was started but not finished. */
 export type StepCheckResult =
@@ -55,6 +56,7 @@ export type StepModule<K extends StepKind> = {
   /** Restores the state recorded by `note`, or states why the step has no undo. */
   readonly undo:
     | ((host: HostWriter, context: StepContext<K>, notes: Json) => Promise<void>)
+    | ((host: HostWriter, context: StepContext<K>, notes: Json) => Promise<UndoReport | null>)
     | 'irreversible'
     | 'nothing-to-undo'
 }

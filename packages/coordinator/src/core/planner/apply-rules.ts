@@ -1,5 +1,6 @@
 import type { Action, HostId, Round, PlannerInput, Rule, Wait } from '@drover/protocol'
 import { isDisruptive } from './actions/action.ts'
+import { hasStartOrder } from './cluster-state/orders-in-flight.ts'
 import { deletionRequestOf } from './requests.ts'
 import {
   type ServerChangeInFlight,
@@ -34,6 +35,15 @@ const mayChange = (input: PlannerInput, draft: DraftRound, action: Action): bool
   return isItsTurn && isFirst
 }
 
+/**
+ * True if the action would replace k3s's files on a host where k3s is restarting. The host may be rolling
+ * those files back, and would run the action right after that.
+ */
+const wouldUndoRollback = (input: PlannerInput, { kind, host }: Action): boolean =>
+  (kind === 'k3s.config' || kind === 'binary.install') &&
+  input.view.hosts[host]?.own.k3s?.wasActive === true &&
+  hasStartOrder(input, host)
+
 /** Holds back a disruptive action while an earlier blocking planner rule has unfinished work. */
 const isAllowed = (
   input: PlannerInput,
@@ -41,6 +51,7 @@ const isAllowed = (
   of: { readonly rule: Rule; readonly action: Action },
 ): boolean =>
   (of.rule.independent || !draft.isBlocked || !isDisruptive(of.action.class)) &&
+  !wouldUndoRollback(input, of.action) &&
   mayChange(input, draft, of.action)
 
 const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {

@@ -44,6 +44,14 @@ describe('run state machine', () => {
     expect(agentsSkippedBy(inState({ kind: 'done' }))).toEqual([])
   })
 
+  it('a rolled-back change stops the run, even one that finished without that agent', () => {
+    const event: RunEvent = { kind: 'order-failed', key: 'start', code: 'k3s.rolled-back', said: message }
+    const skipped: RunState = { kind: 'done', left: [hostIdOf('two')] }
+    expect(after({ kind: 'running' }, event)).toBe('asking')
+    expect(after(skipped, event)).toBe('failed')
+    expect(after(skipped, { ...event, code: 'k3s.start' })).toBe('done')
+  })
+
   it.each<[string, RunEvent, readonly string[]]>([
     [
       'something to do',

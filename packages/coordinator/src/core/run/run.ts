@@ -85,9 +85,17 @@ const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => 
   return withState(run, left.length === 0 ? { kind: 'done' } : { kind: 'done', left })
 }
 
-/** A non-retryable failure stops the run until the operator has looked at it. */
+/** The codes of a change with which k3s didn't come up. Only the operator may send such a change again. */
+const BAD_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set(['k3s.rolled-back', 'k3s.no-rollback'])
+
+/**
+ * A non-retryable failure stops the run until the operator has looked at it. A bad change on an agent that
+ * the run finished without fails the run afterwards, or catching up would apply that change again.
+ */
 const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
   const next = countAttempt(run, event.key, 'failed')
+  if (agentsSkippedBy(run).length > 0 && BAD_CHANGE_CODES.has(event.code))
+    return withState(next, { kind: 'failed', said: event.said })
   return isRunActive(run) && !ERRORS[event.code].retryable
     ? withState(next, { kind: 'asking', said: event.said })
     : next

@@ -73,6 +73,8 @@ const repairBlockedReason = ({ state, now }: Deps, { name }: ClusterRow): string
   const run = state.runs.get(name)
   if (run?.approvedBy === APPROVER && now() - run.startedAt < MIN_REPAIR_INTERVAL_MS)
     return 'it already replaced one within the last day'
+  if (run?.state.kind === 'failed' && run.state.said.code === 'order.failed')
+    return `that would repeat the change of run ${run.id}, with which k3s didn't come up`
   // Don't repair after a cancelled run: a repair applies the whole spec, including the changes that the
   // operator cancelled.
   return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null

@@ -71,6 +71,8 @@ export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): P
   if (run === undefined) return
   const back = returnedHosts(context, run)
   const stored = await planCatchUp(context, cluster)
+  // A returning host may have reported in the meantime that it rolled the change back.
+  if (context.state.runs.get(cluster.name)?.state.kind !== 'done') return
   if (hasNoActions(stored.forecast)) return markCaughtUp(context, run, back)
   const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
   await planAndAutoApprove(context, cluster, {

@@ -32,6 +32,7 @@ const StartedMarkerSchema = z.strictObject({
   shared: z.int().optional(),
   certificates: z.int().optional(),
   pods: z.array(z.string().max(64)).optional(),
+  deployments: z.array(z.string().max(64)).optional(),
 })
 /**
  * Records what k3s was last started with (/var/lib/drover/k3s-started.json). It is written just before the
@@ -43,6 +44,7 @@ const StartedMarkerSchema = z.strictObject({
  * - `shared`: on a k3s agent, the revision of the settings inherited from the servers. Omitted for the first.
  * - `certificates`: the number of certificate rotations. Omitted if none.
  * - `pods`: for an upgrade, the UIDs of the pods that were ready beforehand.
+ * - `deployments`: for a server's upgrade, the packaged Deployments that were available beforehand.
  */
 export type K3sStartRecord = z.infer<typeof StartedMarkerSchema>
 

@@ -1,6 +1,6 @@
 // This module decides the order of all k3s restarts, for the planner rules that start, join and restart
 // hosts.
-import { type Wait, compareK3sVersions, type PlannerInput } from '@drover/protocol'
+import { canDowngradeInPlace, type Wait, compareK3sVersions, type PlannerInput } from '@drover/protocol'
 import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
@@ -12,7 +12,6 @@ import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
 import { agentRestartBatchOf } from '../upgrade/batch.ts'
 import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
-import { canDowngradeInPlace } from '../upgrade/rollback.ts'
 import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { missingPrerequisites } from './start-prerequisites.ts'

@@ -1,4 +1,4 @@
-import { type PlannerInput, createMessage, type Wait } from '@drover/protocol'
+import { LATE_DEPLOYMENT_PREFIX, type PlannerInput, createMessage, type Wait } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
@@ -57,6 +57,9 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
         },
       ]
 
+const hasLateDeployment = ({ own: { latePods } }: Member): boolean =>
+  latePods?.some((entry) => entry.startsWith(LATE_DEPLOYMENT_PREFIX)) === true
+
 /**
  * Returns the agents that went offline after their upgrade and can be ignored. If they outnumber the healthy
  * upgraded agents, the new version may be the cause and none is ignored.
@@ -81,7 +84,8 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
 /**
  * Returns what to wait for before upgrading the next host: every upgraded host must be up with its pods, and
  * the API must respond. With `isLast`, no host is left to upgrade, so it only waits for Nodes that still show
- * the old version. Agents that are still starting are waited for elsewhere.
+ * the old version, and for k3s's packaged Deployments. Agents that are still starting are waited for
+ * elsewhere.
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
   const upgraded = remainingMembersOf(input).filter(
@@ -97,8 +101,8 @@ export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readon
     ...(isLast ? [] : awaitServers(input)),
     ...(isApiAwaited ? [waitForApi(preferredServerOf(input, firstServer))] : []),
     ...late.map((member) => waitUpgraded(input, member)),
-    ...(isLast
-      ? []
-      : upgraded.filter((one) => !late.includes(one) && !offline.includes(one)).flatMap(waitPods)),
+    ...upgraded
+      .filter((one) => !late.includes(one) && !offline.includes(one) && (!isLast || hasLateDeployment(one)))
+      .flatMap(waitPods),
   ]
 }

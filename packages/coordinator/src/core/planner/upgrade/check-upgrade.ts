@@ -1,7 +1,13 @@
-import { compareK3sVersions, type Finding, type PlannerInput, createMessage } from '@drover/protocol'
+import {
+  canDowngradeInPlace,
+  compareK3sVersions,
+  type Finding,
+  type PlannerInput,
+  createMessage,
+} from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { canDowngradeInPlace, preUpgradeSnapshotName } from './rollback.ts'
+import { preUpgradeSnapshotName } from './rollback.ts'
 import { finding } from '../finding.ts'
 
 /** Returns the k3s version that a host last started with, or undefined if k3s has never run there. */

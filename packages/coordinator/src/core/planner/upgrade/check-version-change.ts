@@ -1,4 +1,6 @@
 import {
+  canDowngradeInPlace,
+  LAST_K3S_WITH_ETCD_3_5,
   compareK3sVersions,
   type Finding,
   type PlannerInput,
@@ -9,7 +11,6 @@ import {
 import { restoreRequestOf } from '../requests.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { canDowngradeInPlace, LAST_K3S_WITH_ETCD_3_5 } from './rollback.ts'
 import { finding } from '../finding.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 

@@ -1,0 +1,71 @@
+/** systemd or k3s logs that a new k3s process begins. */
+const START = /^Starting (?:k3s|Lightweight Kubernetes)|msg="Starting k3s/
+/** Someone has asked systemd to stop or restart k3s. */
+const STOP = /^Stopping (?:k3s|Lightweight Kubernetes)/
+/** k3s has got past everything that it retries during startup. */
+const CONNECTED = /is up and running|msg="Running kubelet /
+
+/**
+ * k3s or a component logs why the process is about to exit. A failed component often ends k3s with exit code
+ * 0, and after k3s has told systemd that it is ready.
+ */
+const EXIT =
+  /level=fatal|level=error msg="Shutdown request received: |^(?:panic: |Error: |Incorrect Usage|F\d{4} )|"level":"(?:fatal|panic)"|Failed to (?:start ContainerManager|start cAdvisor|listen and serve)|This node has been removed from the cluster|"msg":"server error","error":"the member has been permanently removed/
+/** systemd logs that the process has ended or couldn't be run. */
+const UNIT_FAILURE =
+  /^k3s(?:-agent)?\.service: (?:Main process exited|Failed|Scheduled restart job|Start request repeated)/
+/** k3s logs an error and tries again. */
+const RETRY =
+  /server is not ready: |Failed to (?:validate connection to cluster|ping database|test etcd connection)|Waiting for (?:file|other members) /
+/** Details that k3s logs before it exits, and the end of its wait for etcd. */
+const DETAIL = /critical configuration mismatched: |ETCD server is now running/
+
+export const isExitLine = (line: string): boolean => EXIT.test(line)
+export const isRetryLine = (line: string): boolean => RETRY.test(line) && !EXIT.test(line)
+export const isUnitFailureLine = (line: string): boolean => UNIT_FAILURE.test(line)
+
+/** False for the hundreds of lines in a k3s log that say nothing about why it isn't up. */
+export const isDiagnosticLine = (line: string): boolean =>
+  [START, STOP, CONNECTED, EXIT, UNIT_FAILURE, RETRY, DETAIL].some((pattern) => pattern.test(line))
+
+/**
+ * Splits a unit's log into the diagnostic lines of each k3s process, oldest first. It leaves out everything
+ * before the last requested stop, what k3s logs while it stops, and errors that a retry has overcome.
+ */
+export const splitByProcess = (lines: readonly string[]): readonly (readonly string[])[] => {
+  const stop = lines.findLastIndex((line) => STOP.test(line))
+  const begin = stop === -1 ? 0 : lines.findIndex((line, at) => at > stop && START.test(line))
+  let [earlier, current]: [string[][], string[]] = [[], []]
+  for (const line of begin === -1 ? [] : lines.slice(begin)) {
+    if (START.test(line)) [earlier, current] = [[...earlier, current], []]
+    else if (CONNECTED.test(line)) current = current.filter((one) => !isRetryLine(one))
+    else if (isDiagnosticLine(line)) current.push(line)
+  }
+  return [...earlier, current]
+}
+
+/** True if the newest k3s process in a log has said that it exits. */
+export const isExiting = (lines: readonly string[]): boolean =>
+  splitByProcess(lines).at(-1)?.some(isExitLine) === true
+
+const LOG_MESSAGE = /level=(?:info|warning|error|fatal) msg="((?:[^"\\]|\\.)*)"/
+
+const unescape = (text: string): string => text.replaceAll(/\\(.)/g, '$1')
+
+/** Returns the last message in a k3s log, truncated to 200 characters. */
+export const lastLogMessage = (lines: readonly string[]): string =>
+  unescape(
+    lines.map((line) => LOG_MESSAGE.exec(line)?.[1]).findLast((message) => message !== undefined) ?? '',
+  ).slice(0, 200)
+
+const ETCD_MESSAGE = /"msg":"((?:[^"\\]|\\.)*)"/
+const ERROR_FIELD = /\b(?:err(?:or)?=|error":)"((?:[^"\\]|\\.)*)"/
+const KLOG_HEADER = /^[EFIW]\d{4} [\d:.]+ +\d+ \S+\] /
+
+/** Returns the text of a line from k3s, etcd, a Kubernetes component or systemd, without its timestamp. */
+export const messageOf = (line: string): string => {
+  const message = (LOG_MESSAGE.exec(line) ?? ETCD_MESSAGE.exec(line))?.[1]
+  if (message === undefined) return line.replace(KLOG_HEADER, '').replace(/^time="[^"]*" /, '')
+  const error = ERROR_FIELD.exec(line)?.[1]
+  return unescape(error === undefined ? message : `${message}: ${error}`)
+}

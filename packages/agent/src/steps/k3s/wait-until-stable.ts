@@ -1,0 +1,64 @@
+import { DroverError, type StepKind, k3sUnitOf } from '@drover/protocol'
+import { isExiting } from '../../core/k3s/log-lines.ts'
+import { withStartProgress } from '../../core/k3s/start-progress.ts'
+import type { HostReader } from '../../host/host.ts'
+import { poll, skipRepeatedMessages } from '../../host/poll.ts'
+import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
+import type { StepContext } from '../shared/step.ts'
+import { k3sNotReadyReason, type ReadinessTarget } from './readiness.ts'
+import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
+
+const POLL_INTERVAL_MS = 500
+const MAX_POLLS = 120
+
+/**
+ * After a restart, k3s must stay up for three seconds. Its kubelet and controllers start after it reports
+ * ready.
+ */
+export const POLLS_AFTER_RESTART = 7
+
+/** `polls` is how many polls in a row must find k3s and its kubelet working. With 0, only k3s is checked. */
+export type StabilityTarget = ReadinessTarget & { readonly polls: number }
+
+const NO_KUBELET = "its kubelet isn't responding yet"
+
+/** Returns why k3s isn't working, or null. Throws if its log shows that waiting won't help. */
+const findProblem = async (
+  host: HostReader,
+  target: StabilityTarget,
+  log: K3sStartLog,
+): Promise<string | null> => {
+  let problem = await k3sNotReadyReason(host, target)
+  if (problem === null && target.polls > 0) {
+    await log.read()
+    if (isExiting(log.diagnostic)) problem = 'it is exiting'
+    else return (await host.kube.isKubeletHealthy()) ? null : NO_KUBELET
+  }
+  if (problem !== null) await log.poll(await host.units.state(k3sUnitOf(target.role)))
+  return problem
+}
+
+/** Waits up to a minute until a k3s that has reported ready really works. Throws a k3s.* error otherwise. */
+export const waitUntilK3sStable = async (
+  host: HostReader,
+  context: Pick<StepContext<StepKind>, 'reportProgress' | 'signal'>,
+  target: StabilityTarget,
+): Promise<void> => {
+  const log = openStartLog(host, target.role, (await readK3sStartRecord(host))?.cursor ?? '')
+  const report = skipRepeatedMessages(context.reportProgress)
+  let good = 0
+  const until = (): boolean => good >= Math.max(1, target.polls)
+  const options = { intervalMs: POLL_INTERVAL_MS, retries: MAX_POLLS, signal: context.signal, until }
+  const problem = await poll(host, options, async () => {
+    const found = await findProblem(host, target, log)
+    good = found === null ? good + 1 : 0
+    if (found !== null) report(withStartProgress(found, log.lines))
+    return found
+  })
+  // A kubelet that fails ends k3s. One that only stays silent may be importing images or have no health port,
+  // and the run still waits for its Node.
+  if (problem === null || problem === NO_KUBELET) return
+  throw new DroverError('k3s.start', withStartProgress(problem, log.lines), {
+    evidence: log.lines.slice(-40).join('\n'),
+  })
+}
