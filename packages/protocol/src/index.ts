@@ -231,7 +231,13 @@ export {
   parseLabelOrTaint,
 } from './k3s/labels-and-taints.ts'
 export { k3sBinaryAssetName, K3S_RELEASES_URL, k3sReleaseUrl } from './k3s/releases.ts'
-export { K3sVersionSchema, parseK3sVersion, compareK3sVersions } from './k3s/version.ts'
+export {
+  K3sVersionSchema,
+  parseK3sVersion,
+  compareK3sVersions,
+  canDowngradeInPlace,
+  LAST_K3S_WITH_ETCD_3_5,
+} from './k3s/version.ts'
 export { endOfLifeOf } from './k3s/end-of-life.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export {
@@ -368,7 +374,7 @@ export {
   HOST_CONDITIONS,
   type HostConditionType,
 } from './resources/condition.ts'
-export { MAX_REPORTED_UNREADY_PODS } from './facts/late-pods.ts'
+export { LATE_DEPLOYMENT_PREFIX, MAX_REPORTED_UNREADY_PODS } from './facts/late-pods.ts'
 export {
   cachedChartHash,
   type Chart,

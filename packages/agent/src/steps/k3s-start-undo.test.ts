@@ -1,14 +1,9 @@
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { K3S_LAYOUT, type StepKind, type TypedOrder } from '@drover/protocol'
 import { copyFakeHost, executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
-import {
-  fakeHostAt,
-  orderForCase,
-  STEP_TEST_PARAMS,
-  STEP_TEST_SECRETS,
-} from '@drover/test/contracts/step/step-case.ts'
+import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import {
   createFakeHost,
   fakeK3sBinary,
@@ -20,6 +15,7 @@ import { ensureSimUnit, updateHostState } from '@drover/test/kit/fake-host/host-
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { k3sLogLine } from '@drover/test/kit/host-model/k3s.ts'
 import { expect, it } from 'vitest'
+import { toShortToken } from '../core/k3s/install/token.ts'
 import { readK3sBinaryFact } from '../facts/readers/binary.ts'
 import { readK3sFact } from '../facts/readers/k3s.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -37,16 +33,25 @@ const orderOf = (kind: StepKind, change: object = {}, index = 1): TypedOrder =>
     params: { ...STEP_TEST_PARAMS[kind], ...change },
   }) as TypedOrder
 const textOf = (root: string, path: string): string => readFileSync(`${root}${path}`, 'utf8')
+const tokenOf = (root: string, path: string): string => toShortToken(textOf(root, path)).trim()
 const isBad = (root: string): boolean =>
   textOf(root, K3S_LAYOUT.dropIn).includes('bad') || !textOf(root, K3S_LAYOUT.binary).includes(VERSION)
 
 const configure = async (
   root: string,
   options: object,
-  secrets: Readonly<Record<string, string>> = STEP_TEST_SECRETS,
+  secrets: Readonly<Record<string, string>> = {},
 ): Promise<void> => {
   const config = { ...STEP_TEST_PARAMS['k3s.config'].config, ...options }
-  const end = await executeStepOnFakeHost({ root, order: orderOf('k3s.config', { config }), secrets })
+  const current = {
+    'server-token': tokenOf(root, K3S_LAYOUT.serverToken),
+    'agent-token': tokenOf(root, K3S_LAYOUT.agentToken),
+  }
+  const end = await executeStepOnFakeHost({
+    root,
+    order: orderOf('k3s.config', { config }),
+    secrets: { ...current, ...secrets },
+  })
   expect(end).toMatchObject({ type: 'DONE' })
 }
 
@@ -61,7 +66,8 @@ const install = async (root: string, version: string): Promise<void> => {
 /** Returns a host whose k3s fails to start with the bad option or another version. */
 const fussyHost = (root: string): HostWriter =>
   interceptMutations(fakeHostAt(root), (name, _what, go) => {
-    if (name === 'units.restart') setK3sStartFailure(root, isBad(root) ? KUBELET_EXIT : null)
+    if (name === 'units.restart' || name === 'units.start')
+      setK3sStartFailure(root, isBad(root) ? KUBELET_EXIT : null)
     return go()
   })
 
@@ -119,6 +125,7 @@ it('a power cut at any change or journal write of a rollback still ends with the
   await configure(template, BAD_OPTION)
   for (let cut = 1, isCut = true; isCut; cut += 1) {
     const root = await fresh('k3s.config')
+    rmSync(root, { recursive: true })
     copyFakeHost(template, root)
     let [isUndoing, points] = [false, 0]
     const pass = (): void => {
@@ -149,7 +156,7 @@ it.each<[string, (root: string) => Promise<void>]>([
   ["the host's address has changed", (root) => configure(root, { ...BAD_OPTION, 'node-ip': '10.0.0.99' })],
   [
     'a token, CA or encryption key has changed',
-    (root) => configure(root, BAD_OPTION, { ...STEP_TEST_SECRETS, 'agent-token': 'another-agent-token' }),
+    (root) => configure(root, BAD_OPTION, { 'agent-token': 'another-agent-token' }),
   ],
 ])('nothing is rolled back if %s', async (why, change) => {
   const root = await fresh('kubeconfig.read')

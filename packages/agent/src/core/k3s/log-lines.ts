@@ -67,5 +67,7 @@ export const messageOf = (line: string): string => {
   const message = (LOG_MESSAGE.exec(line) ?? ETCD_MESSAGE.exec(line))?.[1]
   if (message === undefined) return line.replace(KLOG_HEADER, '').replace(/^time="[^"]*" /, '')
   const error = ERROR_FIELD.exec(line)?.[1]
-  return unescape(error === undefined ? message : `${message}: ${error}`)
+  const text = unescape(error === undefined ? message : `${message}: ${error}`)
+  // k3s quotes the reason of a shutdown once more.
+  return text.startsWith('Shutdown request received') ? unescape(text) : text
 }

@@ -134,6 +134,9 @@ const WAIT_MS = 100_000
 /** Starts k3s with the restored files. Returns what became of it. */
 const restart = async (host: HostWriter, context: Context, before: K3sStartRecord): Promise<string> => {
   const { role, datastore, certificates } = context.params
+  // Stop the failing process first, so that its last errors aren't taken for those of the new one.
+  if ((await readK3sStartRecord(host))?.order !== rollbackOrderOf(context))
+    await host.units.stop(k3sUnitOf(role))
   await startK3sIfNeeded(host, { role, order: rollbackOrderOf(context), shared: before.shared, certificates })
   const { cursor = '' } = (await readK3sStartRecord(host)) ?? {}
   const { restarts } = await host.units.state(k3sUnitOf(role))

@@ -4,6 +4,7 @@ import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
+import { readOpenPorts } from '../../host/read/open-ports.ts'
 import type { StepContext } from '../shared/step.ts'
 import { k3sNotReadyReason, type ReadinessTarget } from './readiness.ts'
 import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
@@ -22,6 +23,12 @@ export type StabilityTarget = ReadinessTarget & { readonly polls: number }
 
 const NO_KUBELET = "its kubelet isn't responding yet"
 
+const KUBELET_HEALTH_PORT = 10_248
+
+/** On an IPv6 host the kubelet listens on ::1, where the health request doesn't reach it. */
+const isKubeletUp = async (host: HostReader): Promise<boolean> =>
+  (await host.kube.isKubeletHealthy()) || (await readOpenPorts(host)).has(KUBELET_HEALTH_PORT)
+
 /** Returns why k3s isn't working, or null. Throws if its log shows that waiting won't help. */
 const findProblem = async (
   host: HostReader,
@@ -32,7 +39,7 @@ const findProblem = async (
   if (problem === null && target.polls > 0) {
     await log.read()
     if (isExiting(log.diagnostic)) problem = 'it is exiting'
-    else return (await host.kube.isKubeletHealthy()) ? null : NO_KUBELET
+    else return (await isKubeletUp(host)) ? null : NO_KUBELET
   }
   if (problem !== null) await log.poll(await host.units.state(k3sUnitOf(target.role)))
   return problem

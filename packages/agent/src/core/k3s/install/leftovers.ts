@@ -66,7 +66,8 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.held,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
-  `${DROVER_LAYOUT.state}/previous/k3s`,
+  DROVER_LAYOUT.previousBinary,
+  DROVER_LAYOUT.workingSettings,
 ] as const
 
 /** Folders that may hold the user's files. Uninstall removes them only if they are empty. */

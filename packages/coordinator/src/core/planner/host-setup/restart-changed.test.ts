@@ -102,6 +102,11 @@ describe('k3s upgrade', () => {
     },
   )
 
+  it("an upgrade doesn't end while a packaged Deployment is unavailable", () => {
+    const late = { [hostIdOf('one')]: { latePods: ['Deployment kube-system/coredns (0/1 available)'] } }
+    expect(plannedWaits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual(['pods one'])
+  })
+
   it('an upgrade waits for a non-voting server, but not for one whose etcd is merely out of space', () => {
     const beside = (etcd: 'full' | 'unhealthy'): PlannerInput =>
       withFacts(upgrading({}), Object.fromEntries(SERVERS.map((name) => [hostIdOf(name), { etcd }])))
