@@ -152,6 +152,8 @@ export {
 export { EXAMPLE_RULESET } from './firewall/example.ts'
 export { rulesetAllows } from './firewall/admits.ts'
 export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
+export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
+export type { RestartReason } from './facts/health.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
 export {
   type FirewallFact,

@@ -85,6 +85,7 @@ type WaitKind =
   | 'pods'
   | 'prerequisites'
   | 'quorum'
+  | 'recheck'
   | 'removal-offline'
   | 'server-restart'
   | 'skipped-agent'

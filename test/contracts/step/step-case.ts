@@ -137,6 +137,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     sha256: sha(OLDER),
     request: REQUEST,
   },
+  'etcd.discard': { cluster: CLUSTER, incarnation: 1 },
   'etcd.leave': { cluster: CLUSTER, incarnation: 1, ip: '10.0.0.99' },
   'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
@@ -228,6 +229,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'k3s.restore': RUNNING,
   'k3s.set-aside': RUNNING,
   'etcd.leave': RUNNING,
+  'etcd.discard': RUNNING,
   'snapshot.fetch': RUNNING,
   'schedule.set': ['binary.install', 'k3s.config'],
   'manifests.set': RUNNING,
@@ -341,6 +343,7 @@ const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
   'etcd.promote',
   'etcd.remove',
   'etcd.leave',
+  'etcd.discard',
   'k3s.set-aside',
   'snapshot.take on etcd',
 ])
@@ -362,6 +365,7 @@ const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {
 /** Setup done by something other than a Drover step, on the host or elsewhere in the cluster. */
 const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
+  'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,

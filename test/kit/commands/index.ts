@@ -19,9 +19,13 @@ import { runCommand } from './run-command.ts'
 import { sleepCommand } from './sleep-command.ts'
 import { planSpecCommand } from './spec-command.ts'
 import { statusCommand } from './status-command.ts'
+import { breakHostCommand } from './break-command.ts'
+import { repairCommand } from './repair-command.ts'
 
 export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   defineHostCommand,
+  breakHostCommand,
+  repairCommand,
   addUnmanagedK3sCommand,
   setCoordinatorHostCommand,
   setReleaseChannelCommand,

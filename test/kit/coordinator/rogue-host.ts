@@ -46,6 +46,8 @@ export const FORGED_FACTS: {
   relabels: () => false,
   installable: () => [],
   latePods: () => [],
+  drift: () => ({ binary: { hasRun: true }, files: ['/etc/passwd'], datastore: 'missing', start: 'old' }),
+  nodePassword: () => 'missing',
   health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>
     Array.from({ length: 12 }, (_, index) => ({

@@ -17,9 +17,14 @@ import {
 export const findHostById = (harness: PlannerHarness, id: HostId): HarnessHost | undefined =>
   [...harness.hosts.values()].find((host) => host.id === id)
 
-/** Returns the step if it starts a server that joins etcd for the first time, and null otherwise. */
+/**
+ * Returns the step if it starts a server that joins etcd for the first time or after losing its data, and
+ * null otherwise.
+ */
 const joinOf = (order: HarnessOrder, host: HarnessHost): ActionOfKind<'k3s.start'> | null =>
-  order.kind === 'k3s.start' && startsJoiningServer(order) && host.facts.k3s?.wasActive !== true
+  order.kind === 'k3s.start' &&
+  (host.facts.drift.datastore !== undefined ||
+    (startsJoiningServer(order) && host.facts.k3s?.wasActive !== true))
     ? order
     : null
 

@@ -15,6 +15,9 @@ import { fetchReleaseFile } from './download/fetch-release-file.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { K3S_CURRENT_LINK, removePreUnpackedK3s, preUnpackK3s, K3S_UNPACK_DIR } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { isDroversInstallation } from '../host/read/changed-files.ts'
+import { isExecutableFile } from '../host/read/k3s-binary.ts'
+import { reconcileStartedBinary } from './drift/start-record.ts'
 
 type Context = StepContext<'binary.install'>
 
@@ -67,6 +70,7 @@ const findMissingPart = async (host: HostReader, context: Context): Promise<stri
   const { params } = context
   const path = await latestBinaryPath(host)
   if (!(await isRequestedBinary(host, path, context))) return `${path} isn't ${params.version}`
+  if (!isExecutableFile(await host.files.stat(HOST_PATHS.binary))) return `${HOST_PATHS.binary} can't be run`
   const [image] = await missingImages(host, context)
   if (image !== undefined) return `${image.name} is missing`
   const installed = await readK3sInstallRecord(host)
@@ -77,7 +81,7 @@ const findMissingPart = async (host: HostReader, context: Context): Promise<stri
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const traces = await findForeignFiles(host, context)
+  const traces = (await isDroversInstallation(host)) ? [] : await findForeignFiles(host, context)
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const reason = await findMissingPart(host, context)
   if (reason === null) return { is: 'satisfied', said: `${context.params.version} is installed` }
@@ -157,20 +161,36 @@ const findInstalled = async (host: HostReader, context: Context): Promise<Absolu
   return null
 }
 
-/**
- * Returns where to put the new binary. If k3s has ever been started, that is a staging path until the planned
- * restart, so that a reboot or crash still starts the old version and no node upgrades out of turn.
- */
-const installTarget = async (host: HostReader): Promise<AbsolutePath> =>
-  (await host.files.has(HOST_PATHS.started)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
+const isUnstartedBinary = async (host: HostReader): Promise<boolean> =>
+  !(await host.files.has(HOST_PATHS.started)) && host.files.has(HOST_PATHS.binary)
 
+/** Makes a binary that the host already has the one for k3s's next start. */
+const reuseBinary = async (
+  host: HostWriter,
+  context: Context,
+  { found, target }: { readonly found: AbsolutePath; readonly target: AbsolutePath },
+): Promise<void> => {
+  if (!isExecutableFile(await host.files.stat(found))) await host.files.setMode(found, 0o755)
+  await verifyRunnable(host, found, context.params.version)
+  await writeInstallRecord(host, context, { file: found })
+  if (found === HOST_PATHS.binary) await host.files.remove(HOST_PATHS.nextBinary)
+  else if (found !== target) await host.files.rename(found, target)
+}
+
+/**
+ * Beside the binary that Drover last started, the new one is staged until the planned restart, so that a
+ * reboot or crash still starts the old version and no node upgrades out of turn. A binary that was deleted or
+ * replaced by hand is overwritten at once.
+ */
 const installBinary = async (host: HostWriter, context: Context): Promise<number | null> => {
   const { params } = context
+  const isStaged = await reconcileStartedBinary(host, params)
+  const target = isStaged ? HOST_PATHS.nextBinary : HOST_PATHS.binary
+  if (isStaged && !isExecutableFile(await host.files.stat(HOST_PATHS.binary)))
+    await host.files.setMode(HOST_PATHS.binary, 0o755)
   const found = await findInstalled(host, context)
   if (found !== null) {
-    await verifyRunnable(host, found, params.version)
-    await writeInstallRecord(host, context, { file: found })
-    if (found === HOST_PATHS.binary) await host.files.remove(HOST_PATHS.nextBinary)
+    await reuseBinary(host, context, { found, target })
     return null
   }
   const wanted = {
@@ -183,11 +203,12 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
     const bytes = await fetchReleaseFile(host, context, { wanted, to: INCOMING })
     await host.files.setMode(INCOMING, 0o755)
     await verifyRunnable(host, INCOMING, params.version)
-    if (await host.files.has(HOST_PATHS.binary)) await host.files.duplicate(HOST_PATHS.binary, PREVIOUS)
+    if (isStaged || (await isUnstartedBinary(host))) await host.files.duplicate(HOST_PATHS.binary, PREVIOUS)
+    if (!isStaged) await host.files.remove(HOST_PATHS.nextBinary)
     // Write the install record before the rename. The host's state may be reported at any moment, and a k3s
     // binary without a record counts as not installed by Drover.
     await writeInstallRecord(host, context, { file: INCOMING })
-    await host.files.rename(INCOMING, await installTarget(host))
+    await host.files.rename(INCOMING, target)
     return bytes
   } finally {
     await host.files.remove(INCOMING).catch(() => undefined)

@@ -36,6 +36,8 @@ import type { StepModule } from './shared/step.ts'
 import { sysctlSetStep } from './sysctl-set.ts'
 import { packagesInstallStep } from './packages-install.ts'
 import { vipSetStep } from './vip-set.ts'
+import { withRepairs } from './drift/with-repairs.ts'
+import { etcdDiscardStep } from './etcd-discard.ts'
 
 /** The implementation of every step kind. */
 const STEP_MODULES = {
@@ -44,7 +46,7 @@ const STEP_MODULES = {
   'k3s.adopt': k3sAdoptStep,
   'k3s.config': k3sConfigStep,
   'route.keep': routeKeepStep,
-  'k3s.start': k3sStartStep,
+  'k3s.start': withRepairs(k3sStartStep),
   'k3s.rotate': k3sRotateStep,
   'k3s.to-etcd': k3sToEtcdStep,
   'etcd.promote': etcdPromoteStep,
@@ -53,6 +55,7 @@ const STEP_MODULES = {
   'node.label': nodeLabelStep,
   'node.delete': nodeDeleteStep,
   'etcd.remove': etcdRemoveStep,
+  'etcd.discard': etcdDiscardStep,
   'etcd.leave': etcdLeaveStep,
   'kubeconfig.read': kubeconfigReadStep,
   'tokens.read': tokensReadStep,

@@ -32,6 +32,7 @@ import {
 } from './k3s/adoption-files.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { withFileHashes } from '../host/read/changed-files.ts'
 
 type Context = StepContext<'k3s.adopt'>
 
@@ -55,7 +56,7 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
   const { role, claim, config, kept } = context.params
   const tokens = await tokensFor(host, context)
   const secrets = { 'server-token': tokens.server, 'agent-token': tokens.agent }
-  const files = desiredK3sFiles({ role, claim, config, secrets, ca: tokens.ca ?? undefined })
+  const files = withFileHashes(desiredK3sFiles({ role, claim, config, secrets, ca: tokens.ca ?? undefined }))
   return Object.keys(kept).length === 0
     ? files
     : [{ path: K3S_LAYOUT.adopted, text: renderK3sConfig(kept, ADOPTED_HEADER), mode: 0o600 }, ...files]

@@ -28,6 +28,13 @@ import { checkTokenOverwrite } from './preconditions/token-guard.ts'
 import { removeTokenList } from './k3s/token-list.ts'
 import { saveWorkingSettings } from './k3s/working-settings.ts'
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
+import {
+  isDroversInstallation,
+  readChangedFiles,
+  readFileHashes,
+  withFileHashes,
+} from '../host/read/changed-files.ts'
+import { markSettingsUnknown } from './drift/start-record.ts'
 
 type Context = StepContext<'k3s.config'>
 
@@ -42,18 +49,20 @@ const desiredProxyEnvFiles = async (
   const path = `${k3sUnitFileOf(role)}.env`
   const existing = await host.files.text(absolutePath(path))
   const hasProxy = proxies !== undefined && `${proxies.http}${proxies.https}` !== ''
-  if (existing === null ? !hasProxy : !hasDroverHeader(existing)) return []
+  const isOurs = hasDroverHeader(existing ?? '') || (await readFileHashes(host))[path] !== undefined
+  if (!isOurs && (existing !== null || !hasProxy)) return []
   return [{ path, text: renderProxyEnv(proxies ?? { http: '', https: '', except: '' }, config), mode: 0o600 }]
 }
 
-const desiredFiles = async (host: HostReader, context: Context): Promise<readonly DesiredFile[]> => [
-  ...(await desiredProxyEnvFiles(host, context)),
-  ...desiredK3sFiles({
-    ...context.params,
-    secrets: context.secrets,
-    earlier: await earlierTokenFingerprints(host, context.secrets['server-token'] ?? ''),
-  }),
-]
+const desiredFiles = async (host: HostReader, context: Context): Promise<readonly DesiredFile[]> =>
+  withFileHashes([
+    ...(await desiredProxyEnvFiles(host, context)),
+    ...desiredK3sFiles({
+      ...context.params,
+      secrets: context.secrets,
+      earlier: await earlierTokenFingerprints(host, context.secrets['server-token'] ?? ''),
+    }),
+  ])
 
 const differs = async (host: HostReader, file: DesiredFile): Promise<boolean> => {
   const path = absolutePath(file.path)
@@ -106,7 +115,7 @@ const claimConflict = async (host: HostReader, { order, params }: Context): Prom
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const traces = await findForeignFiles(host)
+  const traces = (await isDroversInstallation(host)) ? [] : await findForeignFiles(host)
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const conflict = await claimConflict(host, context)
   if (conflict !== null) return blocked('order.claim', conflict)
@@ -162,6 +171,8 @@ const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Con
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
+  const changed = await readChangedFiles(host, context.params.role)
+  if (changed.length > 0) await markSettingsUnknown(host)
   await migrateSettingsDigest(host, context)
   await saveWorkingSettings(host, context.params.role)
   const files = await outdatedFiles(host, context)

@@ -12,6 +12,7 @@ import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
 import { removeRejectedCredFiles, isCredFilesRejectedError, saveServerToken } from './k3s/token-list.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { writeRecordedFile } from './drift/write-recorded-file.ts'
 
 type Context = StepContext<'k3s.rotate'>
 
@@ -32,10 +33,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 const writeTokenFile = async (host: HostWriter, { secrets }: Context): Promise<void> => {
   const ca = tokenCaHash((await host.files.text(HOST_PATHS.serverToken)) ?? '')
-  await host.files.write(
+  await writeRecordedFile(
+    host,
     HOST_PATHS.serverToken,
     `${toSecureToken(secrets['server-token'] ?? '', 'server', ca)}\n`,
-    0o600,
   )
 }
 

@@ -7,6 +7,7 @@ import { readClusterTokens } from '../host/read/tokens.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { readServerToken } from './k3s/token-list.ts'
 import { blocked, type StepModule } from './shared/step.ts'
+import { readChangedFiles } from '../host/read/changed-files.ts'
 
 /**
  * Returns this server's tokens, or throws unless they are known to work. k3s writes server/token only after
@@ -21,6 +22,8 @@ const workingTokens = async (host: HostReader): Promise<{ server: string; agent:
       'k3s.token',
       `${K3S_LAYOUT.serverToken} isn't the token that k3s runs with, which is in ${K3S_LAYOUT.data}/server/token`,
     )
+  if ((await readChangedFiles(host, 'server')).includes(HOST_PATHS.agentToken))
+    throw new DroverError('k3s.token', `${K3S_LAYOUT.agentToken} isn't the file that Drover wrote`)
   return { server, agent: toShortToken((await host.files.text(HOST_PATHS.agentToken)) ?? '').trim() }
 }
 

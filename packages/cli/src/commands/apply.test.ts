@@ -71,6 +71,26 @@ describe('plan and apply', () => {
     `)
   })
 
+  it.each(['plan', 'apply'])(
+    '`drover %s CLUSTER` sends no spec, so that the approved one is planned',
+    async (name) => {
+      const { sent, bodies } = await runCliCommand([name, 'home'], { answers: { [PLAN]: SAMPLE_PLAN } })
+      expect([sent, bodies]).toEqual([[PLAN], [{}]])
+    },
+  )
+
+  it.each([
+    [['apply'], 'drover apply -f FILE'],
+    [['plan', 'home.yaml'], 'drover plan -f home.yaml'],
+    [['apply', 'home', '-f', 'home.yaml'], 'not both'],
+    [['apply', 'Home'], 'drover get clusters'],
+    [['apply', 'home', '--upgrade'], 'drover apply -f FILE --upgrade'],
+  ])('%j is a usage error that names the next step', async (words, expected) => {
+    const { code, sent, said: message } = await runCliCommand(words, {})
+    expect([code, sent]).toEqual([2, []])
+    expect(message.err).toContain(expected)
+  })
+
   it('the CLI asks the coordinator for a newer k3s release only with --upgrade', async () => {
     const options = { answers: { [`${PLAN}?upgrade=yes`]: SAMPLE_PLAN, [PLAN]: SAMPLE_PLAN } }
     expect((await runCliCommand(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([

@@ -1,4 +1,4 @@
-import type { PlanResponse } from '@drover/protocol'
+import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import {
   type ApprovalOptions,
   executePlan,
@@ -6,6 +6,7 @@ import {
   WAIT_OPTION,
   YES_OPTION,
 } from '../actions/execute-plan.ts'
+import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
@@ -14,54 +15,106 @@ import { jsonText } from '../render/text/json-yaml.ts'
 import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { outputOption } from '../input/arguments.ts'
 
-/** The spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest release. */
-type SpecOptions = { readonly file: string; readonly upgrade?: true }
+/**
+ * The cluster or spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest
+ * release.
+ */
+type SpecOptions = { readonly cluster?: string | undefined; readonly file?: string; readonly upgrade?: true }
 
 const UPGRADE_OPTION = [
   '--upgrade',
   'if k3s.version is a channel such as stable or 1.36, upgrade to its newest release',
 ] as const
 
-const requestPlan = async (io: Io, { file, upgrade }: SpecOptions): Promise<PlanResponse> => {
+const CLUSTER_ARGUMENT = ['[cluster]', "use this cluster's approved spec again, to repair its hosts"] as const
+const FILE_OPTION = ['-f, --file <file>', 'the spec file, or - for standard input'] as const
+
+/** Exactly one of a cluster and a spec file must be given. Checked before the coordinator is contacted. */
+const checkSpecSource = (
+  command: string,
+  cluster: string | undefined,
+  { file, upgrade }: SpecOptions,
+): void => {
+  const fail = (message: string, remedy: string): never => {
+    throw new CliError(2, message, { remedy })
+  }
+  const both = `For a spec file: drover ${command} -f FILE. For a cluster's approved spec: drover ${command} CLUSTER`
+  if (cluster === undefined)
+    return file === undefined ? fail('which spec? Name a file or a cluster', both) : undefined
+  if (file !== undefined) fail('name either a cluster or a spec file, not both', both)
+  if (/[./]|^-$/.test(cluster))
+    fail(
+      `${cluster} looks like a file, not a cluster`,
+      `To use it as the spec: drover ${command} -f ${cluster}`,
+    )
+  if (!ClusterNameSchema.safeParse(cluster).success)
+    fail(
+      `${JSON.stringify(cluster)} isn't a valid cluster name`,
+      'List the clusters with drover get clusters',
+    )
+  if (upgrade !== undefined) fail('--upgrade needs a spec file', `Run drover ${command} -f FILE --upgrade`)
+}
+
+type PlanCall = {
+  readonly params: { readonly name: string }
+  readonly body: { readonly spec?: string; readonly files?: ReturnType<typeof readManifestFiles> }
+}
+
+/** Without a spec in the body, the coordinator plans the cluster's approved one. */
+const planCallOf = async (io: Io, { cluster: name = '', file }: SpecOptions): Promise<PlanCall> => {
+  if (file === undefined) return { params: { name }, body: {} }
   const { text, cluster, folder } = await readSpec(io, file)
   const files = readManifestFiles(text, folder)
-  return io.client().call('cluster.forecast', {
+  return {
     params: { name: cluster },
-    query: upgrade === undefined ? {} : { upgrade: 'yes' },
     body: { spec: text, ...(Object.keys(files).length === 0 ? {} : { files }) },
+  }
+}
+
+const requestPlan = async (io: Io, { upgrade, ...source }: SpecOptions): Promise<PlanResponse> => {
+  const call = await planCallOf(io, source)
+  return io.client().call('cluster.forecast', {
+    ...call,
+    query: upgrade === undefined ? {} : { upgrade: 'yes' },
   })
 }
 
-/** `drover plan -f FILE` */
+/** `drover plan CLUSTER|-f FILE` */
 export const plan: CliCommand = (program, io) => {
   program
     .command('plan')
     .description('show what a spec would change, without changing anything')
-    .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
+    .argument(...CLUSTER_ARGUMENT)
+    .option(...FILE_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
     .addOption(outputOption())
-    .action(async (options: PlanDetailOptions & SpecOptions & { output: string }) => {
-      const response = await requestPlan(io, options)
-      if (options.output === 'json') io.out(jsonText(response))
-      else printPlan(io, response, options)
-      throwOnPlanErrors(response)
-      if (!response.quiet && options.output !== 'json')
-        io.out(`\nApprove it with: drover approve ${response.id}\n`)
-    })
+    .hook('preAction', (command) => checkSpecSource('plan', command.args[0], command.opts()))
+    .action(
+      async (cluster: string | undefined, options: PlanDetailOptions & SpecOptions & { output: string }) => {
+        const response = await requestPlan(io, { ...options, cluster })
+        if (options.output === 'json') io.out(jsonText(response))
+        else printPlan(io, response, options)
+        throwOnPlanErrors(response)
+        if (!response.quiet && options.output !== 'json')
+          io.out(`\nApprove it with: drover approve ${response.id}\n`)
+      },
+    )
 }
 
-/** `drover apply -f FILE [--yes] [--wait]` */
+/** `drover apply CLUSTER|-f FILE [--yes] [--wait]` */
 export const apply: CliCommand = (program, io) => {
   program
     .command('apply')
     .description('show what a spec would change, ask for approval, and apply it')
-    .requiredOption('-f, --file <file>', 'the spec file, or - for standard input')
+    .argument(...CLUSTER_ARGUMENT)
+    .option(...FILE_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
-    .action(async (options: ApprovalOptions & SpecOptions) =>
-      executePlan(io, await requestPlan(io, options), options),
+    .hook('preAction', (command) => checkSpecSource('apply', command.args[0], command.opts()))
+    .action(async (cluster: string | undefined, options: ApprovalOptions & SpecOptions) =>
+      executePlan(io, await requestPlan(io, { ...options, cluster }), options),
     )
 }

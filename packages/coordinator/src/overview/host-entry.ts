@@ -1,4 +1,4 @@
-import type { Inventory, HostOverview } from '@drover/protocol'
+import { displayedK3sVersion, type Inventory, type HostOverview } from '@drover/protocol'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -39,8 +39,8 @@ const machineOf = memoizeByIdentity((inventory: Inventory) => {
 
 const k3sOf = ({ facts }: HostRow): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
   if (facts === null) return { k3s: null, fatal: null, version: null }
-  const { k3s, binary } = facts.value.facts
-  const version = k3s?.runs ?? binary?.version ?? null
+  const { k3s } = facts.value.facts
+  const version = displayedK3sVersion(facts.value.facts)
   return {
     k3s: k3s && k3s.state,
     fatal: k3s === null || k3s.state === 'active' ? null : k3s.lastFatal,

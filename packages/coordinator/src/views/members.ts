@@ -1,4 +1,4 @@
-import type { ClusterResponse, HostFacts, HostId } from '@drover/protocol'
+import { type ClusterResponse, displayedK3sVersion, type HostFacts, type HostId } from '@drover/protocol'
 import { hasFreshReport } from '../core/planner/cluster-state/freshness.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { hostNameOf } from '../state/host-name.ts'
@@ -39,7 +39,7 @@ const memberView = (
     online,
     node: nodeOf(host) ?? 'unknown',
     k3s: isKnown && online ? stateOf(own.k3s) : 'unknown',
-    version: own.k3s?.runs ?? versionOf(own.binary),
+    version: displayedK3sVersion(own),
     firewall: isKnown ? firewallView(own.firewall).state : 'unknown',
     seenAt,
     stale: !hasFreshReport({ seenAt }, now),
@@ -57,5 +57,3 @@ const UNKNOWN_MEMBER = {
 } as const satisfies Partial<Member>
 
 const stateOf = (unit: HostFacts['k3s']): string => (unit === null ? 'none' : unit.state)
-
-const versionOf = (binary: HostFacts['binary']): string | null => (binary === null ? null : binary.version)

@@ -1,4 +1,4 @@
-import { compareNames, type HostId, type VersionResponse } from '@drover/protocol'
+import { compareNames, displayedK3sVersion, type HostId, type VersionResponse } from '@drover/protocol'
 import { minorVersionOf, type NewestByMinorVersion } from '../releases/newest-releases.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -6,10 +6,7 @@ import { hostsSkippedByLastRun } from '../health/skipped-hosts.ts'
 import { plannerFactsOf } from '../state/planner-view.ts'
 import { clusterOfHost, memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 
-const k3sOn = (host: HostRow): string | null => {
-  const { k3s, binary } = plannerFactsOf(host).own
-  return k3s?.runs ?? binary?.version ?? null
-}
+const k3sOn = (host: HostRow): string | null => displayedK3sVersion(plannerFactsOf(host).own)
 
 type Group = { readonly version: string | null; readonly hosts: string[] }
 

@@ -38,12 +38,34 @@ const HealthResultSchema = z.lazy(() =>
 )
 export type HealthResult = DeepReadonly<z.infer<typeof HealthResultSchema>>
 
+/** The reasons of failed checks that a restart of k3s repairs, most serious first. */
+const RESTART_REASONS = [
+  'K3sFrozen',
+  'NodePasswordRejected',
+  'TokenRejected',
+  'CertificateExpired',
+  'BinaryReplaced',
+  'NodeMissing',
+  'KubeletNotResponding',
+  'IPForwardingDisabled',
+  'BridgeNetfilterDisabled',
+  'FlannelInterfaceMissing',
+  'ServiceRulesMissing',
+] as const
+export type RestartReason = (typeof RESTART_REASONS)[number]
+
+const restartReasonIn = (results: readonly (HealthResult | undefined)[]): RestartReason | null =>
+  RESTART_REASONS.find((reason) =>
+    results.some((one) => one?.status === 'failed' && one.reason === reason),
+  ) ?? null
+
 /**
  * The latest result of each health check, by name. A check that hasn't finished once is left out. Null on a
- * host outside any cluster, and from a Drover agent without `Capability.healthChecks`.
+ * host outside any cluster, and from a Drover agent without `Capability.healthChecks`. Planner rules see only
+ * the most serious fault that a restart repairs.
  */
 export const healthFact = defineFactWithView({
   schema: z.lazy(() => z.partialRecord(z.enum(HEALTH_CHECKS), HealthResultSchema).nullable()),
   bare: null,
-  view: (): null => null,
+  view: (reported) => restartReasonIn(Object.values(reported ?? {})),
 })

@@ -19,6 +19,7 @@ import { snapshotsFact } from './snapshots.ts'
 import { sysctlsFact } from './sysctls.ts'
 import { trustedCaFact } from './trust.ts'
 import { vipFact } from './vip.ts'
+import { driftFact, nodePasswordFact } from './drift.ts'
 
 /**
  * All the parts of a host's state (facts) that its Drover agent reports for the planner. The wire format,
@@ -44,6 +45,8 @@ export const HOST_FACTS = {
   latePods: podsUnreadyAfterUpgradeFact,
   installable: installablePackagesFact,
   health: healthFact,
+  drift: driftFact,
+  nodePassword: nodePasswordFact,
 } as const
 
 type Facts = typeof HOST_FACTS

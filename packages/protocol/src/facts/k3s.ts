@@ -30,6 +30,7 @@ const K3sFactSchema = z.lazy(() =>
       .describe(
         'how often Drover has given it new certificates; absent: its Drover agent is too old to do that',
       ),
+    disabled: z.literal(true).optional().describe("it is up, but wouldn't start at boot"),
     restarts: z.int().describe("systemd's NRestarts: rising means a crash loop"),
     lastFatal: z.string().max(400).nullable().describe('the last line of level fatal, for people'),
   }),
@@ -48,6 +49,7 @@ const toPlannerView = ({
   datastore,
   shared,
   certificates,
+  disabled,
 }: Reported): Omit<Reported, 'restarts' | 'lastFatal'> => ({
   role,
   state,
@@ -58,6 +60,7 @@ const toPlannerView = ({
   ...(datastore === undefined ? {} : { datastore }),
   ...(shared === undefined ? {} : { shared }),
   ...(certificates === undefined ? {} : { certificates }),
+  ...(disabled === undefined ? {} : { disabled }),
 })
 
 /** The state of the k3s systemd unit, or null if Drover has not installed one. */

@@ -42,6 +42,8 @@ export const DROVER_LAYOUT = {
   /** The k3s binary and the settings from before the last change, for a rollback. */
   previousBinary: '/var/lib/drover/previous/k3s',
   workingSettings: '/var/lib/drover/previous/settings.json',
+  fileHashes: '/var/lib/drover/k3s-files.json',
+  nodePassword: '/var/lib/drover/node-password',
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',
   schedules: '/var/lib/drover/schedules.json',

@@ -6,6 +6,7 @@ import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
+import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 
@@ -22,6 +23,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...ADOPTION_FIXES,
   ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
+  ...DRIFT_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,
   ...INFORMATIONAL_REMEDIES,

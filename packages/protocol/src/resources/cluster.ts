@@ -87,7 +87,7 @@ export type ClusterResponse = z.infer<typeof ClusterResponseSchema>
  * numbers.
  */
 export const PlanBodySchema = z.strictObject({
-  spec: z.string().max(1_000_000),
+  spec: z.string().max(1_000_000).optional().describe("absent: the cluster's approved spec is planned again"),
   files: z
     .record(z.string().max(300), z.string().max(MAX_MANIFEST_CHARS, MANIFEST_TOO_LONG))
     .optional()

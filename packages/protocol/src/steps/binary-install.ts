@@ -4,6 +4,7 @@ import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
 
 const ImageSchema = z.strictObject({
   name: z.string().regex(/^[a-z0-9][a-z0-9._-]{0,120}\.(?:tar|tar\.gz|tar\.zst)$/),
@@ -42,13 +43,16 @@ export const binaryInstallStep = defineStep({
   ],
   effect: (view, host, params) => {
     const images = Object.fromEntries(params.images.map((image) => [image.name, image.sha256]))
-    const k3s = view.hosts[host]?.own.k3s
+    const seen = view.hosts[host]
+    const k3s = seen?.own.k3s
+    const hasRun = seen?.own.drift.binary?.hasRun === true && seen.own.binary?.sha256 === params.sha256
     return {
       hosts: {
         [host]: {
           binary: { version: params.version, sha256: params.sha256 },
           images,
-          ...(k3s ? { k3s: { ...k3s, current: false } } : {}),
+          ...(k3s ? { k3s: { ...k3s, current: false, ...(hasRun ? { runs: params.version } : {}) } } : {}),
+          ...predictDriftRepaired(seen, ['binary']),
         },
       },
     }

@@ -35,6 +35,7 @@ import { snapshotFetchStep } from './snapshot-fetch.ts'
 import { snapshotTakeStep } from './snapshot-take.ts'
 import { snapshotTidyStep } from './snapshot-tidy.ts'
 import { scheduleSetStep } from './schedule-set.ts'
+import { etcdDiscardStep } from './etcd-discard.ts'
 
 /** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
 export const STEPS = {
@@ -74,6 +75,7 @@ export const STEPS = {
   'firewall.remove': firewallRemoveStep,
   'firewall.replace': firewallReplaceStep,
   'tokens.read': tokensReadStep,
+  'etcd.discard': etcdDiscardStep,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

@@ -18,6 +18,7 @@ import {
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
 
 const exampleClaim: ClusterClaim = {
   cluster: ClusterNameSchema.parse('home'),
@@ -33,10 +34,11 @@ type Params = {
   readonly held?: CredentialGenerations | undefined
 }
 
-const notStartedK3s = ({ role, claim: { incarnation } }: Params): K3s => ({
+/** A host whose k3s was uninstalled by hand still knows that k3s has run there. */
+const notStartedK3s = ({ role, claim: { incarnation } }: Params, host: HostView | undefined): K3s => ({
   role,
   state: 'stopped',
-  wasActive: false,
+  wasActive: host?.own.drift.datastore !== undefined,
   current: false,
   incarnation,
   ...(role === 'agent' ? { shared: 0 } : {}),
@@ -53,7 +55,9 @@ const k3sAfterConfigChange = (
   { claim, config, held }: Params,
 ): K3s => {
   const relevantConfig = capability >= Capability.nodeLabels ? restartRelevantConfig : withoutJoinSettings
-  const isSame = relevantConfig(own.config?.text ?? '') === relevantConfig(renderK3sConfig(config))
+  const isSame =
+    own.drift.files === undefined &&
+    relevantConfig(own.config?.text ?? '') === relevantConfig(renderK3sConfig(config))
   return {
     ...k3s,
     current: k3s.current && isSame && hasCredentialGenerations(held, own.config?.held),
@@ -108,7 +112,8 @@ export const k3sConfigStep = defineStep({
           config: { text: renderK3sConfig(params.config), overridden: {}, held: params.held ?? {} },
           claim: params.claim,
           pinned: true,
-          k3s: seen?.own.k3s ? k3sAfterConfigChange(seen.own.k3s, seen, params) : notStartedK3s(params),
+          k3s: seen?.own.k3s ? k3sAfterConfigChange(seen.own.k3s, seen, params) : notStartedK3s(params, seen),
+          ...predictDriftRepaired(seen, params.role === 'agent' ? ['files', 'datastore'] : ['files']),
         },
       },
     }

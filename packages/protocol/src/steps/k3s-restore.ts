@@ -4,6 +4,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
 
 /**
  * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
@@ -53,6 +54,7 @@ export const k3sRestoreStep = defineStep({
       hosts: {
         [host]: {
           claim: { cluster, incarnation, seed },
+          ...predictDriftRepaired(view.hosts[host], ['datastore']),
           ...(datastore === 'etcd' ? { etcd: 'none' as const } : {}),
           ...(k3s ? { k3s: { ...k3s, state: 'stopped' as const, wasActive: true, incarnation } } : {}),
         },

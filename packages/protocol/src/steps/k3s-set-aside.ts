@@ -4,6 +4,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
 
 /** Predicts the k3s state that a server reports after k3s is stopped and its data is moved away. */
 export const predictK3sWithoutData = (
@@ -46,7 +47,10 @@ export const k3sSetAsideStep = defineStep({
   ],
   effect: (view, host, params) => {
     const { cluster, incarnation, seed } = params
-    const stopped = predictK3sWithoutData(view.hosts[host]?.own.k3s, incarnation)
+    const stopped = {
+      ...predictK3sWithoutData(view.hosts[host]?.own.k3s, incarnation),
+      ...predictDriftRepaired(view.hosts[host], ['datastore']),
+    }
     return {
       hosts: { [host]: { claim: { cluster, incarnation, seed }, etcd: 'none', listed: 'none', ...stopped } },
     }

@@ -4,6 +4,8 @@ import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
+import type { HostView } from '../view.ts'
 
 /** The params that determine the state of the running unit. */
 type StartParams = {
@@ -17,7 +19,7 @@ type StartParams = {
 const runningK3s = (
   { role, incarnation, datastore, shared, certificates }: StartParams,
   own?: SelfReportedFacts,
-): SelfReportedFacts['k3s'] => {
+): NonNullable<SelfReportedFacts['k3s']> => {
   const runs = own?.binary?.version
   const renewed = certificates ?? own?.k3s?.certificates
   return {
@@ -31,6 +33,12 @@ const runningK3s = (
     ...(role === 'server' ? { datastore } : { shared: shared ?? 0 }),
   }
 }
+
+const predictRepairs = (host: HostView | undefined): Partial<SelfReportedFacts> => ({
+  ...predictDriftRepaired(host, ['datastore', 'start']),
+  ...(host?.own.health ? { health: null } : {}),
+  ...(host?.own.nodePassword ? { nodePassword: null } : {}),
+})
 
 /** Starts the k3s unit, or restarts it if its settings are outdated, and waits until it is up. */
 export const k3sStartStep = defineStep({
@@ -54,6 +62,15 @@ export const k3sStartStep = defineStep({
         .min(1)
         .optional()
         .describe('which certificates k3s has to run with: it makes new ones where it has older ones'),
+      restartFor: z
+        .string()
+        .regex(/^[A-Za-z0-9]{1,48}$/)
+        .optional()
+        .describe('the fault that a restart repairs: k3s restarts even if its settings are current'),
+      noWait: z
+        .literal(true)
+        .optional()
+        .describe("don't wait until it is up, because etcd has no quorum until another server starts too"),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which the tokens of a joiner name; only in the order, once a server has reported it",
       ),
@@ -61,6 +78,8 @@ export const k3sStartStep = defineStep({
   result: () => z.strictObject({ seconds: z.int(), cured: z.boolean() }),
   class: ({ role, initialises }) => (role === 'agent' ? 'prepare' : initialises ? 'disrupt' : 'membership'),
   consent: 'allow',
+  // These two depend on the moment: a k3s that was frozen when the plan was made may be stopped by its turn.
+  approvalIdentity: ({ restartFor: _reason, noWait: _noWait, ...params }, host) => [host, params],
   describe: (params) =>
     createMessage(params.role === 'server' ? 'step.k3s.start.server' : 'step.k3s.start.agent', {
       cluster: params.cluster,
@@ -69,9 +88,15 @@ export const k3sStartStep = defineStep({
   effect: (view, host, params) => {
     const { role, datastore } = params
     const isMember = role === 'server' && datastore === 'etcd'
+    const repaired = predictRepairs(view.hosts[host])
+    if (params.noWait === true) {
+      const k3s = runningK3s({ ...params, certificates: undefined }, view.hosts[host]?.own)
+      return { hosts: { [host]: { ...repaired, k3s: { ...k3s, state: 'starting' } } } }
+    }
     return {
       hosts: {
         [host]: {
+          ...repaired,
           k3s: runningK3s(params, view.hosts[host]?.own),
           // A new Node gets its labels and taints from the k3s config, but they aren't marked as
           // Drover-managed yet, so predict an empty list.

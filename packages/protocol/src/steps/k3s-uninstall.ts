@@ -7,6 +7,7 @@ import { FALLBACK_ROUTE } from '../k3s/route.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { predictDriftRepaired } from '../facts/drift.ts'
 
 /** Uninstalls k3s and verifies that nothing is left behind. */
 export const k3sUninstallStep = defineStep({
@@ -63,6 +64,7 @@ export const k3sUninstallStep = defineStep({
       schedule: null,
       vip: { ...(own?.vip ?? DEFAULT_OWN_FACTS.vip), text: null, holds: false },
       etcd: 'none' as const,
+      ...predictDriftRepaired(view.hosts[host], ['binary', 'files', 'datastore', 'start']),
     }
     // Deleting a cluster also removes its Nodes. When a single host leaves, a separate step must delete its
     // Node.

@@ -31,6 +31,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'route.keep': BASE,
   'k3s.start': {
     ...BASE,
+    required: { restartFor: Capability.driftRepair, noWait: Capability.driftRepair },
     optional: {
       shared: Capability.sharedSettings,
       certificates: Capability.rotation,
@@ -46,6 +47,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'node.delete': BASE,
   'etcd.remove': BASE,
   'etcd.leave': { min: Capability.addressChange },
+  'etcd.discard': { min: Capability.driftRepair },
   'kubeconfig.read': BASE,
   'tokens.read': { min: Capability.tokenRecovery },
   'k3s.uninstall': BASE,

@@ -6,6 +6,7 @@ import type { PlanStepGroup } from './step-lines.ts'
 /** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
 const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
   'why.restart.server': 'risk.restart',
+  'why.restart.fault.server': 'risk.restart',
   'why.renew.server': 'risk.restart',
   'why.restore': 'risk.restore',
   'why.delete': 'risk.delete',

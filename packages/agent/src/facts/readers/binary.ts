@@ -1,19 +1,10 @@
-import { latestBinaryPath, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
+import { type BinaryInspector, inspectBinary, readBinaryOnDisk } from '../../host/read/k3s-binary.ts'
 import type { FactReader } from './reader.ts'
 
-/**
- * Reports the k3s binary's version and hash as recorded at install time, without hashing it again. Returns
- * null if the file's size or modification time has changed since.
- */
-export const readK3sBinaryFact: FactReader<'binary'> = async (host) => {
-  const [marker, file] = await Promise.all([
-    readK3sInstallRecord(host),
-    latestBinaryPath(host).then(host.files.stat),
-  ])
-  const isSame =
-    marker !== null &&
-    file?.kind === 'file' &&
-    file.bytes === marker.bytes &&
-    file.modifiedMs === marker.modifiedMs
-  return isSame ? { version: marker.version, sha256: marker.sha256 } : null
-}
+/** Creates the reader of the k3s binary's real version and hash, which is null where Drover installed none. */
+export const createK3sBinaryReader =
+  (inspect: BinaryInspector): FactReader<'binary'> =>
+  async (host) =>
+    (await readBinaryOnDisk(host, inspect)).binary
+
+export const readK3sBinaryFact: FactReader<'binary'> = createK3sBinaryReader(inspectBinary)

@@ -1,12 +1,15 @@
 import type { SelfReportedFactName } from '@drover/protocol'
-import { readK3sBinaryFact } from './binary.ts'
+import { createK3sBinaryReader, readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
 import { readK3sConfigFact } from './config.ts'
+import { createDriftReader } from './drift.ts'
 import { readEtcdMemberFact } from './etcd.ts'
 import { readFirewall } from './firewall.ts'
 import { readImageArchives } from './images.ts'
-import { readK3sFact } from './k3s.ts'
+import { createK3sReader, readK3sFact } from './k3s.ts'
 import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
+import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
+import { readNodePassword } from '../../host/read/node-password.ts'
 import { readInstallablePackages } from '../../host/read/packages.ts'
 import { readSnapshots } from '../../host/read/snapshots.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
@@ -42,12 +45,22 @@ export const FACT_READERS: FactReaders = {
   vip: readVip,
   latePods: readUnrecoveredPods,
   installable: readInstallablePackages,
+  drift: createDriftReader(inspectBinary),
+  nodePassword: readNodePassword,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
 }
 
+/** These readers share one cache, so that a binary that was replaced by hand is hashed and run only once. */
+const createInstallationReaders = (now: () => number): Partial<FactReaders> => {
+  const inspect = createCachingBinaryInspector()
+  const binary = createK3sBinaryReader(inspect)
+  return { binary, k3s: createK3sReader(binary), drift: createDriftReader(inspect, now) }
+}
+
 /** Creates the fact readers that keep state between polls. They replace the stateless defaults. */
 export const createStatefulReaders = (now: () => number): Partial<FactReaders> => ({
+  ...createInstallationReaders(now),
   latePods: createUnrecoveredPodsReader(now),
   manifests: createManifestsReader(),
 })

@@ -1,11 +1,11 @@
-import { sqliteRollbackPath, type ReportedFacts, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { K3S_LAYOUT, type ReportedFacts, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import { isRunningK3sUpToDate, type K3sStartRecord } from '../../core/k3s/install/markers.ts'
 import { isNewerThanDatastoreError } from '../../core/k3s/start-faults.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
 import { redactSecrets } from '../../core/redact-secrets.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
-import { readDatastoresOnDisk } from '../../host/read/datastore.ts'
+import { DATASTORE_PATHS, readDatastoreKind } from '../../host/read/datastore.ts'
 import { HOST_PATHS, readK3sStartRecord, k3sSettingsDigests } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
@@ -23,6 +23,23 @@ export const readK3sRole = async (host: HostReader): Promise<Role | null> => {
   return null
 }
 
+/** The files that show a member's role once its unit file is gone. Uninstalling k3s removes all of them. */
+const ROLE_TRACES = [
+  ['server', HOST_PATHS.serverToken],
+  ['server', DATASTORE_PATHS.sqlite],
+  ['server', DATASTORE_PATHS.wal],
+  ['agent', HOST_PATHS.agentToken],
+  ['agent', absolutePath(`${K3S_LAYOUT.data}/agent/kubelet.kubeconfig`)],
+] as const
+
+/** Returns the k3s role of a cluster member, even if its unit file was deleted. Null if k3s is uninstalled. */
+export const readMemberRole = async (host: HostReader): Promise<Role | null> => {
+  const byUnit = await readK3sRole(host)
+  if (byUnit !== null) return byUnit
+  for (const [role, path] of ROLE_TRACES) if (await host.files.has(path)) return role
+  return null
+}
+
 const STATES: Readonly<Record<string, K3sFact['state']>> = {
   active: 'active',
   reloading: 'active',
@@ -33,21 +50,13 @@ const STATES: Readonly<Record<string, K3sFact['state']>> = {
 const readState = async (host: HostReader, role: Role, unit: UnitState): Promise<K3sFact['state']> =>
   (await isK3sUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
 
-/**
- * Returns a server's datastore type. A migration to etcd counts as SQLite until it is complete, even if only
- * the rollback copy of the SQLite file is left.
- */
-const readDatastoreKind = async (
+const readDatastore = async (
   host: HostReader,
   role: Role,
   incarnation: number,
-): Promise<{ datastore?: K3sFact['datastore'] }> => {
-  if (role === 'agent') return {}
-  const { sqlite, etcd } = await readDatastoresOnDisk(host)
-  if (!sqlite && etcd) return { datastore: 'etcd' }
-  return sqlite || (await host.files.has(absolutePath(sqliteRollbackPath(incarnation))))
-    ? { datastore: 'sqlite' }
-    : {}
+): Promise<Pick<K3sFact, 'datastore'>> => {
+  const datastore = role === 'agent' ? null : await readDatastoreKind(host, incarnation)
+  return datastore === null ? {} : { datastore }
 }
 
 /**
@@ -67,35 +76,40 @@ const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
   state === 'failed' || (state === 'starting' && restarts > 0)
 
 /**
- * Reads the state of the Drover-managed k3s. Returns null if the host belongs to no cluster or has no k3s
- * unit file.
+ * Creates the reader of the Drover-managed k3s's state, which is null if the host belongs to no cluster or
+ * k3s is uninstalled.
  */
-export const readK3sFact: FactReader<'k3s'> = async (host) => {
-  const [claim, role] = await Promise.all([readClusterMembership(host), readK3sRole(host)])
-  if (claim === null || role === null) return null
-  const binary = (await readK3sBinaryFact(host))?.sha256 ?? null
-  const [unit, started, settings] = await Promise.all([
-    host.units.state(k3sUnitOf(role)),
-    readK3sStartRecord(host),
-    k3sSettingsDigests(host, role),
-  ])
-  const observed = await readState(host, role, unit)
-  // Only read the log if k3s has exited since it was started, because otherwise there is no fatal line.
-  const lastFatal = hasExited(observed, unit) ? await readFatal(host, role) : null
-  return {
-    role,
-    // After a "newer than datastore" error, report k3s as failed, because it restarts forever until a step
-    // fixes the files.
-    state: isNewerThanDatastoreError(lastFatal) ? 'failed' : observed,
-    wasActive: await host.files.has(HOST_PATHS.wasActive),
-    current: isRunningK3sUpToDate(started, { binary, ...settings, invocation: unit.invocation }),
-    incarnation: claim.incarnation,
-    ...startedWith(role, started),
-    ...(await readDatastoreKind(host, role, claim.incarnation)),
-    restarts: unit.restarts,
-    lastFatal,
+export const createK3sReader =
+  (readBinary: FactReader<'binary'>): FactReader<'k3s'> =>
+  async (host) => {
+    const [claim, role] = await Promise.all([readClusterMembership(host), readMemberRole(host)])
+    if (claim === null || role === null) return null
+    const binary = (await readBinary(host))?.sha256 ?? null
+    const [unit, started, settings] = await Promise.all([
+      host.units.state(k3sUnitOf(role)),
+      readK3sStartRecord(host),
+      k3sSettingsDigests(host, role),
+    ])
+    const observed = await readState(host, role, unit)
+    // Only read the log if k3s has exited since it was started, because otherwise there is no fatal line.
+    const lastFatal = hasExited(observed, unit) ? await readFatal(host, role) : null
+    return {
+      role,
+      // After a "newer than datastore" error, report k3s as failed, because it restarts forever until a step
+      // fixes the files.
+      state: isNewerThanDatastoreError(lastFatal) ? 'failed' : observed,
+      wasActive: await host.files.has(HOST_PATHS.wasActive),
+      current: isRunningK3sUpToDate(started, { binary, ...settings, invocation: unit.invocation }),
+      incarnation: claim.incarnation,
+      ...startedWith(role, started),
+      ...(await readDatastore(host, role, claim.incarnation)),
+      ...(observed === 'active' && !unit.enabled ? { disabled: true } : {}),
+      restarts: unit.restarts,
+      lastFatal,
+    }
   }
-}
+
+export const readK3sFact: FactReader<'k3s'> = createK3sReader(readK3sBinaryFact)
 
 const readFatal = async (host: HostReader, role: Role): Promise<string | null> =>
   lastFatalLine(redactSecrets((await host.units.log(k3sUnitOf(role), '')).lines.join('\n'), []))

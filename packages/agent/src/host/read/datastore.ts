@@ -1,6 +1,7 @@
+import { sqliteRollbackPath } from '@drover/protocol'
 import type { HostReader } from '../host.ts'
 import { HOST_PATHS } from './k3s-markers.ts'
-import { joinPath } from '../path.ts'
+import { absolutePath, joinPath } from '../path.ts'
 
 export const K3S_SERVER_FOLDER = joinPath(HOST_PATHS.data, 'server')
 
@@ -43,4 +44,18 @@ export const sqliteBytes = async (host: HostReader): Promise<number> => {
     [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.sqliteWal].map((path) => host.files.stat(path)),
   )
   return stats.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0)
+}
+
+/**
+ * Returns a server's datastore type, or null if it has none. A migration to etcd counts as SQLite until it is
+ * complete, even if only the rollback copy of the SQLite file is left.
+ */
+export const readDatastoreKind = async (
+  host: HostReader,
+  incarnation: number,
+): Promise<'sqlite' | 'etcd' | null> => {
+  const { sqlite, etcd, migrated } = await readDatastoresOnDisk(host)
+  if (sqlite) return 'sqlite'
+  if (etcd) return 'etcd'
+  return !migrated && (await host.files.has(absolutePath(sqliteRollbackPath(incarnation)))) ? 'sqlite' : null
 }

@@ -10,6 +10,7 @@ import type { HostReader } from '../host.ts'
 import { HOST_PATHS, readCredentialsMarker } from './k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
+import { readFileHashes } from './changed-files.ts'
 
 export const snapshotFolder = (name: string): AbsolutePath =>
   joinPath(HOST_PATHS.snapshots, SnapshotNameSchema.parse(name))
@@ -52,6 +53,8 @@ export const currentTokenFingerprint = async (host: HostReader): Promise<string>
  */
 const knownTokenFingerprints = async (host: HostReader): Promise<readonly string[]> => [
   await currentTokenFingerprint(host),
+  // The token file may have been overwritten by hand.
+  ...((await readFileHashes(host))[HOST_PATHS.serverToken] ?? []).map((hash) => hash.slice(0, 12)),
   ...(await readCredentialsMarker(host)).earlier,
 ]
 
@@ -86,9 +89,11 @@ const readFacts = async (
   const names = await snapshotNames(host)
   if (names.length === 0) return []
   const [tokens, ...all] = await Promise.all([knownTokenFingerprints(host), ...names.map(read)])
+  // A member without a token file gets it back before a restore, which then checks the snapshot's token.
+  const isTokenLost = tokens[0] === '' && (await host.files.has(HOST_PATHS.claim))
   return newestFirst(
     all.flatMap((snapshot) =>
-      snapshot === null ? [] : [{ ...snapshot, opens: tokens.includes(snapshot.token) }],
+      snapshot === null ? [] : [{ ...snapshot, opens: isTokenLost || tokens.includes(snapshot.token) }],
     ),
   )
 }

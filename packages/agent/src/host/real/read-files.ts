@@ -48,6 +48,8 @@ const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Arra
   const file = await open(path, 'r')
   try {
     const stats = await fstat(file)
+    // systemd masks a unit by linking its file to /dev/null.
+    if (stats.isCharacterDevice() && (await realpath(path)) === '/dev/null') return new Uint8Array()
     if (!stats.isFile()) throw new Error(`${path} isn't a regular file`)
     if (stats.size > maxBytes)
       throw new Error(`${path} has ${String(stats.size)} bytes; the limit is ${String(maxBytes)}`)

@@ -11,6 +11,7 @@ import {
 import { readClusterTokens } from '../../host/read/tokens.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import type { StepContext } from '../shared/step.ts'
+import { readChangedFiles } from '../../host/read/changed-files.ts'
 
 type Context = StepContext<'k3s.config'>
 type Kind = 'server' | 'agent'
@@ -23,6 +24,8 @@ const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentTok
  * A k3s agent doesn't, so it must be up, with its settings unchanged since it started.
  */
 const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
+  // A server starts with any agent token, so one that was put there by hand proves nothing.
+  if (kind === 'agent' && (await readChangedFiles(host, role)).includes(TOKEN_FILES.agent)) return false
   if (role === 'server') return (await readClusterTokens(host))?.[kind] === token
   const isUp = await isK3sUp(host, role, await host.units.state(k3sUnitOf(role)))
   return isUp && (await readK3sStartRecord(host))?.settings === (await k3sSettingsDigest(host, role))

@@ -10,7 +10,6 @@ import { measureRoundTrips } from '../../operations/plans/measure-round-trips.ts
 import { configWithReturnedHosts } from '../../operations/plans/returned-hosts.ts'
 import { findAddressConflicts } from '../../operations/plans/find-address-conflicts.ts'
 import { previewResolvedConfig, createPlan } from '../../operations/plans/create-plan.ts'
-import { parseAndPinSpec } from '../../specs/read-spec.ts'
 import { planRotation } from '../../operations/plan-rotation.ts'
 import {
   planClusterDeletion,
@@ -27,7 +26,7 @@ import { findingView } from '../../views/waits-and-findings.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { writeSpecText } from '../../store/plan-notes.ts'
 import { readPendingPlans } from '../../store/plans.ts'
-import { SpecValidationError } from '../middleware/error-handler.ts'
+import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { fetchNewestReleases } from '../../releases/newest-releases.ts'
@@ -83,12 +82,8 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     ),
 
   'cluster.forecast': async (context, { params, query, body, principal, ip }) => {
-    const parsed = await parseAndPinSpec(context, body.spec, {
-      upgrade: query.upgrade === 'yes',
-      files: body.files,
-    })
-    if (parsed.spec === null) throw new SpecValidationError(parsed.faults)
-    const { spec, notes, versionWord } = parsed
+    const call = { ...body, name: params.name, upgrade: query.upgrade === 'yes' }
+    const { spec, notes, versionWord, written } = await specToPlan(context, call)
     const isAdoption = query.adopt === 'yes'
     if (spec.cluster !== params.name)
       throw new DroverError(
@@ -118,7 +113,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       },
       configWithReturnedHosts(context.state, spec.cluster),
     )
-    await writeSpecText(context.db, stored.row.id, { text: body.spec, files: body.files ?? {} })
+    if (written !== null) await writeSpecText(context.db, stored.row.id, written)
     return newPlanResponse(context, stored)
   },
 

@@ -43,6 +43,8 @@ import { writeConfig } from './host-setup/write-config.ts'
 import { isAwaitingAdoptedTokens, membersToAdopt } from './cluster-state/adoption-state.ts'
 import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
 import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
+import { awaitRecheck } from './drift/await-recheck.ts'
+import { serversWipedBeyondRepair } from './drift/check-lost-data.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
@@ -82,6 +84,7 @@ const RULES: readonly Rule[] = [
   snapshotBeforeChange,
   rotateDatastoreCredential,
   restartOutdatedK3s,
+  awaitRecheck,
   removeMembers,
   deleteStaleNodes,
   // Install add-ons, one at a time.
@@ -101,6 +104,8 @@ const RULES: readonly Rule[] = [
 const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]
   if (isAwaitingAdoptedTokens(input)) return []
+  // Nothing is installed or started for a cluster that needs a restore, so that k3s can't create an empty one.
+  if (serversWipedBeyondRepair(input).length > 0) return [takeSnapshots, deleteSnapshots, serveKubeconfig]
   const pending = membersToAdopt(input)
   if (pending.some(({ role }) => role === 'server')) return [adoptExistingK3s]
   // Schedule snapshots even while k3s agents remain to be adopted, because an offline agent can delay that

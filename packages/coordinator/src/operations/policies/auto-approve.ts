@@ -5,6 +5,7 @@ import { isDbRestoreUnconfirmed } from '../../state/recovery.ts'
 import { policyFailure, type PolicyTask } from '../../state/tasks.ts'
 import { approvePlan } from '../plans/approve-plan.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
+import { findUndoneManualChange } from './manual-changes.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'emitEvent'>
 
@@ -42,7 +43,11 @@ export const planAndAutoApprove = async (
   change: AutomaticChange,
 ): Promise<void> => {
   const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
-  const result = await approvablePlan(change)
+  const planned = await approvablePlan(change)
+  const result =
+    typeof planned === 'string'
+      ? planned
+      : (findUndoneManualChange(context.state, planned.forecast) ?? planned)
   if (typeof result === 'string') {
     if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
       await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })

@@ -56,6 +56,21 @@ describe('an agent node that is offline during a k3s upgrade', () => {
   const read = async (path: string): Promise<string> =>
     (await callApi(fixture.coordinator, `GET /api/v1/${path}`, { token: fixture.admin })).text
 
+  it('a catch-up leaves a host alone that was changed by hand, and planning the approved spec repairs it', async () => {
+    await upgradeWithout()
+    third().facts = { ...third().facts, drift: { files: ['/etc/systemd/system/k3s-agent.service'] } }
+    await comeBack()
+    expect(await read('clusters/home')).toContain('that would undo a change made by hand to node-3')
+    const plan = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+      token: fixture.admin,
+      body: {},
+    })
+    await fixture.approve(plan)
+    await fixture.until('done')
+    expect([runningVersion(third()), third().facts.drift]).toEqual(['v1.36.3+k3s1', {}])
+    expect(JSON.parse(await read('clusters/home/spec'))).toMatchObject({ text: LATER, isOriginal: true })
+  })
+
   it('an upgrade skips an offline agent node, and a separate run upgrades it when it returns', async () => {
     await upgradeWithout()
     expect(fixture.site.hosts.map(runningVersion)).toEqual(['v1.36.3+k3s1', 'v1.36.3+k3s1', 'v1.36.2+k3s1'])

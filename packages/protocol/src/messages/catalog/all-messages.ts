@@ -4,6 +4,7 @@ import { ADOPTION_MESSAGES } from './adoption-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
+import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
@@ -30,6 +31,7 @@ export const MESSAGES = {
   ...ADDON_MESSAGES,
   ...BACKUP_MESSAGES,
   ...ADOPTION_MESSAGES,
+  ...DRIFT_MESSAGES,
   ...NETWORK_MESSAGES,
   ...NODE_MESSAGES,
   ...PORT_MESSAGES,

@@ -64,6 +64,8 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.vip,
   DROVER_LAYOUT.started,
   DROVER_LAYOUT.held,
+  DROVER_LAYOUT.fileHashes,
+  DROVER_LAYOUT.nodePassword,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
   DROVER_LAYOUT.previousBinary,

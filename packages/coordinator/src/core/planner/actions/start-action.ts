@@ -1,4 +1,11 @@
-import { type Action, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import {
+  type Action,
+  type ActionOfKind,
+  isK3sRunning,
+  type PlannerInput,
+  type Message,
+  createMessage,
+} from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
@@ -6,11 +13,17 @@ import { certificateRotation, desiredCertificateGeneration } from '../desired-st
 import { startedServers } from '../cluster-state/join-order.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
 import type { Member } from '../cluster-state/members.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
+import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
+import { repairParamsOf } from './repair-params.ts'
 
 const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {
   const { seed } = input.settled
   const url = joinUrl(input, id) ?? ''
-  if (role === 'agent') return createMessage('why.start.agent', { url })
+  if (role === 'agent')
+    return own.k3s?.wasActive === true && !isK3sRunning(own.k3s)
+      ? createMessage('why.start.stopped', { host: name })
+      : createMessage('why.start.agent', { url })
   if (id !== seed)
     return own.k3s?.wasActive === true
       ? createMessage('why.start.member', { host: name })
@@ -41,9 +54,32 @@ const whyRestart = (input: PlannerInput, member: Member): WhyRestart | WhyRenew 
   return isSingleServer(input) ? 'why.restart.server' : 'why.restart.member'
 }
 
+const isOutdated = (input: PlannerInput, member: Member): boolean =>
+  member.own.k3s?.current !== true ||
+  hasOutdatedSharedSettings(input, member) ||
+  certificateRotation.isBehind(input, member)
+
+/** Explains a start that repairs something. Null for any other start. */
+const whyRepair = (input: PlannerInput, member: Member): Message | null => {
+  const { name: host, role, own } = member
+  const reason = restartReasonOf(input, member)
+  const isOnlyServer = role === 'server' && isSingleServer(input)
+  if (reason !== null)
+    return createMessage(isOnlyServer ? 'why.restart.fault.server' : 'why.restart.fault', { host, reason })
+  if (hasLostData(input, member)) return createMessage('why.drift.data', { host })
+  if (isOutdated(input, member) || !needsRepair(input, member)) return null
+  return createMessage(own.k3s?.disabled === true ? 'why.drift.disabled' : 'why.drift.password', { host })
+}
+
+/** A restore may bring back data without an agent's Node, which its plan can't know. */
+const withRestoreAuthority = (action: ActionOfKind<'k3s.start'>): Action =>
+  action.params.restartFor === 'NodeMissing'
+    ? { ...action, authority: { kind: 'follow-up', after: [{ kind: 'k3s.restore' }] } }
+    : action
+
 /**
  * Builds the action that starts or restarts k3s on a host. The params are the same each time, so a retry is
- * the same action.
+ * the same action. Those of a repair vary, but don't count for approval.
  */
 export const startK3sAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
   const { incarnation, seed } = input.settled
@@ -61,23 +97,25 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
     ...(desiredCertificateGeneration(input) === 0
       ? {}
       : { certificates: desiredCertificateGeneration(input) }),
+    ...repairParamsOf(input, member),
   }
-  return makeAction(['k3s.start', member.id], params, restart ? restartReason : whyStart(input, member))
+  const why =
+    whyRepair(input, member) ??
+    (restart && isK3sRunning(member.own.k3s) ? restartReason : whyStart(input, member))
+  return withRestoreAuthority(makeAction(['k3s.start', member.id], params, why))
 }
 
 /**
- * True if k3s has run on the host since the last restore and has outdated settings or certificates. False
- * while k3s is still starting, unless the host is an offline agent that may be skipped.
+ * True if k3s has run on the host since the last restore and needs a repair, or has outdated settings or
+ * certificates. Those don't count while k3s is still starting, unless the host is an offline agent that may
+ * be skipped.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
+  if (k3s?.wasActive !== true || k3s.incarnation !== input.settled.incarnation || hasLostData(input, member))
+    return false
   return (
-    k3s !== null &&
-    k3s.wasActive &&
-    k3s.incarnation === input.settled.incarnation &&
-    (!k3s.current ||
-      hasOutdatedSharedSettings(input, member) ||
-      certificateRotation.isBehind(input, member)) &&
-    (k3s.state !== 'starting' || isSkippableOfflineAgent(input, member))
+    needsRepair(input, member) ||
+    (isOutdated(input, member) && (k3s.state !== 'starting' || isSkippableOfflineAgent(input, member)))
   )
 }

@@ -1,4 +1,5 @@
 import { type HostId, type HostView, nodeIpFromConfig, type PlannerInput } from '@drover/protocol'
+import { isDropInChanged } from './drift.ts'
 
 const isMember = ({ own, heard }: HostView): boolean =>
   own.k3s?.datastore === 'etcd' || (heard.listed ?? 'none') !== 'none'
@@ -13,6 +14,8 @@ export const previousEtcdAddressOf = (
 ): string | null => {
   const { id, own } = host
   if (resolved.etcd === undefined || resolved.roles[id] !== 'server') return null
+  // An address that was put in the drop-in by hand isn't the one that etcd knows.
+  if (isDropInChanged(host)) return null
   const configuredIp = nodeIpFromConfig(own.config?.text ?? '')
   return isMember(host) && configuredIp !== resolved.node[id]?.ip ? configuredIp : null
 }

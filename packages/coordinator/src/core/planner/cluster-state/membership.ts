@@ -6,6 +6,7 @@ import {
   isVotingMember,
   isK3sRunning,
 } from '@drover/protocol'
+import { hasLostData } from './drift.ts'
 
 /** A server's status in the cluster's datastore. */
 export type Membership =
@@ -117,12 +118,20 @@ const isRemovedFromEtcd = (
   { heard }: HostView,
 ): boolean => heard.listed === 'none' && leaving.includes(id)
 
+const nonVoterMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {
+  // A wiped server counts towards quorum until its old member is removed. Then it joins like a new one.
+  if (hasLostData(observation, host) && !isRunning(host))
+    return host.heard.listed === 'none' ? 'none' : 'stopped'
+  const { k3s } = host.own
+  if (k3s !== null && k3s.incarnation !== observation.settled.incarnation) return 'none'
+  return k3s?.wasActive === true ? existingServerMembership(host) : newServerMembership(observation, id, host)
+}
+
 /** Determines a server's membership from its own report and those of the other members. */
 export const membershipOf = (observation: MembershipObservation, id: HostId): Membership => {
   const host = observation.view.hosts[id]
   if (host === undefined || isRemovedFromEtcd(observation, id, host)) return 'none'
-  if (reportsOwnVote(observation, host) || isListedAsVoter(host)) return 'voter'
-  const { k3s } = host.own
-  if (k3s !== null && k3s.incarnation !== observation.settled.incarnation) return 'none'
-  return k3s?.wasActive === true ? existingServerMembership(host) : newServerMembership(observation, id, host)
+  return reportsOwnVote(observation, host) || isListedAsVoter(host)
+    ? 'voter'
+    : nonVoterMembership(observation, id, host)
 }

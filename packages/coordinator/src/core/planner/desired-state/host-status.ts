@@ -19,9 +19,10 @@ export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifact
 /** True if the host has the binary and images of the resolved config. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
   const wanted = k3sArtifactsOf(input, member)
-  const { binary, images } = member.own
+  const { binary, images, drift } = member.own
   return (
     wanted !== undefined &&
+    drift.binary === undefined &&
     binary?.sha256 === wanted.binary &&
     wanted.images.every(({ name, sha256 }) => images[name] === sha256)
   )
@@ -41,6 +42,7 @@ export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: M
 /** True if the host's k3s config, tokens, keys and cluster membership record are all up to date. */
 export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>
   member.own.config !== null &&
+  member.own.drift.files === undefined &&
   hasCurrentClaim(input, member) &&
   hasCurrentCredentials(input, member) &&
   member.own.config.text === renderK3sConfig(hostConfig(input, member.id))

@@ -60,10 +60,13 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const isCurrent = hasDesiredConfig(input, member)
   if (isCurrent && isTokenPinnedToCa(input, member)) return null
   const { incarnation, seed } = input.settled
-  const why = (config: K3sConfig): Message => whyConfig(input, member, config)
+  const why = (config: K3sConfig): Message => whyChangedFiles(member) ?? whyConfig(input, member, config)
   const action = writeK3sConfigAction(input, member, { incarnation, seed, why })
   return { action: isCurrent ? { ...action, authority: CA_CHANGE_AUTHORIZATION } : action }
 }
+
+const whyChangedFiles = ({ name: host, own: { drift } }: Member): Message | null =>
+  drift.files === undefined ? null : createMessage('why.drift.files', { host, files: drift.files.join(', ') })
 
 const whyLabels = ({ name: host, capability }: Member): Message =>
   createMessage(capability >= Capability.nodeLabels ? 'why.config.labels' : 'why.config', { host })

@@ -13,6 +13,7 @@ import { type Member, membersOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
 import { checkRestoreInvariants } from './restore.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
 
 /** Returns the servers that are etcd members or are joining. */
 const membersIn = (input: PlannerInput): readonly Member[] =>
@@ -23,8 +24,11 @@ const isVoting = (input: PlannerInput, id: HostId): boolean => membershipOf(inpu
 /** Returns the host that an action adds to etcd, by its first start or by promotion. Null for other actions. */
 const joinerOf = (input: PlannerInput, { kind, host, params }: Action): HostId | null => {
   if (kind === 'etcd.promote') return params.member
-  const isJoin = kind === 'k3s.start' && params.role === 'server' && !params.initialises
-  return isJoin && input.view.hosts[host]?.own.k3s?.wasActive !== true ? host : null
+  const server = input.view.hosts[host]
+  if (kind !== 'k3s.start' || params.role !== 'server' || server === undefined) return null
+  return hasLostData(input, server) || (!params.initialises && server.own.k3s?.wasActive !== true)
+    ? host
+    : null
 }
 
 /** No member is added while another isn't voting or the API is down, and only a voter may promote one. */
@@ -57,7 +61,9 @@ const checkJoins = (input: PlannerInput, actions: readonly Action[]): readonly F
   })
 
 const stopsServer = ({ kind, params }: Action): boolean =>
-  kind === 'k3s.restore' || ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
+  kind === 'k3s.restore' ||
+  kind === 'etcd.discard' ||
+  ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**
  * How many other etcd members must be voting while one restarts. Normally that is a quorum. A two-member

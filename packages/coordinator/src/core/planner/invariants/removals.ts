@@ -3,6 +3,7 @@ import {
   datastoreOf,
   type Finding,
   type HostId,
+  isK3sRunning,
   type PlannerInput,
   quorumOf,
   createMessage,
@@ -11,6 +12,7 @@ import { finding } from '../finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
 const removedBy = ({ kind, host, params }: Action): HostId | null => {
@@ -34,9 +36,16 @@ const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   restoreRequestOf(input) !== undefined &&
   membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
 
+/** True if the action removes the etcd member or Node of a server that has lost its data and is stopped. */
+const isOfWipedServer = (input: PlannerInput, { kind, params }: Action): boolean => {
+  if (kind !== 'etcd.remove' && kind !== 'node.delete') return false
+  const server = membersOf(input, 'server').find(({ id }) => id === params.member)
+  return server !== undefined && hasLostData(input, server) && !isK3sRunning(server.own.k3s)
+}
+
 /**
  * Only these may be removed: a host that left the spec, a member that etcd lists as a learner, a member at a
- * host's old address, and a Node that a restore brought back.
+ * host's old address, the member and Node of a wiped server, and a Node that a restore brought back.
  */
 const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
@@ -47,7 +56,7 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
       isMemberAtOldAddress(input, action)
     )
       return []
-    if (isStaleNode(input, action)) return []
+    if (isStaleNode(input, action) || isOfWipedServer(input, action)) return []
     if (isLearnerOnly(action) && input.view.hosts[removed]?.heard.listed === 'learner') return []
     return [
       finding('fatal', createMessage('finding.unasked-removal', { host: hostNameOf(input, removed) }), [

@@ -34,6 +34,8 @@ import { decideForEachMember, type HostDecision } from '../actions/per-member.ts
 import { ruleResult } from '../actions/rule-result.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
+import { removeWipedMembers } from './remove-wiped-members.ts'
 
 const remainingServers = (input: PlannerInput): readonly Member[] =>
   serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
@@ -118,15 +120,7 @@ const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult
   )
 }
 
-/** Takes the first step that applies: remove a stuck learner, start a stopped server, promote, or join. */
-const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
-  const lost = remainingServers(input).find(({ membership }) => membership === 'lost')
-  const removal = lost === undefined || !isApiUp(input) ? [] : removeStuckLearner(input, lost)
-  if (removal.length > 0) return ruleResult(removal, [])
-  const stopped = remainingServers(input).find(
-    (server) => server.membership === 'stopped' && !needsRestart(input, server),
-  )
-  if (stopped !== undefined) return decideForEachMember(input, [stopped], () => start(input, stopped))
+const promoteOrJoin = (input: PlannerInput, firstServer: Member): RuleResult => {
   const joiner = nextJoiner(input)
   const nonVoters = serversAwaitingVote(input, joiner)
   if (nonVoters.length > 0) return awaitVotes(input, nonVoters)
@@ -134,6 +128,22 @@ const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
   return isApiUp(input)
     ? join(input, joiner)
     : ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
+}
+
+/**
+ * Takes the first step that applies: remove a stuck learner, start a stopped server, remove the member of a
+ * wiped one, promote, or join.
+ */
+const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
+  const lost = remainingServers(input).find(({ membership }) => membership === 'lost')
+  const removal = lost === undefined || !isApiUp(input) ? [] : removeStuckLearner(input, lost)
+  if (removal.length > 0) return ruleResult(removal, [])
+  const stopped = remainingServers(input).find(
+    (server) =>
+      server.membership === 'stopped' && !needsRestart(input, server) && !hasLostData(input, server),
+  )
+  if (stopped !== undefined) return decideForEachMember(input, [stopped], () => start(input, stopped))
+  return removeWipedMembers(input) ?? promoteOrJoin(input, firstServer)
 }
 
 /** Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while. */
@@ -170,8 +180,8 @@ export const joinServers: Rule = {
   independent: false,
   decide: (input) => {
     const firstServer = firstServerOf(input)
-    return firstServer === undefined || !isOnEtcd(input) || firstServer.membership === 'none'
-      ? { kind: 'done' }
-      : decide(input, firstServer)
+    if (firstServer === undefined || !isOnEtcd(input)) return { kind: 'done' }
+    const isCreated = firstServer.membership !== 'none' || hasLostData(input, firstServer)
+    return isCreated ? decide(input, firstServer) : { kind: 'done' }
   },
 }

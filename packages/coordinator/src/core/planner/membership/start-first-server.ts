@@ -15,6 +15,8 @@ import {
   waitForPrerequisites,
   waitIfUnreachable,
 } from '../waits/wait.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
+import { needsRepair } from '../cluster-state/restart-reason.ts'
 
 /**
  * Waits until every planned server reports that it has recorded its cluster and first server (its claim),
@@ -39,7 +41,8 @@ const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
 
 /** Once there are other etcd members, the first server is started and awaited like any of them. */
 const isOneOfMany = (input: PlannerInput, firstServer: Member): boolean =>
-  isOnEtcd(input) && firstServer.membership !== 'none' && startedServers(input).length > 1
+  isOnEtcd(input) &&
+  (hasLostData(input, firstServer) || (firstServer.membership !== 'none' && startedServers(input).length > 1))
 
 const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
   if (isOneOfMany(input, firstServer)) return { kind: 'done' }
@@ -62,6 +65,9 @@ export const startFirstServer: Rule = {
   independent: false,
   decide: (input) => {
     const firstServer = firstServerOf(input)
-    return firstServer === undefined ? { kind: 'done' } : decide(input, firstServer)
+    // Waiting for the API would hold back the restart that repairs it.
+    return firstServer === undefined || needsRepair(input, firstServer)
+      ? { kind: 'done' }
+      : decide(input, firstServer)
   },
 }

@@ -34,9 +34,8 @@ export const runHostChecks = (target: HostCheckInput): readonly HostCheckResult[
  * True once k3s has started on the host. Preflight checks are then skipped, because k3s itself uses the ports
  * and disk, and has proved that it can run.
  */
-export const hasK3sStarted = ({ own: { k3s }, measured }: HostView): boolean =>
-  k3s !== null &&
-  (k3s.wasActive || k3s.state !== 'stopped') &&
+export const hasK3sStarted = ({ own: { k3s, drift }, measured }: HostView): boolean =>
+  (k3s === null ? drift.datastore !== undefined : k3s.wasActive || k3s.state !== 'stopped') &&
   (measured?.value.foreignK3s ?? []).length === 0
 
 /** Checks that would fire on most hosts aren't shown in a plan. */

@@ -2,6 +2,7 @@ import { type Finding, type PlannerInput, renderK3sConfig, createMessage } from 
 import { finding } from '../finding.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
+import { isDropInChanged } from '../cluster-state/drift.ts'
 
 /** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */
 const FIRST_START_ONLY: Readonly<Record<string, string>> = {
@@ -43,7 +44,7 @@ const checkFlannelBackend = (
 /** Reports changes to spec fields that can't change after the first server has started. */
 export const checkImmutableSettings = (input: PlannerInput): readonly Finding[] => {
   const seed = firstServerOf(input)
-  if (seed?.own.k3s?.wasActive !== true || seed.own.config === null) return []
+  if (seed?.own.k3s?.wasActive !== true || seed.own.config === null || isDropInChanged(seed)) return []
   const was = settingsOf(seed.own.config.text)
   const wanted = settingsOf(renderK3sConfig(hostConfig(input, seed.id)))
   const fixed = Object.entries(FIRST_START_ONLY).flatMap(([key, field]) => {

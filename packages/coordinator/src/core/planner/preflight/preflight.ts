@@ -17,6 +17,8 @@ import { checkUpgrade } from '../upgrade/check-upgrade.ts'
 import { checkVersionChange } from '../upgrade/check-version-change.ts'
 import { remainingMembersOf } from '../cluster-state/members.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+import { checkLostData } from '../drift/check-lost-data.ts'
+import { checkNodePassword } from '../drift/check-node-password.ts'
 
 /**
  * Checks the resolved cluster before anything changes: hosts owned by another cluster, machines that can't
@@ -38,8 +40,10 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkKernelDefaults(input, member),
     ...checkVersionChange(input, member),
     ...checkImageArchives(input, member),
+    ...checkNodePassword(member),
   ])
   return [
+    ...checkLostData(input),
     ...checkAdoption(input),
     ...checkNodeNetwork(input),
     ...checkImmutableSettings(input),

@@ -24,12 +24,13 @@ import { waitForPreRestoreMembers } from './wait-old-members.ts'
 
 /**
  * Returns the action that gives the first server the k3s binary or config that the snapshot needs, or null if
- * it has both. The config is written if the host is new to the cluster or its token can't decrypt the
- * snapshot. It carries the previous restore generation (incarnation), because the new one would mark the
- * restore as done.
+ * it has both. The config is written if the host is new to the cluster, has lost its files, or its token
+ * can't decrypt the snapshot. It carries the previous restore generation (incarnation), because the new one
+ * would mark the restore as done.
  */
 const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
-  const isMember = firstServer.own.claim?.cluster === input.spec.cluster
+  const isMember =
+    firstServer.own.claim?.cluster === input.spec.cluster && firstServer.own.drift.files === undefined
   const held = credentialGenerationsFor(input, 'server', desiredCredentialGeneration)
   if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
     return installBinaryAction(input, firstServer)

@@ -51,18 +51,29 @@ const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean)
 }
 
 /**
- * Reports a version that the host can't move to from its current one, or that has no known hash for its
- * architecture.
+ * Returns a version that a server has run outside Drover and can't go back from to the spec's: that of a
+ * binary that was put there by hand, or the one on its Node.
  */
-export const checkVersionChange = (
-  input: PlannerInput,
-  { id, name, arch, own, role }: Member,
-): readonly Finding[] => {
+const newerVersionRunByHand = (input: PlannerInput, { role, own, heard }: Member): string | undefined => {
   const want = input.spec.k3s.version
-  if (input.settled.artifacts[arch] === undefined)
-    return [finding('fatal', createMessage('finding.no-hash', { version: want, arch }), [id])]
-  const have = runningVersionOf({ own })
-  if (have === undefined || have === want) return []
+  if (role === 'agent' || own.drift.binary === undefined || restoreRequestOf(input) !== undefined)
+    return undefined
+  return [own.drift.binary.hasRun ? own.binary?.version : undefined, heard.kubelet]
+    .flatMap((version) => version ?? [])
+    .find(
+      (from) =>
+        compareK3sVersions(from, want) > 0 && !canDowngradeInPlace({ from, to: want }, isOnEtcd(input)),
+    )
+}
+
+/** A host that was upgraded by hand to the spec's version has nothing left to change. */
+const isUpgradedByHand = ({ spec }: PlannerInput, { own }: Member): boolean =>
+  own.drift.binary?.hasRun === true && own.binary?.version === spec.k3s.version
+
+const checkPlannedChange = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const { id, name, role } = member
+  const [have, want] = [runningVersionOf(member), input.spec.k3s.version]
+  if (have === undefined || have === want || isUpgradedByHand(input, member)) return []
   // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
   if (restoreRequestOf(input) !== undefined && compareK3sVersions(want, have) < 0) return []
   const message = versionChangeBlocker(have, want, role === 'server' && isOnEtcd(input))
@@ -70,4 +81,19 @@ export const checkVersionChange = (
   return compareK3sVersions(want, have) < 0
     ? [finding('asks', createMessage('finding.goes-back', { host: name, have, want }), [id])]
     : []
+}
+
+/**
+ * Reports a version that the host can't move to from its current one, or that has no known hash for its
+ * architecture.
+ */
+export const checkVersionChange = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const { id, name: host, arch } = member
+  const want = input.spec.k3s.version
+  if (input.settled.artifacts[arch] === undefined)
+    return [finding('fatal', createMessage('finding.no-hash', { version: want, arch }), [id])]
+  const have = newerVersionRunByHand(input, member)
+  return have === undefined
+    ? checkPlannedChange(input, member)
+    : [finding('fatal', createMessage('finding.ran-newer', { host, have, want }), [id])]
 }

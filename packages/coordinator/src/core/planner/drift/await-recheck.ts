@@ -1,0 +1,36 @@
+import { createMessage, type Rule, type Wait } from '@drover/protocol'
+import { ruleResult } from '../actions/rule-result.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-reason.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
+
+/** A plan assumes that the fault stays, so that it lists the restart. */
+const waitForRecheck = ({ id, own, heard }: Member, reason: RepairableFault): Wait => ({
+  kind: 'recheck',
+  key: `recheck@${id}`,
+  reason: createMessage('wait.recheck', { reason }),
+  on: [id],
+  endsWhen: createMessage('wait.recheck.ends'),
+  limit: WAIT_LIMITS_MS.node,
+  assume: {
+    hosts: {
+      [id]: { drift: { ...own.drift, start: 'old' }, ...(heard.node === 'absent' ? { node: 'absent' } : {}) },
+    },
+  },
+})
+
+/**
+ * Waits while a fault is reported for a k3s that has just started. The report may be from before the start,
+ * so it neither causes another restart nor lets the run finish.
+ */
+export const awaitRecheck: Rule = {
+  independent: true,
+  decide: (input) =>
+    ruleResult(
+      [],
+      remainingMembersOf(input).flatMap((member) => {
+        const fault = member.own.drift.start === 'recent' ? reportedFaultOf(input, member) : null
+        return fault === null ? [] : [waitForRecheck(member, fault)]
+      }),
+    ),
+}

@@ -1,0 +1,30 @@
+import { createMessage, type Finding, formatNameList, type PlannerInput, quorumOf } from '@drover/protocol'
+import { hasLostData } from '../cluster-state/drift.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { quorumMembersOf } from '../cluster-state/tolerance.ts'
+import { finding } from '../finding.ts'
+
+/**
+ * Returns the wiped servers if too few others have the data to form a quorum, so that only a restore helps.
+ * Empty otherwise.
+ */
+export const serversWipedBeyondRepair = (input: PlannerInput): readonly Member[] => {
+  const wiped = membersOf(input, 'server').filter((server) => hasLostData(input, server))
+  if (wiped.length === 0) return []
+  const members = quorumMembersOf(input)
+  const intact = members.filter((server) => !wiped.includes(server))
+  return intact.length < quorumOf(members.length) ? wiped : []
+}
+
+export const checkLostData = (input: PlannerInput): readonly Finding[] => {
+  const wiped = serversWipedBeyondRepair(input)
+  if (wiped.length === 0) return []
+  const args = { cluster: input.spec.cluster, hosts: formatNameList(wiped.map(({ name }) => name)) }
+  return [
+    finding(
+      'fatal',
+      createMessage('finding.data-lost', args),
+      wiped.map(({ id }) => id),
+    ),
+  ]
+}

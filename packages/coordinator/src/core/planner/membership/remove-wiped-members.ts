@@ -1,0 +1,54 @@
+import { createMessage, isK3sRunning, type PlannerInput, type RuleResult } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { decideForEachMember } from '../actions/per-member.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { hasLostData } from '../cluster-state/drift.ts'
+import { otherNonVoters, pickEtcdChangeServer, serversInJoinOrder } from '../cluster-state/join-order.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
+import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { deleteNodeAction, removeEtcdMemberAction } from './removal-actions.ts'
+
+const mustDiscard = ({ own }: Member): boolean => isK3sRunning(own.k3s) || own.drift.datastore === 'partial'
+
+/** One that still votes, from files that it has open, comes last, because stopping it needs all other votes. */
+const nextWipedServer = (input: PlannerInput): Member | undefined => {
+  const wiped = serversInJoinOrder(input).filter(
+    (server) =>
+      hasLostData(input, server) &&
+      !hasStartOrder(input, server.id) &&
+      (mustDiscard(server) || server.heard.listed !== 'none' || server.heard.node !== 'absent'),
+  )
+  return wiped.find(({ membership }) => membership !== 'voter') ?? wiped[0]
+}
+
+const removeWiped = (input: PlannerInput, wiped: Member, by: Member): RuleResult => {
+  const why = createMessage('why.drift.data', { host: wiped.name })
+  const removal = { input, leaver: wiped, by }
+  if (mustDiscard(wiped)) {
+    const params = { cluster: input.spec.cluster, incarnation: input.settled.incarnation }
+    return ruleResult([makeAction(['etcd.discard', wiped.id], params, why)], [])
+  }
+  return decideForEachMember(input, [by], () => {
+    if (wiped.heard.listed !== 'none') return { action: removeEtcdMemberAction(removal, 'any', why) }
+    return isApiUp(input) ? { action: { ...deleteNodeAction(removal), why } } : { wait: waitForApi(by) }
+  })
+}
+
+/**
+ * Clears the way for servers that have lost their etcd data to join again: stops k3s, then removes the old
+ * member and Node. Every server that has data must vote first. Null if no such server is left.
+ */
+export const removeWipedMembers = (input: PlannerInput): RuleResult | null => {
+  const wiped = nextWipedServer(input)
+  if (wiped === undefined) return null
+  const reachWait = waitIfUnreachable(input, wiped)
+  if (reachWait !== null) return ruleResult([], [reachWait])
+  const by = pickEtcdChangeServer(input, wiped.id)
+  const nonVoters = otherNonVoters(input, wiped.id).filter((server) => !hasLostData(input, server))
+  if (by !== undefined && nonVoters.length === 0) return removeWiped(input, wiped, by)
+  return decideForEachMember(input, nonVoters.length === 0 ? [wiped] : nonVoters, (server) => ({
+    wait: waitEtcdVote(server),
+  }))
+}
