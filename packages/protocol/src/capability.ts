@@ -63,6 +63,8 @@ export const Capability = {
   rollback: 4,
   /** From level 4, the Drover agent reports and repairs what was changed on its host by hand. */
   driftRepair: 4,
+  /** From level 4, the Drover agent keeps local volumes and images while its host changes its role. */
+  roleChange: 4,
 } as const
 
 /** The capability level of this build's Drover agent. */

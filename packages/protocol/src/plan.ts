@@ -161,6 +161,11 @@ export type ResolvedConfig = {
    */
   readonly leaving?: readonly HostId[]
   /**
+   * Hosts that leave the cluster and join it again in `role`, with the time of planning. Until one has left,
+   * `roles` has its old role. Omitted when empty.
+   */
+  readonly roleChanges?: Readonly<Record<HostId, { readonly role: Role; readonly at: Time }>>
+  /**
    * Hosts declared permanently lost, with their former roles. Drover doesn't wait for them, and if one
    * returns, removes the cluster from it. Omitted when empty.
    */

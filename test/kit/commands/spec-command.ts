@@ -6,6 +6,7 @@ import {
 } from '../../../packages/coordinator/src/core/spec/release/choose-release.ts'
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
+import { withKeptDatastore } from '../../../packages/coordinator/src/core/planner/resolve/kept-datastore.ts'
 import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/resolve/resolve-input.ts'
 import { TEST_ARTIFACTS } from '../builders/planner-input.ts'
 import { clusterViewOf, reportHostFacts } from '../planner-harness/observe.ts'
@@ -77,7 +78,7 @@ export const draftPlan = (
   harness: PlannerHarness,
   cluster: HarnessCluster,
   {
-    spec,
+    spec: requested,
     versionWord,
     isAdoption = false,
     findings = [],
@@ -89,10 +90,12 @@ export const draftPlan = (
   },
 ): string => {
   reportHostFacts(harness)
+  const view = clusterViewOf(harness, cluster)
+  const spec = withKeptDatastore(requested, cluster.settled, view)
   const base = {
     now: harness.now,
     spec,
-    view: clusterViewOf(harness, cluster),
+    view,
     requests: cluster.requests,
     open: [],
     waiting: {},

@@ -3,6 +3,7 @@ import {
   decideRound,
   type RunCompletion,
 } from '../../../packages/coordinator/src/core/reconciler/decide-round.ts'
+import { advanceRoleChanges } from '../../../packages/coordinator/src/core/planner/membership/advance-role-changes.ts'
 import { isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
 import { findHostById } from './membership.ts'
 import { plannerInputOf } from './observe.ts'
@@ -50,6 +51,8 @@ const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: R
 /** Runs the real reconciler once for a cluster. Returns true while work remains. */
 export const reconcileHarnessCluster = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
   if (cluster.settled === null) return false
+  if (cluster.settled.roleChanges !== undefined)
+    cluster.settled = advanceRoleChanges(plannerInputOf(harness, cluster, cluster.settled))
   const before = cluster.run
   const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}
   const input: PlannerInput = { ...plannerInputOf(harness, cluster, cluster.settled), ...isIdle }

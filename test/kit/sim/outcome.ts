@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
 import { votersOf } from '../etcd-model/member.ts'
 import { readDiskText } from './disk.ts'
 import { etcdLeaderOf } from './etcd.ts'
@@ -8,8 +8,6 @@ import type { SimEnvironment } from './site.ts'
 import { UPGRADED_K3S_VERSION, type SimScenario, INITIAL_K3S_VERSION } from './stories.ts'
 import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
 
-const isServer = ({ name }: SimMachine): boolean => name.startsWith('s')
-
 /** Returns the machines that the scenario's last spec includes. */
 const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimScenario): readonly SimMachine[] =>
   machines.filter(({ name }) => !leave.includes(name))
@@ -17,7 +15,7 @@ const remainingMachines = ({ machines }: Simulation, { leave = [] }: SimScenario
 const etcdDifferences = (
   sim: Simulation,
   store: SimDatastore,
-  remaining: readonly SimMachine[],
+  servers: readonly SimMachine[],
 ): readonly string[] => {
   if (store.kind === 'sqlite') return []
   const voters = votersOf(store.members)
@@ -26,8 +24,7 @@ const etcdDifferences = (
     .join()
   return [
     ...(voters ===
-    remaining
-      .filter(isServer)
+    servers
       .map(({ name }) => name)
       .toSorted()
       .join()
@@ -59,15 +56,19 @@ export const differencesFromSpec = (
   story: SimScenario,
 ): readonly string[] => {
   const machines = remainingMachines(sim, story)
-  const store = machines.find(isServer)?.k3s?.store ?? null
+  const servers = machines.filter(({ name }) => story.finalServers?.includes(name) ?? name.startsWith('s'))
+  const store = servers[0]?.k3s?.store ?? null
   if (store === null) return ['the first server does not run']
   return [
-    ...etcdDifferences(sim, store, machines),
+    ...etcdDifferences(sim, store, servers),
     ...sim.machines
       .filter((machine) => machine.k3s !== null && !machines.includes(machine))
       .map(({ name }) => `${name} still runs k3s`),
     ...machines
-      .filter((machine) => isServer(machine) && (machine.k3s?.store !== store || !isApiReady(sim, machine)))
+      .filter((machine) => !servers.includes(machine) && machine.disk.has(K3S_LAYOUT.serverToken))
+      .map(({ name }) => `the agent ${name} has the server token`),
+    ...servers
+      .filter((machine) => machine.k3s?.store !== store || !isApiReady(sim, machine))
       .map(({ name }) => `the API of ${name} does not answer`),
     ...machines
       .filter((machine) => !isNodeReady(sim, store, machine))

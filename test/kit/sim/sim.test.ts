@@ -60,6 +60,7 @@ describe('random faults', () => {
     ['upgrade', 324] as [string, number],
     ['rotate', 1] as [string, number],
     ['adopt', 2] as [string, number],
+    ['swap', 1] as [string, number],
     // With this seed, the worker is partitioned before it has reported its inventory.
     ['one', 20] as [string, number],
   ]

@@ -15,8 +15,9 @@ export type FinalOperation = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'ado
 
 /**
  * A simulation scenario: its hosts, and the specs that the operator applies one after another. `leave` lists
- * the servers that the last spec drops. `last` is the final operation, and no faults are injected until it is
- * approved. `jumps` enables jumps of the coordinator's clock.
+ * the servers that the last spec drops. `finalServers` lists its servers if hosts change their role. `last`
+ * is the final operation, and no faults are injected until it is approved. `jumps` enables jumps of the
+ * coordinator's clock.
  */
 export type SimScenario = {
   readonly name: string
@@ -24,6 +25,7 @@ export type SimScenario = {
   readonly agents: number
   readonly specs: readonly string[]
   readonly leave?: readonly string[]
+  readonly finalServers?: readonly string[]
   readonly last?: FinalOperation
   readonly jumps?: true
 }
@@ -40,6 +42,12 @@ agents: { select: { role: worker } }
 network: { node: 10.0.0.0/24 }
 snapshots: false
 `
+
+/** Builds a spec with the given servers, in which all other hosts are agents. */
+const rolesSpecOf = (servers: readonly string[], datastore: 'etcd' | 'sqlite' = 'etcd'): string =>
+  specOf(1, datastore)
+    .replace('[s1]', `[${servers.join(', ')}]`)
+    .replace('{ role: worker }', '{}')
 
 /** Returns the spec with the later k3s version, upgrading agents one at a time within a maintenance window. */
 export const upgradedSpec = (spec: string, window: string): string =>
@@ -88,6 +96,27 @@ export const SIM_SCENARIOS: Readonly<Record<string, SimScenario>> = Object.fromE
       { name: 'rotate', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'rotate', jumps: true },
       { name: 'adopt', servers: 3, agents: 2, specs: [specOf(3, 'etcd')], last: 'adopt', jumps: true },
       { name: 'one-to-three', servers: 3, agents: 1, specs: [specOf(1, 'etcd'), specOf(3, 'etcd')] },
+      {
+        name: 'promote',
+        servers: 1,
+        agents: 2,
+        specs: [rolesSpecOf(['s1'], 'sqlite'), rolesSpecOf(['s1', 'w1', 'w2'])],
+        finalServers: ['s1', 'w1', 'w2'],
+      },
+      {
+        name: 'demote',
+        servers: 3,
+        agents: 0,
+        specs: [rolesSpecOf(['s1', 's2', 's3']), rolesSpecOf(['s1'])],
+        finalServers: ['s1'],
+      },
+      {
+        name: 'swap',
+        servers: 1,
+        agents: 1,
+        specs: [rolesSpecOf(['s1'], 'sqlite'), rolesSpecOf(['w1'])],
+        finalServers: ['w1'],
+      },
     ] satisfies readonly SimScenario[]
   ).map((story) => [story.name, story]),
 )

@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { ClusterNameSchema, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -28,6 +29,30 @@ describe('k3s.uninstall', () => {
     })
     expect(readFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'utf8')).toBe('debug: true\n')
     expect(readHostState(root).iptables).toBe('*nat\n:OWN - [0:0]\n-A OWN -j ACCEPT\nCOMMIT\n')
+  })
+
+  it('a server that joins again keeps its volumes and images, and loses its tokens, CA keys and snapshots', async () => {
+    const root = await fresh('k3s.uninstall')
+    const data = `${root}/var/lib/rancher/k3s`
+    const kept = ['storage/pvc-1_default_db/rows', 'agent/images/mine.tar', 'agent/containerd/lib/layer'].map(
+      (path) => `${data}/${path}`,
+    )
+    const secret = [
+      `${data}/server/token`,
+      `${data}/server/tls/server-ca.key`,
+      `${data}/agent/client-kubelet.key`,
+      `${root}/etc/rancher/k3s/drover-server-token`,
+      `${root}/var/lib/drover/snapshots/daily/etcd.db`,
+    ]
+    for (const path of [...kept, ...secret]) {
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, 'data')
+    }
+    const params = { role: 'server', cluster: STEP_TEST_PARAMS['k3s.uninstall'].cluster, rejoins: true }
+    const end = await executeStepOnFakeHost({ root, order: { ...order(), params } as TypedOrder })
+    expect(end).toMatchObject({ type: 'DONE' })
+    expect([...kept, ...secret].filter((path) => existsSync(path))).toEqual(kept)
+    expect(readdirSync(data).toSorted()).toEqual(['agent', 'storage'])
   })
 
   it('empties a data directory that is a mount point', async () => {

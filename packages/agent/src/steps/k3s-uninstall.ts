@@ -1,6 +1,8 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import {
   K3S_FILES,
+  K3S_FOLDERS,
+  FOLDERS_KEPT_FOR_REJOIN,
   K3S_INTERFACES,
   K3S_MARKER_FILES,
   FOLDERS_REMOVED_IF_EMPTY,
@@ -11,6 +13,7 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
+import { readSnapshot, snapshotNames } from '../host/read/snapshots.ts'
 import { poll } from '../host/poll.ts'
 import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './k3s/k3s-files.ts'
 import {
@@ -21,6 +24,7 @@ import {
 } from './k3s/k3s-leftovers.ts'
 import { removeK3sPacketRules } from './network/packet-rules.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
+import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 import { restoreSysctls } from './shared/restore-sysctls.ts'
 import {
   type BlockedCheck,
@@ -32,6 +36,21 @@ import {
 
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']
+
+const keptFoldersOf = ({ params }: Context): readonly string[] =>
+  params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []
+
+/**
+ * Deletes the cluster's snapshots, including incomplete ones, from a server that joins again. They contain
+ * Secrets and the encrypted CA keys, which a k3s agent must not have.
+ */
+const removeSnapshotsBeforeRejoin = async (host: HostWriter, { params }: Context): Promise<void> => {
+  if (params.rejoins !== true || params.role !== 'server') return
+  for (const name of await snapshotNames(host)) {
+    const cluster = (await readSnapshot(host, name))?.cluster ?? params.cluster
+    if (cluster === params.cluster) await removeSnapshot(host, name)
+  }
+}
 
 const foreignUnits = async (host: HostReader): Promise<readonly string[]> => {
   const texts = await Promise.all(ROLES.map((role) => host.files.text(absolutePath(k3sUnitFileOf(role)))))
@@ -59,7 +78,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (blocker !== null) return blocker
   const unsafeLinks = await findUnsafeK3sLinks(host)
   if (unsafeLinks.length > 0) return blocked('k3s.mounts', unsafeLinks.join('; '))
-  const left = await findK3sLeftovers(host)
+  const left = await findK3sLeftovers(host, keptFoldersOf(context))
   return left.length === 0
     ? { is: 'satisfied', said: 'there is no k3s here' }
     : { is: 'needed', said: `still here: ${left.slice(0, 8).join(', ')}` }
@@ -117,8 +136,8 @@ const removeLinks = async (host: HostWriter): Promise<readonly string[]> => {
   return links.map((name) => `link ${name}`)
 }
 
-const removeFiles = async (host: HostWriter): Promise<readonly string[]> => {
-  const removed = [...(await removeK3sFiles(host))]
+const removeFiles = async (host: HostWriter, kept: readonly string[]): Promise<readonly string[]> => {
+  const removed = [...(await removeK3sFiles(host, K3S_FOLDERS, kept))]
   const removeIfPresent = async (path: string, remove: () => Promise<unknown>): Promise<void> => {
     if (!(await host.files.has(absolutePath(path)))) return
     await remove()
@@ -136,7 +155,7 @@ const removeFiles = async (host: HostWriter): Promise<readonly string[]> => {
   return removed
 }
 
-const listKeptFiles = async (host: HostReader): Promise<string[]> => {
+const listKeptFiles = async (host: HostReader, kept: readonly string[]): Promise<string[]> => {
   const folders = ['/etc/rancher/k3s', K3S_LAYOUT.dropIns]
   const found: string[] = (await host.files.has(absolutePath(K3S_LAYOUT.nodePassword)))
     ? [K3S_LAYOUT.nodePassword]
@@ -147,7 +166,7 @@ const listKeptFiles = async (host: HostReader): Promise<string[]> => {
       if (path !== K3S_LAYOUT.dropIns) found.push(path)
     }
   }
-  return [...found, ...(await scanK3sFiles(host)).toKeep].slice(0, 64)
+  return [...found, ...(await scanK3sFiles(host, K3S_FOLDERS, kept)).toKeep].slice(0, 64)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ removed: string[] }> => {
@@ -165,10 +184,11 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
     ...(await removeK3sPacketRules(host)),
   ]
   context.reportProgress('removing files')
-  const files = await removeFiles(host)
+  const files = await removeFiles(host, keptFoldersOf(context))
   const sysctls = await restoreSysctls(host)
   await host.units.reload()
   for (const mark of K3S_MARKER_FILES) await host.files.remove(absolutePath(mark))
+  await removeSnapshotsBeforeRejoin(host, context)
   const mounted = await host.kernel.mounts()
   for (const folder of FOLDERS_REMOVED_IF_EMPTY.filter((one) => !mounted.includes(one)))
     await host.files.removeEmpty(absolutePath(folder))
@@ -179,14 +199,14 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   }
 }
 
-const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, _context, receipt) => {
-  const left = await findK3sLeftovers(host)
+const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, context, receipt) => {
+  const left = await findK3sLeftovers(host, keptFoldersOf(context))
   if (left.length > 0)
     throw new DroverError('k3s.leftovers', `still there: ${left.slice(0, 20).join(', ')}`, {
       evidence: left.join('\n'),
     })
   const removed = (receipt as { removed?: string[] } | null)?.removed ?? []
-  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host) }
+  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host, keptFoldersOf(context)) }
 }
 
 /**

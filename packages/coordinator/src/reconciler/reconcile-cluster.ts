@@ -21,6 +21,7 @@ import { reconcileBackups } from './reconcile-backups.ts'
 import { buildPlannerInput } from '../context/planner-input.ts'
 import { changesEtcdMembers, requestFastReporting } from '../orders/fast-reporting.ts'
 import { withdrawUnansweredRequests } from './withdraw-requests.ts'
+import { storeRoleChanges } from './store-role-changes.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 
@@ -33,7 +34,7 @@ type Deps = ChangeDeps &
  * the hosts.
  */
 export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
-  const cluster = context.state.clusters.get(name)
+  const cluster = await storeRoleChanges(context, name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
   const run = openRun(context, name)

@@ -6,6 +6,7 @@ import {
   STEPS,
   type StepDefinition,
 } from '@drover/protocol'
+import { targetRolesOf } from '../core/planner/cluster-state/role-changes.ts'
 import type { PlanRow } from '../store/plans.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { isNoOpPlan } from '../state/no-op-plan.ts'
@@ -29,7 +30,7 @@ export const planView = (
     approvedAt: row.approved_at,
     run,
     quiet: isNoOpPlan(state, content),
-    roles: Object.entries(content.settled.roles)
+    roles: Object.entries(targetRolesOf(content.settled))
       .map(([id, role]) => ({
         host: hostNameOf(state, id),
         role,

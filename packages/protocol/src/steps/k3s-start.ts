@@ -5,7 +5,7 @@ import { k3sUnitOf } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
-import type { HostView } from '../view.ts'
+import type { HostFacts, HostView } from '../view.ts'
 
 /** The params that determine the state of the running unit. */
 type StartParams = {
@@ -39,6 +39,9 @@ const predictRepairs = (host: HostView | undefined): Partial<SelfReportedFacts> 
   ...(host?.own.health ? { health: null } : {}),
   ...(host?.own.nodePassword ? { nodePassword: null } : {}),
 })
+
+const labelsAfterStart = (heard: Partial<Pick<HostFacts, 'node' | 'given'>> = {}): HostFacts['given'] =>
+  heard.node === 'absent' ? [] : (heard.given ?? [])
 
 /** Starts the k3s unit, or restarts it if its settings are outdated, and waits until it is up. */
 export const k3sStartStep = defineStep({
@@ -100,7 +103,7 @@ export const k3sStartStep = defineStep({
           k3s: runningK3s(params, view.hosts[host]?.own),
           // A new Node gets its labels and taints from the k3s config, but they aren't marked as
           // Drover-managed yet, so predict an empty list.
-          given: view.hosts[host]?.heard.given ?? [],
+          given: labelsAfterStart(view.hosts[host]?.heard),
           ...(isMember ? { etcd: 'voter' as const, listed: 'voter' as const } : {}),
         },
       },

@@ -9,6 +9,14 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 
+const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undefined }): readonly string[] =>
+  rejoins === true
+    ? [
+        `${K3S_LAYOUT.data}, except volumes and images`,
+        ...(role === 'server' ? [DROVER_LAYOUT.snapshots] : []),
+      ]
+    : [K3S_LAYOUT.data]
+
 /** Uninstalls k3s and verifies that nothing is left behind. */
 export const k3sUninstallStep = defineStep({
   kind: 'k3s.uninstall',
@@ -21,6 +29,12 @@ export const k3sUninstallStep = defineStep({
       request: RequestIdSchema.optional().describe(
         'who asked to delete the cluster; absent if only this host is leaving',
       ),
+      rejoins: z
+        .literal(true)
+        .optional()
+        .describe(
+          "the host joins again: keep its local volumes and container images, and delete the cluster's snapshots",
+        ),
     }),
   result: () => z.strictObject({ removed: z.array(z.string()).max(256), kept: z.array(z.string()).max(64) }),
   class: () => 'destroy',
@@ -32,7 +46,7 @@ export const k3sUninstallStep = defineStep({
     { what: 'link', name: `cni0, flannel.1, ${FALLBACK_ROUTE.link}`, how: 'removed' },
     ...[
       DROVER_LAYOUT.sysctlFile,
-      K3S_LAYOUT.data,
+      ...removedDataOf(params),
       '/etc/rancher/k3s',
       '/var/lib/kubelet',
       K3S_LAYOUT.binary,

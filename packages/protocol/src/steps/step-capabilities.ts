@@ -50,7 +50,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'etcd.discard': { min: Capability.driftRepair },
   'kubeconfig.read': BASE,
   'tokens.read': { min: Capability.tokenRecovery },
-  'k3s.uninstall': BASE,
+  'k3s.uninstall': { ...BASE, optional: { rejoins: Capability.roleChange } },
   'k3s.release': { min: Capability.adoption },
   'snapshot.take': BASE,
   'snapshot.copy': BASE,

@@ -17,6 +17,8 @@ type ScanState = {
   readonly mounts: readonly string[]
   /** The k3s directories that are symlinks. */
   readonly links: readonly string[]
+  /** Directories that stay with all their contents. */
+  readonly kept: readonly string[]
   readonly toRemove: AbsolutePath[]
   readonly toKeep: string[]
 }
@@ -89,14 +91,15 @@ const scanMount = async (scan: ScanState, path: AbsolutePath, isShared: boolean)
 }
 
 const scanFolder = async (scan: ScanState, path: AbsolutePath, isShared: boolean): Promise<void> => {
-  const { host, mounts, links, toRemove } = scan
+  const { host, mounts, links, kept, toRemove } = scan
   const real = (await host.files.realPath(path)) ?? path
   if (mounts.includes(real)) return scanMount(scan, path, isShared)
   const isEmpty = (await host.files.list(path))?.length === 0
   if (isShared && !isEmpty && k3sEntryMatcher(path) !== null) return scanByName(scan, path)
-  const containsMountOrLink =
-    mounts.some((point) => isInsideFolder(point, real)) || links.some((link) => isInsideFolder(link, path))
-  if (containsMountOrLink) await scanChildren(scan, path, isShared)
+  const containsKeptPath =
+    mounts.some((point) => isInsideFolder(point, real)) ||
+    [...links, ...kept].some((inner) => isInsideFolder(inner, path))
+  if (containsKeptPath) await scanChildren(scan, path, isShared)
   else toRemove.push(path)
 }
 
@@ -114,7 +117,7 @@ const isUserManaged = async ({ host, mounts }: ScanState, path: AbsolutePath): P
 const scanPath = async (scan: ScanState, path: AbsolutePath, isShared: boolean): Promise<void> => {
   const stat = await scan.host.files.stat(path)
   if (stat === null) return
-  if (await isUserManaged(scan, path)) scan.toKeep.push(path)
+  if (scan.kept.includes(path) || (await isUserManaged(scan, path))) scan.toKeep.push(path)
   else if (stat.kind === 'link') await scanLink(scan, path)
   else if (stat.kind === 'folder') await scanFolder(scan, path, isShared)
   else scan.toRemove.push(path)
@@ -124,11 +127,13 @@ const scanPath = async (scan: ScanState, path: AbsolutePath, isShared: boolean):
 export const scanK3sFiles = async (
   host: HostReader,
   folders: readonly string[] = K3S_FOLDERS,
+  kept: readonly string[] = [],
 ): Promise<K3sFileScan> => {
   const scan = {
     host,
     mounts: await host.kernel.mounts(),
     links: await linkedDirs(host),
+    kept,
     toRemove: [],
     toKeep: [],
   }
@@ -143,16 +148,17 @@ export const scanK3sFiles = async (
 const MAX_PASSES = 8
 
 /**
- * Removes the files that k3s wrote in its directories and returns their paths. Mounts, symlinks and the
- * user's files stay.
+ * Removes the files that k3s wrote in its directories and returns their paths. Mounts, symlinks, the user's
+ * files and the `kept` directories stay.
  */
 export const removeK3sFiles = async (
   host: HostWriter,
   folders: readonly string[] = K3S_FOLDERS,
+  kept: readonly string[] = [],
 ): Promise<readonly string[]> => {
   const removed: string[] = []
   for (let round = 0; round < MAX_PASSES; round += 1) {
-    const { toRemove } = await scanK3sFiles(host, folders)
+    const { toRemove } = await scanK3sFiles(host, folders, kept)
     if (toRemove.length === 0) break
     for (const path of toRemove) await host.files.removeTree(path)
     removed.push(...toRemove)

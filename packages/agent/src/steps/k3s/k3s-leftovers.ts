@@ -1,6 +1,7 @@
 import { DROVER_LAYOUT, FALLBACK_ROUTE, k3sUnitOf, VIP_SETTINGS } from '@drover/protocol'
 import {
   K3S_FILES,
+  K3S_FOLDERS,
   K3S_INTERFACES,
   K3S_MARKER_FILES,
   k3sProcessTree,
@@ -44,14 +45,14 @@ export const findK3sProcessesAndMounts = async (
   }
 }
 
-const leftoverFiles = async (host: HostReader): Promise<readonly string[]> => {
+const leftoverFiles = async (host: HostReader, kept: readonly string[]): Promise<readonly string[]> => {
   const left: string[] = []
   for (const path of [...K3S_FILES, ...K3S_MARKER_FILES, DROVER_LAYOUT.claim, ...SYSCTL_STEP_FILES]) {
     if (!(await host.files.has(absolutePath(path)))) continue
     const text = /\.(?:sh|service)$/.test(path) ? await host.files.text(absolutePath(path)) : null
     if (text === null || hasDroverHeader(text)) left.push(path)
   }
-  return [...left, ...(await scanK3sFiles(host)).toRemove]
+  return [...left, ...(await scanK3sFiles(host, K3S_FOLDERS, kept)).toRemove]
 }
 
 const leftoverUnits = async (host: HostReader): Promise<readonly string[]> => {
@@ -64,7 +65,10 @@ const leftoverUnits = async (host: HostReader): Promise<readonly string[]> => {
 }
 
 /** Lists everything that remains of k3s on the host, in terms that an operator can look up. */
-export const findK3sLeftovers = async (host: HostReader): Promise<readonly string[]> => {
+export const findK3sLeftovers = async (
+  host: HostReader,
+  kept: readonly string[] = [],
+): Promise<readonly string[]> => {
   const links = (await listNetworkLinks(host)).filter((name) => K3S_INTERFACES.some((one) => one === name))
   const { pids, points } = await findK3sProcessesAndMounts(host)
   return [
@@ -76,7 +80,7 @@ export const findK3sLeftovers = async (host: HostReader): Promise<readonly strin
       .filter(isDroverServiceRoute)
       .map((route) => `route ${routeCidr(route)} dev ${route.iface}`),
     ...(await findPodRoutes(host)).map(({ to, iface }) => `route ${to} dev ${iface}`),
-    ...(await leftoverFiles(host)),
+    ...(await leftoverFiles(host, kept)),
     ...(await findK3sPacketRules(host)),
   ]
 }

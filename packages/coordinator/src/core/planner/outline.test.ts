@@ -1,5 +1,6 @@
 import { type ClusterSpec, formatMessage, type Request } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
@@ -27,7 +28,7 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
   [
     buildSpec({ servers: { names: ['one', 'two', 'three'] } }),
     ONE,
-    'adds 2 servers; removes 1 agent; moves the data to etcd',
+    `promotes ${hostIdOf('two')} to a server; adds 1 server; moves the data to etcd`,
   ],
   [
     { ...ONE, k3s: { ...ONE.k3s, version: 'v1.36.3+k3s1' }, snapshots: false },

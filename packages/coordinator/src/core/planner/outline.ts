@@ -12,6 +12,8 @@ import {
 } from '@drover/protocol'
 import { pluralize, formatList } from '@drover/protocol/summary'
 import { ROTATION_KINDS } from './rotation/index.ts'
+import { targetRolesOf } from './cluster-state/role-changes.ts'
+import { describeRoleChanges } from './membership/describe-role-changes.ts'
 
 /** A summary of what a plan changes. `isFatal` means that the plan can't be approved. */
 export type PlanChange = Pick<PlanOutline, 'does' | 'before' | 'after' | 'steps' | 'right' | 'isFinal'> & {
@@ -35,11 +37,8 @@ const shapeOf = (
   { spec, settled: resolved }: ClusterConfig,
   nameOf: OutlineInput['nameOf'],
 ): ClusterShape => {
-  const leaving: readonly string[] = resolved.leaving ?? []
   const [servers = [], agents = []] = ['server', 'agent'].map((role) =>
-    Object.entries(resolved.roles).flatMap(([id, has]) =>
-      has === role && !leaving.includes(id) ? [nameOf(id)] : [],
-    ),
+    Object.entries(targetRolesOf(resolved)).flatMap(([id, has]) => (has === role ? [nameOf(id)] : [])),
   )
   const datastore = resolved.etcd === undefined ? 'sqlite' : 'etcd'
   return {
@@ -55,7 +54,7 @@ const shapeOf = (
 const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null): string =>
   formatList(
     (['server', 'agent'] as const).flatMap((role) => {
-      const there = new Set(other?.[`${role}s`])
+      const there = new Set([...(other?.servers ?? []), ...(other?.agents ?? [])])
       const more = one[`${role}s`].filter((name) => !there.has(name)).length
       return more === 0 ? [] : [pluralize(more, role)]
     }),
@@ -117,7 +116,10 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
         hosts: describeExtraHosts(after, null) || 'no hosts',
       }),
     ]
-  const reshaped = describeShapeChange(shapeOf(found, nameOf), after)
+  const reshaped = [
+    ...describeRoleChanges(found.settled, plan.settled, nameOf),
+    ...describeShapeChange(shapeOf(found, nameOf), after),
+  ]
   return [...reshaped, ...describeFieldChanges(found.spec, plan.spec, reshaped.length > 0)]
 }
 

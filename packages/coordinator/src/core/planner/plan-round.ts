@@ -5,8 +5,10 @@ import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from './requests.ts'
 import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
+import { awaitLateReports } from './membership/await-late-reports.ts'
 import { awaitQuorum } from './membership/await-quorum.ts'
 import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
+import { changeRoles } from './membership/change-roles.ts'
 import { commitFirewall } from './firewall/commit-firewall.ts'
 import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
 import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
@@ -85,6 +87,7 @@ const RULES: readonly Rule[] = [
   rotateDatastoreCredential,
   restartOutdatedK3s,
   awaitRecheck,
+  changeRoles,
   removeMembers,
   deleteStaleNodes,
   // Install add-ons, one at a time.
@@ -123,7 +126,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  */
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
-  const { actions, waits } = applyPlannerRules(input, rulesFor(input))
+  const { actions, waits } = awaitLateReports(input, applyPlannerRules(input, rulesFor(input)))
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),

@@ -15,6 +15,7 @@ import { checkOverwrittenManifests } from '../planner/preflight/overwritten-mani
 import { MAX_STEP_RETRIES } from './check-approval.ts'
 import { decideRound } from './decide-round.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
+import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
 
@@ -67,14 +68,16 @@ const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
 const predict = (input: PlannerInput, rounds: number): Prediction => {
   const phases: DraftPhase[] = []
   const plans: Round[] = []
-  let { view } = input
+  let { view, settled } = input
   for (let round = 0; round < rounds; round += 1) {
-    const now: PlannerInput = round === 0 ? input : { ...input, view, isPredicted: true }
+    settled = advanceRoleChanges({ ...input, view, settled })
+    const now: PlannerInput =
+      round === 0 ? { ...input, settled } : { ...input, view, settled, isPredicted: true }
     const { plan } = decideRound(now, null, null)
     plans.push(plan)
     if (plan.actions.length > 0) {
       view = applyPredictedEffects(view, plan.actions, input.now)
-      phases.push({ lines: linesOf(input, plan, view), waits: [] })
+      phases.push({ lines: linesOf(now, plan, view), waits: [] })
     } else if (plan.waits.length > 0) {
       view = applyPatches(
         view,
@@ -99,7 +102,8 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * The number of simulated planner passes after which building a plan gives up: several per host, plus a fixed
  * number for the cluster.
  */
-export const maxRoundsOf = (input: PlannerInput): number => 4 * Object.keys(input.settled.roles).length + 50
+export const maxRoundsOf = ({ settled: { roles, roleChanges = {} } }: PlannerInput): number =>
+  4 * Object.keys(roles).length + 20 * Object.keys(roleChanges).length + 50
 
 /** The results of resolving the config that a plan displays besides its steps. */
 export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }

@@ -18,6 +18,7 @@ import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
 import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
+import { withKeptDatastore } from '../../core/planner/resolve/kept-datastore.ts'
 import type { HostConnection } from '../../core/planner/resolve/resolve-input.ts'
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../state/no-op-plan.ts'
@@ -73,7 +74,11 @@ export const resolveSpec = async (
   previous?: ResolvedConfig,
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
-  const { input, unread } = await inputFor(context, options.spec, options.among)
+  const { input: requested, unread } = await inputFor(context, options.spec, options.among)
+  const input = {
+    ...requested,
+    spec: withKeptDatastore(options.spec, cluster?.settled ?? null, requested.view),
+  }
   const result = resolveConfig({
     ...input,
     coordinator: context.location,
@@ -115,8 +120,8 @@ const startingPoint = (
 }
 
 /** Warns about an agent selector that matches no host, because it may be misspelt. */
-const findNoAgents = ({ agents }: ClusterSpec, { roles }: ResolvedConfig): readonly Finding[] =>
-  agents?.select === undefined || Object.values(roles).includes('agent')
+const findNoAgents = ({ agents }: ClusterSpec, { roles, roleChanges }: ResolvedConfig): readonly Finding[] =>
+  agents?.select === undefined || Object.values(roles).includes('agent') || roleChanges !== undefined
     ? []
     : [finding('asks', createMessage('finding.no-agents', { selector: formatSelector(agents.select) }))]
 
@@ -134,7 +139,7 @@ export const createPlan = async (
 ): Promise<StoredPlan> => {
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
   const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
-  await context.specThread.renderCharts({ spec: options.spec, settled: resolved })
+  await context.specThread.renderCharts({ spec: input.spec, settled: resolved })
   return storePlan(context, buildPlan({ ...input, settled: resolved }, { runnersUp, findings }), {
     by: options.by,
     base,
@@ -190,11 +195,15 @@ export const previewResolvedConfig = (
   }).settled
 }
 
-/** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
-export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] =>
-  (Object.keys(previewResolvedConfig(context, spec, scope).roles) as HostId[]).filter(
-    (id) => (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
+/** Returns the hosts on which a spec would install k3s: new members, and those that change their role. */
+export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] => {
+  const { roles, roleChanges = {} } = previewResolvedConfig(context, spec, scope)
+  return (Object.keys(roles) as HostId[]).filter(
+    (id) =>
+      Object.hasOwn(roleChanges, id) ||
+      (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
   )
+}
 
 type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 

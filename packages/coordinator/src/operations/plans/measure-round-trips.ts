@@ -10,6 +10,7 @@ import type { Context, PlanningDeps } from '../../context/context.ts'
 import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-set.ts'
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
+import { withTargetRoles } from '../../core/planner/cluster-state/role-changes.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -43,7 +44,7 @@ export const measureRoundTrips = async (
   if (datastoreOf(spec) !== 'etcd') return
   const { roundTrips } = context.state
   const sent = await Promise.all(
-    probeRequestsFor(context, previewResolvedConfig(context, spec, among)).map((request) =>
+    probeRequestsFor(context, withTargetRoles(previewResolvedConfig(context, spec, among))).map((request) =>
       sendProbe(context, request),
     ),
   )

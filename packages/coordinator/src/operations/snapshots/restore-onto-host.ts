@@ -64,7 +64,7 @@ const lostServers = ({ state }: Deps, { name, settled: resolved }: ClusterRow): 
 const withoutHosts = (resolved: ResolvedConfig, lost: readonly HostId[]): ResolvedConfig => {
   const rest = <T>(of: Readonly<Record<HostId, T>>): Record<HostId, T> =>
     Object.fromEntries(Object.entries(of).filter(([id]) => !lost.includes(id as HostId)))
-  const { leaving, ...others } = resolved
+  const { leaving, roleChanges: _changes, ...others } = resolved
   const left = leaving?.filter((id) => !lost.includes(id)) ?? []
   return {
     ...others,

@@ -37,6 +37,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   seed: text,
   roles: storedMapSchema(role),
   leaving: StringListSchema.optional(),
+  roleChanges: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),
   forced: StringListSchema.optional(),

@@ -32,6 +32,16 @@ export const K3S_FOLDERS = [
   '/var/log/containers',
 ] as const
 
+/**
+ * What a host keeps when it changes its role: local-path volumes, image archives and pulled images. None of
+ * them holds credentials of k3s.
+ */
+export const FOLDERS_KEPT_FOR_REJOIN: readonly string[] = [
+  `${K3S_LAYOUT.data}/storage`,
+  K3S_LAYOUT.images,
+  `${K3S_LAYOUT.data}/agent/containerd`,
+]
+
 /** Files that Drover or k3s wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
   K3S_LAYOUT.dropIn,

@@ -4,6 +4,7 @@ import { isOnEtcd } from './datastore.ts'
 import { serversInJoinOrder } from './join-order.ts'
 import { isLeaving } from './members.ts'
 import { membershipOf } from './membership.ts'
+import { nextRoleOf } from './role-changes.ts'
 
 /** A remaining server that other hosts can join through. */
 type JoinCandidate = { readonly id: HostId; readonly url: string; readonly votes: boolean }
@@ -63,7 +64,8 @@ const currentJoinServer = (
 export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => {
   const { seed } = input.settled
   const candidates = otherCandidates(input, id)
-  if (id === seed && !isOnEtcd(input)) return null
+  // A first server that is about to be demoted never joins as a server again.
+  if (id === seed && (!isOnEtcd(input) || nextRoleOf(input.settled, id) !== undefined)) return null
   const candidate = currentJoinServer(input, id, candidates) ?? candidates.find((one) => one.votes)
   return candidate?.id ?? (id === seed ? null : seed)
 }

@@ -114,7 +114,7 @@ describe('membershipOf', () => {
     const later = { ...converged, now: NOW + 10_000 }
     expect([membershipOf(later, TWO), membershipOf({ ...later, isPaced: true }, TWO)]).toEqual([
       'voter',
-      'silent',
+      'late',
     ])
   })
 })

@@ -7,6 +7,7 @@ import {
   isK3sRunning,
 } from '@drover/protocol'
 import { hasLostData } from './drift.ts'
+import { hasFreshReport } from './freshness.ts'
 
 /** A server's status in the cluster's datastore. */
 export type Membership =
@@ -23,7 +24,9 @@ export type Membership =
   | 'stopped'
   /** The server votes, according to its own report. During its first start, another member's report is enough. */
   | 'voter'
-  /** The server holds data, but there is no current report that it votes. */
+  /** The server last reported that it votes, but that report is a few seconds too old to change members on. */
+  | 'late'
+  /** The server holds data, but it doesn't vote or is unreachable. */
   | 'silent'
 
 /** The part of the planner input that determines a server's membership. */
@@ -38,12 +41,9 @@ export const isOfflinePastGrace = (
   { online }: HostView,
 ): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
-/**
- * True if the host's last report is recent enough to trust its etcd voter status. The limit is tighter while
- * membership is being changed, when each member reports four times a second.
- */
-const isVoteReportFresh = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
-  seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER_MS.etcd : STALE_AFTER_MS.host)
+/** While membership is being changed, each member reports four times a second, and the age limit is tighter. */
+const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
+  isPaced === true && now - (seenAt ?? 0) > STALE_AFTER_MS.etcd
 
 /**
  * False if the first server has restored a snapshot and this server's data predates that restore. Any etcd
@@ -64,7 +64,7 @@ const reportsOwnVote = (observation: MembershipObservation, host: HostView): boo
   const { k3s, etcd } = host.own
   const datastore = k3s?.datastore ?? (observation.settled.etcd === undefined ? 'sqlite' : 'etcd')
   const isVoting = datastore === 'sqlite' ? k3s?.state === 'active' : isVotingMember(etcd)
-  const isFresh = host.online.value && isVoteReportFresh(observation, host)
+  const isFresh = host.online.value && hasFreshReport(host, observation.now)
   return isFresh && isVoting && isRunning(host) && isInCurrentIncarnation(observation, host)
 }
 

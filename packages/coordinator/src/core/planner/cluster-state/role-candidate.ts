@@ -69,7 +69,7 @@ const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
  */
 export const keepsRoleAndAddress = (view: View, previous: ResolvedConfig, id: HostId): boolean => {
   const host = view.hosts[id]
-  if (host === undefined || !isBare(host)) return true
+  if (host === undefined || !isBare(host) || previous.roleChanges?.[id] !== undefined) return true
   return (
     id === previous.seed &&
     Object.keys(previous.roles).some((other) => {

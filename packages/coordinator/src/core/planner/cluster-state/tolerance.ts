@@ -6,7 +6,7 @@ import { type Member, membersOf } from './members.ts'
 export type FaultTolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
 
 /** A server that holds data counts towards quorum even while it is down, as long as etcd lists it. */
-const HOLDS_DATA: readonly Membership[] = ['voter', 'silent', 'stopped']
+const HOLDS_DATA: readonly Membership[] = ['voter', 'late', 'silent', 'stopped']
 
 /** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
 export const quorumMembersOf = (input: PlannerInput): readonly Member[] =>

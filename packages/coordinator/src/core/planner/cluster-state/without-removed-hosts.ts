@@ -1,16 +1,18 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
 import { hasDroverFirewall, hasClusterFiles } from './left-on-host.ts'
+import { nextRoleOf } from './role-changes.ts'
 
 /**
  * True once a host's removal is complete, as far as is known: its Node and etcd member are gone, and it has
- * no cluster files or Drover firewall left.
+ * no cluster files or Drover firewall left. A host that changes its role stays a member.
  */
 const hasLeft = (input: PlannerInput, member: Member): boolean => {
   const { node, listed = 'none' } = member.heard
   const isOut = node === 'absent' && listed === 'none'
   return (
     isLeaving(input, member.id) &&
+    nextRoleOf(input.settled, member.id) === undefined &&
     isOut &&
     !hasClusterFiles(member, input.spec.cluster) &&
     !hasDroverFirewall(member)

@@ -54,6 +54,7 @@ const labelChangesOf = (
 }
 
 const labelAction = (input: PlannerInput, by: Member, member: Member): Action | null => {
+  if (member.heard.node === 'absent' && member.own.k3s?.wasActive !== true) return null
   const changes = labelChangesOf(input, member)
   if (changes === null) return null
   const params = {

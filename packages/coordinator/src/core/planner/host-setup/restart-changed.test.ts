@@ -125,7 +125,7 @@ describe('k3s upgrade', () => {
     ])
     const hosts = { ...input.view.hosts, ...Object.fromEntries(late) } as PlannerInput['view']['hosts']
     const paced = { ...input, isPaced: true as const, view: { ...input.view, hosts } }
-    expect([plannedActions(paced), plannedWaits(paced)]).toEqual([[], ['quorum two']])
+    expect([plannedActions(paced), plannedWaits(paced)]).toEqual([[], ['stale two', 'stale three']])
   })
 
   it('an upgrade finishes only when the last Node reports the new version', () => {

@@ -1,11 +1,4 @@
-import {
-  type Action,
-  isK3sRunning,
-  isVotingMember,
-  type PlannerInput,
-  type Rule,
-  type RuleResult,
-} from '@drover/protocol'
+import { type Action, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { otherNonVoters } from '../cluster-state/join-order.ts'
@@ -19,16 +12,12 @@ import { startK3sAction } from '../actions/start-action.ts'
 import { waitForApi, waitForMatchingCa, waitForServerRestart } from '../waits/wait.ts'
 import { waitForOtherVoters } from '../waits/wait-quorum.ts'
 
-/** A server whose report is merely late probably still votes, so its restart needs all the other voters too. */
-const mayVote = ({ membership, own }: Member): boolean =>
-  membership === 'voter' || (membership === 'silent' && isK3sRunning(own.k3s) && isVotingMember(own.etcd))
-
 const restart = (input: PlannerInput, member: Member): HostDecision => {
   const server = member.role === 'agent' ? serverToRestartFirst(input, member) : undefined
   if (server !== undefined) return { wait: waitForServerRestart(member, server) }
   const caWait = member.role === 'agent' ? waitForMatchingCa(input) : null
   if (caWait !== null) return { wait: caWait }
-  const nonVoters = isOnEtcd(input) && mayVote(member) ? otherNonVoters(input, member.id) : []
+  const nonVoters = isOnEtcd(input) && member.membership === 'voter' ? otherNonVoters(input, member.id) : []
   return nonVoters.length > 0
     ? { wait: waitForOtherVoters(input, member, { nonVoters, code: 'wait.quorum' }) }
     : { action: drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true) }

@@ -7,6 +7,9 @@ import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
 import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
+import { afterHandover } from './advance-role-changes.ts'
+import { checkRoleChanges } from './check-role-changes.ts'
 
 /** Servers can leave only if the cluster keeps its data and its quorum. */
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
@@ -90,22 +93,25 @@ export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig)
   const leaving = resolved.leaving ?? []
   const begun = new Set(input.previous?.leaving ?? [])
   return [
-    ...leaving.map((id) =>
-      finding(
-        input.view.hosts[id] === undefined ? 'fatal' : 'asks',
-        createMessage(isDeclaredLost(input, id) ? 'finding.lost' : 'finding.leaves', {
-          host: hostNameOf(input, id),
-          cluster: input.spec.cluster,
-        }),
-        [id],
+    ...leaving
+      .filter((id) => nextRoleOf(resolved, id) === undefined)
+      .map((id) =>
+        finding(
+          input.view.hosts[id] === undefined ? 'fatal' : 'asks',
+          createMessage(isDeclaredLost(input, id) ? 'finding.lost' : 'finding.leaves', {
+            host: hostNameOf(input, id),
+            cluster: input.spec.cluster,
+          }),
+          [id],
+        ),
       ),
-    ),
     ...leaving
       .filter((id) => isCordoned(input, id) && !begun.has(id))
       .map((id) => finding('note', createMessage('finding.cordoned', { host: hostNameOf(input, id) }), [id])),
+    ...checkRoleChanges(input, resolved),
     ...checkVolumeLoss(input, resolved),
     ...checkQuorumWithoutLost(input, resolved),
     ...checkRemainingServers(input, resolved),
-    ...checkFirstServerChange(input, resolved),
+    ...checkFirstServerChange(input, afterHandover({ ...input, settled: resolved }) ?? resolved),
   ]
 }

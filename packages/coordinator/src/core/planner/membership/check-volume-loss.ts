@@ -16,6 +16,7 @@ import {
 import { checkLastLonghornReplicas } from '../addons/check-longhorn-replicas.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
+import { keepsVolumes } from './check-role-changes.ts'
 
 type Code = 'finding.volumes-go' | 'finding.volumes-lost'
 
@@ -50,13 +51,18 @@ const returnedHostsToClean = (
     )
   })
 
+const hostsLosingVolumes = (input: ResolveInput, resolved: ResolvedConfig): readonly HostId[] =>
+  [
+    ...new Set([...(resolved.leaving ?? []), ...(Object.keys(resolved.roleChanges ?? {}) as HostId[])]),
+  ].filter((id) => !keepsVolumes(input, resolved, id))
+
 /**
  * Reports the volumes that are lost with removed hosts. Their data is on that host's disk, and is deleted
  * with its k3s.
  */
 export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
   ...checkLastLonghornReplicas(input, resolved),
-  ...(resolved.leaving ?? []).flatMap((id) => {
+  ...hostsLosingVolumes(input, resolved).flatMap((id) => {
     const volumes = input.view.hosts[id]?.measured?.value.traits?.volumes
     const code = isDeclaredLost(input, id) ? 'finding.volumes-lost' : 'finding.volumes-go'
     return volumes === undefined || volumes.count === 0 ? [] : [volumeFinding(input, [id, code], volumes)]

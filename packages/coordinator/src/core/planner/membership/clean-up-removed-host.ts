@@ -6,6 +6,7 @@ import type { Member } from '../cluster-state/members.ts'
 import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 import type { HostDecision } from '../actions/per-member.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /** True while the voting servers list this host as an etcd member. */
 export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
@@ -34,7 +35,7 @@ export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wa
 
 /**
  * Removes what remains of a host after its k3s is uninstalled: its Node, its etcd member, and finally its
- * firewall.
+ * firewall, unless it joins again.
  */
 export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
   const { input, leaver: leavingMember } = removal
@@ -45,7 +46,8 @@ export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
     return whenServerAvailable(removal, {
       action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
     })
-  if (!hasDroverFirewall(leavingMember)) return null
+  if (!hasDroverFirewall(leavingMember) || nextRoleOf(input.settled, leavingMember.id) !== undefined)
+    return null
   const reachWait = waitIfUnreachable(input, leavingMember)
   return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }
 }

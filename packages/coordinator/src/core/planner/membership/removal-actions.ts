@@ -3,6 +3,7 @@ import { makeAction } from '../actions/action.ts'
 import { forceDrainParams } from '../actions/force-drain.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
 export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Member; readonly by: Member }
@@ -33,7 +34,11 @@ export const uninstallAction = ({
 }: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
   makeAction(
     ['k3s.uninstall', leavingMember.id],
-    { role: leavingMember.role, cluster: input.spec.cluster },
+    {
+      role: leavingMember.role,
+      cluster: input.spec.cluster,
+      ...(nextRoleOf(input.settled, leavingMember.id) === undefined ? {} : { rejoins: true }),
+    },
     createMessage('why.leave', { host: leavingMember.name }),
   )
 

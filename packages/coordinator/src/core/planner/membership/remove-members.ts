@@ -26,6 +26,7 @@ import {
   waitNodeStatus,
 } from './clean-up-removed-host.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /** Counts the voting members, including the leaving one. */
 const countVoters = (input: PlannerInput): number =>
@@ -79,10 +80,16 @@ const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
   })
 }
 
-const decideHost = (removal: MemberRemoval): HostDecision =>
-  hasClusterFiles(removal.leaver, removal.input.spec.cluster)
-    ? decideWhileInstalled(removal)
-    : cleanUpRemovedHost(removal)
+/** Decides the next step that takes a host out of the cluster. Null once it is out. */
+export const decideRemoval = (input: PlannerInput, leaver: Member): HostDecision => {
+  const firstServer = firstServerOf(input)
+  if (firstServer === undefined) return null
+  const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leaver.id) : firstServer
+  if (by === undefined) return { wait: waitEtcdVote(firstServer) }
+  return hasClusterFiles(leaver, input.spec.cluster)
+    ? decideWhileInstalled({ input, leaver, by })
+    : cleanUpRemovedHost({ input, leaver, by })
+}
 
 /** Picks a tenth of the agents, at least one. Agents whose removal has begun come first. */
 const nextAgentBatch = (input: PlannerInput): readonly Member[] => {
@@ -103,7 +110,7 @@ const progressOf = (input: PlannerInput, leavingMember: Member): number => {
 
 const byProgress = (input: PlannerInput, role: Member['role']): readonly Member[] =>
   membersOf(input, role)
-    .filter(({ id }) => isLeaving(input, id))
+    .filter(({ id }) => isLeaving(input, id) && nextRoleOf(input.settled, id) === undefined)
     .toSorted((a, b) => progressOf(input, a) - progressOf(input, b))
 
 /**
@@ -114,14 +121,7 @@ export const removeMembers: Rule = {
   independent: false,
   decide: (input) => {
     const leaving = [...nextAgentBatch(input), ...byProgress(input, 'server').slice(0, 1)]
-    const firstServer = firstServerOf(input)
-    if (leaving.length === 0 || firstServer === undefined) return { kind: 'done' }
-    const decisions = leaving.map((leavingMember) => {
-      const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leavingMember.id) : firstServer
-      return by === undefined
-        ? { wait: waitEtcdVote(firstServer) }
-        : decideHost({ input, leaver: leavingMember, by })
-    })
+    const decisions = leaving.map((leavingMember) => decideRemoval(input, leavingMember))
     return ruleResult(
       decisions.flatMap((decision) => (decision !== null && 'action' in decision ? [decision.action] : [])),
       decisions.flatMap((decision) => (decision !== null && 'wait' in decision ? [decision.wait] : [])),

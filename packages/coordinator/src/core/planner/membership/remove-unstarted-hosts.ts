@@ -1,6 +1,6 @@
 import type { Rule } from '@drover/protocol'
 import { uninstallAction } from './removal-actions.ts'
-import { isLeaving, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { isLeaving, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
 import { asHostRemovalWait } from '../waits/wait.ts'
@@ -12,8 +12,9 @@ import { asHostRemovalWait } from '../waits/wait.ts'
 export const removeUnstartedHosts: Rule = {
   independent: false,
   decide: (input) => {
-    const seed = firstServerOf(input)
-    if (seed === undefined || seed.membership !== 'none') return { kind: 'done' }
+    // The first server may still have the role of an agent here.
+    const seed = membersOf(input).find(({ id }) => id === input.settled.seed)
+    if (seed?.membership !== 'none') return { kind: 'done' }
     const leaving = membersOf(input).filter(
       (member) =>
         isLeaving(input, member.id) &&

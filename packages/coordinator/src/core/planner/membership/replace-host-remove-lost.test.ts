@@ -103,8 +103,22 @@ describe('a permanently lost server', () => {
     expect(fatalIn(findings)).toEqual(['the spec still names three, which is permanently lost'])
   })
 
-  it('refuses the replacement without a suitable spare host or without quorum', () => {
-    expect(fatalIn(resolveWithLost([THREE], { spare: false }).findings)).toHaveLength(1)
+  it('promotes an agent if there is no spare host, after the lost server is removed', () => {
+    const { input, findings } = resolveWithLost([THREE], { spare: false })
+    expect(fatalIn(findings)).toEqual([])
+    expect(linesOf(input).filter((line) => /^(?:node|etcd)\./.test(line))).toEqual([
+      'node.delete one for three',
+      'etcd.remove one for three',
+      'node.drain one for worker',
+      'node.delete one for worker',
+      'etcd.promote one for worker',
+    ])
+  })
+
+  it('refuses the replacement without a suitable host or without quorum', () => {
+    expect(fatalIn(resolveWithLost([THREE, WORKER], { spare: false }).findings)).toContainEqual(
+      expect.stringMatching(/^not enough hosts can become servers/),
+    )
     expect(fatalIn(resolveWithLost([TWO, THREE]).findings)).toContain(
       'only 1 of the 3 servers of home can vote, and it takes 2 to remove one',
     )

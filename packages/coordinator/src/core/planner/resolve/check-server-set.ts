@@ -125,9 +125,7 @@ const checkSingleEndpoint = (
 
 /** Checks the servers as a group: their number, the latency between them, and a change of datastore. */
 export const checkServerSet = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
-  const servers = (Object.keys(resolved.roles) as HostId[]).filter(
-    (id) => resolved.roles[id] === 'server' && resolved.leaving?.includes(id) !== true,
-  )
+  const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
   return [
     ...checkEvenCount(input, servers.length),
     ...checkDatastoreChange(input),

@@ -23,6 +23,7 @@ import { checkFirewallPortChanges } from '../firewall/check-port-changes.ts'
 import { checkHostPortConflicts } from '../addons/check-port-conflicts.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
 import { withoutVipAddress } from '../vip/without-vip-address.ts'
+import { withTargetRoles } from '../cluster-state/role-changes.ts'
 
 /**
  * The resolved config, its findings, and messages about the hosts that were considered as servers but not
@@ -64,7 +65,8 @@ const chooseFirstServer = (
   const { previous, incarnation } = input
   const { roles } = assigned
   const leaving = new Set([...assigned.leaving, ...moved])
-  const first = [...roles].find(([id, role]) => role === 'server' && !leaving.has(id))?.[0] ?? ('' as HostId)
+  const servers = [...[...roles].filter(([id]) => !leaving.has(id)), ...assigned.nextRoles]
+  const first = servers.find(([, role]) => role === 'server')?.[0] ?? ('' as HostId)
   if (previous === null) return { seed: first, incarnation }
   const isMember = roles.get(previous.seed) === 'server'
   if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
@@ -72,6 +74,32 @@ const chooseFirstServer = (
     return { seed: successorOf(input, assigned, leaving) ?? previous.seed, incarnation }
   return { seed: first, incarnation: incarnation + 1 }
 }
+
+/**
+ * If the first server is demoted and no server with the data stays, it doesn't leave yet. It first has to
+ * bring in the server that takes over from it.
+ */
+const withDeferredHandover = (input: ResolveInput, assigned: RoleAssignment): RoleAssignment => {
+  const { previous, view } = input
+  if (previous === null || assigned.nextRoles.get(previous.seed) !== 'agent') return assigned
+  const hasSuccessor = [...assigned.roles].some(
+    ([id, role]) =>
+      role === 'server' && !assigned.leaving.has(id) && view.hosts[id]?.own.k3s?.wasActive === true,
+  )
+  return hasSuccessor || !hasClusterEverStarted(input, previous)
+    ? assigned
+    : { ...assigned, leaving: new Set([...assigned.leaving].filter((id) => id !== previous.seed)) }
+}
+
+const removalFields = (
+  { now }: ResolveInput,
+  { leaving, nextRoles }: RoleAssignment,
+): Pick<ResolvedConfig, 'leaving' | 'roleChanges'> => ({
+  ...(leaving.size === 0 ? {} : { leaving: [...leaving].toSorted() }),
+  ...(nextRoles.size === 0
+    ? {}
+    : { roleChanges: Object.fromEntries([...nextRoles].map(([id, role]) => [id, { role, at: now }])) }),
+})
 
 /**
  * Returns the previous API endpoint if a remaining server has that address, so that kubeconfigs stay valid
@@ -91,19 +119,22 @@ const distinctMessages = (all: readonly Message[]): readonly Message[] => [
 const previousReasons = (
   { previous, view }: ResolveInput,
   node: ResolvedConfig['node'],
+  { leaving, nextRoles }: RoleAssignment,
 ): readonly Message[] => {
   if (previous === null) return []
   const ids = Object.keys(previous.roles) as HostId[]
   const stays = new Set(
     ids.filter((id) => keepsRoleAndAddress(view, previous, id)).map((id) => view.hosts[id]?.name),
   )
+  const losesRole = new Set([...leaving, ...nextRoles.keys()].map((id) => view.hosts[id]?.name))
   const addresses = new Set(Object.values(node).map(({ ip, iface }) => `${ip} ${iface}`))
   return previous.why.filter(
     ({ code, args }) =>
       (!code.startsWith('address.') || addresses.has(`${String(args['ip'])} ${String(args['iface'])}`)) &&
       !/^(?:external|firewall|gpu)\./.test(code) &&
       typeof args['host'] === 'string' &&
-      stays.has(args['host']),
+      stays.has(args['host']) &&
+      !(code.startsWith('role.') && losesRole.has(args['host'])),
   )
 }
 
@@ -163,21 +194,25 @@ const chooseEndpoint = (
 
 /**
  * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
- * and the API endpoint. Existing members keep their role and address, whatever they measure now.
+ * and the API endpoint. Existing members keep their address, whatever they measure now.
  */
 export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const input = withoutVipAddress(rawInput)
-  const assigned = assignRoles(input)
+  const assigned = withDeferredHandover(input, assignRoles(input))
   const roles = inOrder(assigned.roles)
+  const newRoles = { ...roles, ...Object.fromEntries(assigned.nextRoles) }
   const ids = Object.keys(roles) as HostId[]
-  const adopted = resolveAdoptedHosts(input, assigned)
+  const adopted = resolveAdoptedHosts(input, {
+    roles: assigned.roles,
+    leaving: new Set([...assigned.leaving, ...assigned.nextRoles.keys()]),
+  })
   const addresses = resolveNodeAddresses(input, adopted.adopts, ids)
   const moved = serversWithNewAddress(input, addresses.node)
   const { seed, incarnation } = chooseFirstServer(input, assigned, moved)
   const apiEndpoint = chooseEndpoint(input, assigned, { seed, node: addresses.node })
-  const etcd = resolveEtcdTiming(input, roles, k3sToAdoptOn(input, adopted.adopts, seed))
+  const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
   const shared = sharedSettingsGeneration(input, moved.includes(seed))
-  const { gpus, why: whyGpus } = resolveGpus(input, roles)
+  const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node: addresses.node })
   const firewall = resolveFirewall(input, { roles, node: addresses.node })
   const resolved: ResolvedConfig = {
@@ -185,7 +220,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     seed,
     roles,
     ...carriedOverFields(input),
-    ...(assigned.leaving.size === 0 ? {} : { leaving: [...assigned.leaving].toSorted() }),
+    ...removalFields(input, assigned),
     ...adopted,
     node: addresses.node,
     ...(Object.keys(external.external).length === 0 ? {} : { external: external.external }),
@@ -196,7 +231,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),
     why: distinctMessages([
-      ...previousReasons(input, addresses.node),
+      ...previousReasons(input, addresses.node, assigned),
       ...assigned.why,
       ...addresses.why,
       ...external.why,
@@ -208,10 +243,10 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   }
   const findings = [
     ...checkNothingToAdopt(input, resolved),
-    ...checkServerSet(input, resolved),
+    ...checkServerSet(input, withTargetRoles(resolved)),
     ...checkAddressChanges(input, resolved),
     ...checkVpnConflicts(input, resolved),
-    ...checkVipUsable(input, resolved),
+    ...checkVipUsable(input, withTargetRoles(resolved)),
     ...checkAnnouncedAddresses(input, resolved),
     ...checkHostPortConflicts(input),
     ...checkFirewallPortChanges(input, resolved),

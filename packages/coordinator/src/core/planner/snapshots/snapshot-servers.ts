@@ -2,6 +2,7 @@ import { type HostId, type PlannerInput, isVotingMember } from '@drover/protocol
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /**
  * Returns the servers that can take a snapshot now, best first. On SQLite that is the first server, reachable
@@ -22,6 +23,6 @@ export const serverIndexOf = (input: PlannerInput, id: HostId): number =>
   Math.max(
     0,
     serversInJoinOrder(input)
-      .filter((server) => !isLeaving(input, server.id))
+      .filter((server) => !isLeaving(input, server.id) && nextRoleOf(input.settled, server.id) === undefined)
       .findIndex((server) => server.id === id),
   )

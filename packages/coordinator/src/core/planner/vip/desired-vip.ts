@@ -13,7 +13,7 @@ export const desiredVip = (
 ): VipConfig | null => {
   const { vip } = input.spec
   const address = input.settled.node[id]
-  return vip?.by !== 'keepalived' || role === 'agent' || address === undefined
+  return vip?.by !== 'keepalived' || role === 'agent' || isLeaving(input, id) || address === undefined
     ? null
     : {
         address: vip.address,

@@ -8,8 +8,9 @@ import {
 import { makeAction } from '../actions/action.ts'
 import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 const isSet = (input: PlannerInput, member: Member): boolean =>
   member.own.vip.text === serializeVipConfig(desiredVip(input, member))
@@ -28,11 +29,19 @@ const whyVip = ({ name: host, own }: Member, wanted: VipConfig | null) => {
 }
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
-  if (!hasCurrentClaim(input, member) || isSet(input, member) || isUnknownToPeers(input, member)) return null
+  const isClaimed = isLeaving(input, member.id) || hasCurrentClaim(input, member)
+  if (!isClaimed || isSet(input, member) || isUnknownToPeers(input, member)) return null
   const vip = desiredVip(input, member)
   const { cluster } = input.spec
   return { action: makeAction(['vip.set', member.id], { cluster, vip }, whyVip(member, vip)) }
 }
+
+/**
+ * Includes the servers that wait for their demotion, to stop their keepalived. It would claim the virtual IP
+ * once the other servers no longer advertise to it.
+ */
+const hostsToConfigure = (input: PlannerInput): readonly Member[] =>
+  membersOf(input).filter(({ id }) => !isLeaving(input, id) || nextRoleOf(input.settled, id) !== undefined)
 
 /**
  * Configures keepalived for the virtual IP on every server before k3s starts there. The first server whose
@@ -41,5 +50,5 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 export const setVip: Rule = {
   independent: true,
   decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
+    decideForEachMember(input, hostsToConfigure(input), (member) => decideHost(input, member)),
 }

@@ -48,13 +48,11 @@ describe('host selection in a spec', () => {
     expect(specErrorsOf(text)).toContain(fault),
   )
 
-  it('rejects a host named as both server and agent', () => {
+  it('accepts a host named as both server and agent, so that one line promotes it', () => {
     const text = validSpecReplacing('{ count: 1, spread: site }', '{ names: [one] }').replace(
       '{ select: { role: worker } }',
       '{ names: [two, one] }',
     )
-    expect(specErrorsOf(text)).toEqual([
-      '5:24 agents.names.1: is already named as a server; servers run workloads too',
-    ])
+    expect(specErrorsOf(text)).toEqual([])
   })
 })

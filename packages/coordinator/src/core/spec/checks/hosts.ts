@@ -27,19 +27,11 @@ const checkServers = ({ servers: { names, select, count } }: ClusterSpec): reado
   return issues
 }
 
-const TWO_ROLES = 'is already named as a server; servers run workloads too'
-
-const checkAgents = ({ servers, agents }: ClusterSpec): readonly SpecIssue[] => {
+const checkAgents = ({ agents }: ClusterSpec): readonly SpecIssue[] => {
   if (agents === undefined) return []
   if (isEmpty(agents))
     return [{ path: ['agents'], reason: 'needs names or select, to say which hosts are agents' }]
-  const names = agents.names ?? []
-  const both = names.flatMap((name, index) =>
-    servers.names?.includes(name) === true
-      ? [{ path: ['agents', 'names', index], value: name, reason: TWO_ROLES }]
-      : [],
-  )
-  return [...duplicates(names, ['agents', 'names']), ...both]
+  return duplicates(agents.names ?? [], ['agents', 'names'])
 }
 
 const checkDatastore = (spec: ClusterSpec): readonly SpecIssue[] => {
@@ -66,8 +58,8 @@ const checkRepair = ({ repair, servers }: ClusterSpec): readonly SpecIssue[] =>
       ]
 
 /**
- * Rejects hosts named twice or in both roles, a count that contradicts the names, agents without names or a
- * selector, and several servers on SQLite.
+ * Rejects hosts named twice, a count that contradicts the names, agents without names or a selector, and
+ * several servers on SQLite.
  */
 export const checkHostSelection = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...checkServers(spec),

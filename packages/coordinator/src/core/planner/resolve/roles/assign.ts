@@ -22,6 +22,7 @@ import {
 } from '../../cluster-state/role-candidate.ts'
 import { tooFewServersFinding } from './too-few-servers.ts'
 import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
+import { isBeingChanged, isOutOfEtcd } from '../../cluster-state/role-changes.ts'
 
 /**
  * Each host's role, with the reasons, the findings, and messages about the hosts that weren't chosen as
@@ -29,8 +30,10 @@ import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
  */
 export type RoleAssignment = {
   readonly roles: ReadonlyMap<HostId, Role>
-  /** The members that are no longer in the spec. */
+  /** The members that the spec no longer wants in their role. */
   readonly leaving: ReadonlySet<HostId>
+  /** The role in which each leaving member joins again, if it does. */
+  readonly nextRoles: ReadonlyMap<HostId, Role>
   readonly why: readonly Message[]
   readonly runnersUp: readonly Message[]
   readonly findings: readonly Finding[]
@@ -39,19 +42,35 @@ export type RoleAssignment = {
 type Draft = {
   roles: Map<HostId, Role>
   leaving: Set<HostId>
+  nextRoles: Map<HostId, Role>
   why: Message[]
   runnersUp: Message[]
   findings: Finding[]
 }
-type ScoredCandidate = RoleCandidate & { readonly grade: HostScore; readonly isWorker: boolean }
+type ScoredCandidate = RoleCandidate & { readonly grade: HostScore; readonly cost: number }
 
 const MAX_RUNNERS_UP = 10
+
+const targetRoleOf = ({ roles, leaving, nextRoles }: Draft, id: HostId): Role | undefined =>
+  leaving.has(id) ? nextRoles.get(id) : roles.get(id)
+
+const countServers = (draft: Draft): number =>
+  [...draft.roles.keys()].filter((id) => targetRoleOf(draft, id) === 'server').length
+
+/** A member has to leave the cluster before it can take another role. */
+const giveRole = (draft: Draft, id: HostId, role: Role): void => {
+  if (draft.roles.has(id)) {
+    draft.leaving.add(id)
+    draft.nextRoles.set(id, role)
+  } else draft.roles.set(id, role)
+}
+
 const roleLimit = (host: HostView, role: Role): Message =>
   createMessage('finding.role-limit', { host: host.name, limit: host.mayBe, role })
 
 /**
  * Assigns the hosts that the spec names, regardless of hardware. An unknown or lost host, or one whose join
- * token forbids the role, is a fatal finding.
+ * token forbids the role, is a fatal finding. A host that is a server stays one, even if `agents` names it.
  */
 const assignNamedHosts = (
   draft: Draft,
@@ -68,11 +87,11 @@ const assignNamedHosts = (
       draft.findings.push(finding('fatal', createMessage('finding.lost-named', { host: name }), [found.id]))
     else if (found === undefined)
       draft.findings.push(finding('fatal', createMessage('finding.unknown-host', { host: name })))
-    else if (draft.roles.has(found.id)) continue
+    else if (targetRoleOf(draft, found.id) === 'server' || targetRoleOf(draft, found.id) === of.role) continue
     else if (!mayTakeRole(found.host, of.role))
       draft.findings.push(finding('fatal', roleLimit(found.host, of.role), [found.id]))
     else {
-      draft.roles.set(found.id, of.role)
+      giveRole(draft, found.id, of.role)
       draft.why.push(createMessage('role.pinned', { host: name, role: of.role }))
     }
   }
@@ -87,9 +106,7 @@ const isSelectedAsAgent = (input: ResolveInput, { host }: RoleCandidate): boolea
 }
 
 const byScore = (a: ScoredCandidate, b: ScoredCandidate): number =>
-  Number(a.isWorker) - Number(b.isWorker) ||
-  compareHostScores(a.grade, b.grade) ||
-  (a.host.name < b.host.name ? -1 : 1)
+  a.cost - b.cost || compareHostScores(a.grade, b.grade) || (a.host.name < b.host.name ? -1 : 1)
 
 /** Repeatedly picks the best host from the failure domains used least so far. */
 const pickSpread = (
@@ -115,31 +132,69 @@ const pickSpread = (
 }
 
 /**
- * Picks servers by score among the free hosts that match the selector. Hosts also selected as agents come
- * last.
+ * How much making a host a server disturbs the cluster or the spec. A promotion that was already approved
+ * costs nothing. Then come unused hosts, hosts meant as agents, and last running agents, offline ones at the
+ * end.
  */
-const chooseServers = (input: ResolveInput, draft: Draft, free: readonly RoleCandidate[]): void => {
+const promotionCostOf = (input: ResolveInput, draft: Draft, one: RoleCandidate): number => {
+  const { id, host } = one
+  if (draft.roles.has(id) && !host.online.value) return 5
+  if (input.previous?.roleChanges?.[id]?.role === 'server') return 0
+  if (draft.roles.has(id)) return draft.roles.get(id) === 'server' ? 0 : 4
+  if (input.spec.agents?.names?.includes(host.name) === true) return 3
+  return isSelectedAsAgent(input, one) ? 2 : 1
+}
+
+/** An automatic repair doesn't take a running agent down, because nobody reviews its plan. */
+const mayPromoteAgents = ({ previous }: ResolveInput): boolean =>
+  Object.keys(previous?.roles ?? {}).every((id) => previous?.lost?.[id as HostId]?.unasked !== true)
+
+/** Spreads the servers over the hosts that cost little, and takes the others only if those aren't enough. */
+const pickServers = (
+  pool: readonly ScoredCandidate[],
+  count: number,
+  spread: string | undefined,
+): readonly ScoredCandidate[] => {
+  const cheap = pickSpread(
+    pool.filter(({ cost }) => cost < 3),
+    count,
+    spread,
+  )
+  return [
+    ...cheap,
+    ...pickSpread(
+      pool.filter(({ cost }) => cost >= 3),
+      count - cheap.length,
+      spread,
+    ),
+  ]
+}
+
+/** Picks the missing servers among the hosts that match the selector, by cost and then by score. */
+const chooseServers = (input: ResolveInput, draft: Draft, usable: readonly RoleCandidate[]): void => {
   const { select, count, spread } = input.spec.servers
-  const missing =
-    count - [...draft.roles].filter(([id, role]) => role === 'server' && !draft.leaving.has(id)).length
+  const missing = count - countServers(draft)
   if (missing <= 0) return
-  const matching = free.filter(
-    (one) => !draft.roles.has(one.id) && (select === undefined || matchesSelector(one.host, select)),
+  const matching = usable.filter(
+    ({ id, host }) =>
+      targetRoleOf(draft, id) !== 'server' &&
+      (!draft.roles.has(id) || mayPromoteAgents(input)) &&
+      (select === undefined || matchesSelector(host, select)),
   )
   const pool = matching
     .filter(({ host }) => mayTakeRole(host, 'server'))
-    .map((one) => ({ ...one, grade: scoreHost(one.host), isWorker: isSelectedAsAgent(input, one) }))
+    .map((one) => ({ ...one, grade: scoreHost(one.host), cost: promotionCostOf(input, draft, one) }))
     .toSorted(byScore)
-  const picked = pickSpread(pool, missing, spread)
+  const picked = pickServers(pool, missing, spread)
   for (const { id, host, grade } of picked) {
-    draft.roles.set(id, 'server')
+    giveRole(draft, id, 'server')
     if (select !== undefined)
       draft.why.push(
         createMessage('role.selected', { host: host.name, role: 'server', selector: formatSelector(select) }),
       )
     draft.why.push(createMessage('role.graded', { host: host.name, grade: grade.text }))
   }
-  const rest = pool.filter((one) => !picked.includes(one))
+  const rest = pool.filter((one) => one.cost < 3 && !picked.includes(one))
   draft.runnersUp.push(
     ...rest
       .slice(0, MAX_RUNNERS_UP)
@@ -154,17 +209,21 @@ const chooseServers = (input: ResolveInput, draft: Draft, free: readonly RoleCan
 
 /** Reports a spec that asks for more servers than there are eligible hosts. */
 const checkServerCount = (input: ResolveInput, draft: Draft, all: readonly RoleCandidate[]): void => {
-  const { roles, leaving } = draft
-  const have = [...roles].filter(([id, role]) => role === 'server' && !leaving.has(id)).length
+  const [roles, have] = [new Map([...draft.roles, ...draft.nextRoles]), countServers(draft)]
   if (have < input.spec.servers.count) draft.findings.push(tooFewServersFinding(input, all, { roles, have }))
 }
 
-const chooseAgents = (input: ResolveInput, draft: Draft, free: readonly RoleCandidate[]): void => {
+const chooseAgents = (input: ResolveInput, draft: Draft, usable: readonly RoleCandidate[]): void => {
   const select = input.spec.agents?.select
   if (select === undefined) return
-  for (const { id, host } of free) {
-    if (draft.roles.has(id) || !mayTakeRole(host, 'agent') || !matchesSelector(host, select)) continue
-    draft.roles.set(id, 'agent')
+  for (const { id, host } of usable) {
+    if (
+      targetRoleOf(draft, id) !== undefined ||
+      !mayTakeRole(host, 'agent') ||
+      !matchesSelector(host, select)
+    )
+      continue
+    giveRole(draft, id, 'agent')
     draft.why.push(
       createMessage('role.selected', { host: host.name, role: 'agent', selector: formatSelector(select) }),
     )
@@ -187,8 +246,8 @@ const skipReason = (input: ResolveInput, one: RoleCandidate): Message => {
 const reportSkippedHosts = (input: ResolveInput, draft: Draft, all: readonly RoleCandidate[]): void => {
   for (const one of all) {
     const isNamed = input.spec.agents?.names?.includes(one.host.name) === true
-    if (isNamed || isDeclaredLost(input, one.id) || draft.roles.has(one.id) || !isSelectedAsAgent(input, one))
-      continue
+    const hasRole = targetRoleOf(draft, one.id) !== undefined
+    if (isNamed || isDeclaredLost(input, one.id) || hasRole || !isSelectedAsAgent(input, one)) continue
     draft.findings.push(finding('note', skipReason(input, one), [one.id]))
   }
 }
@@ -200,8 +259,8 @@ const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boo
 }
 
 /**
- * Picks the servers to remove when there are more than the spec's count: non-voters first, then the slowest,
- * and the first server last.
+ * Picks the servers to remove when there are more than the spec's count: those already chosen, then
+ * non-voters, those that `agents` selects, the slowest, and the first server last.
  */
 const surplusServers = (
   input: ResolveInput,
@@ -216,7 +275,10 @@ const surplusServers = (
   const isNotVoting = ({ host }: RoleCandidate): boolean =>
     !host.online.value || (input.previous?.etcd !== undefined && !isVotingMember(host.own.etcd))
   const rank = (one: RoleCandidate): number =>
-    (one.id === input.previous?.seed ? 2 : 0) + (isNotVoting(one) ? 0 : 1)
+    (one.id === input.previous?.seed ? 8 : 0) +
+    (input.previous?.roleChanges?.[one.id] === undefined ? 4 : 0) +
+    (isNotVoting(one) ? 0 : 2) +
+    (isSelectedAsAgent(input, one) ? 0 : 1)
   const order = stay.toSorted(
     (a, b) =>
       rank(a) - rank(b) ||
@@ -226,6 +288,26 @@ const surplusServers = (
   return order.slice(0, stay.length - count).map(({ id }) => id)
 }
 
+/**
+ * True if an earlier plan has begun to take this host out for a role change. It then finishes leaving, even
+ * if the spec now wants it in its old role.
+ */
+const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean =>
+  input.previous?.roleChanges?.[id] !== undefined &&
+  input.previous.leaving?.includes(id) === true &&
+  (host.heard.node === 'cordoned' || host.own.k3s === null || isOutOfEtcd(host) || isBeingChanged(input, id))
+
+const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
+  one !== undefined &&
+  !isDeclaredLost(input, one.id) &&
+  !isPartlyRemoved(input, one) &&
+  isStillInSpec(input, one, role)
+
+const isKnownToCluster = (host: HostView | undefined): boolean => {
+  const { node = 'absent', listed = 'none' } = host?.heard ?? {}
+  return node !== 'absent' || listed !== 'none'
+}
+
 /** Existing members keep their roles. Those no longer in the spec are marked as leaving. */
 const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandidate[]): void => {
   const { previous, view } = input
@@ -233,29 +315,40 @@ const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandid
   const known = new Map(all.map((one) => [one.id, one]))
   for (const [key, role] of Object.entries(previous.roles)) {
     const id = key as HostId
-    if (!keepsRoleAndAddress(view, previous, id)) continue
+    const stays = keepsRole(input, known.get(id), role)
+    // A wiped host is chosen again like a free one, unless it leaves a Node or an etcd member behind.
+    if (!keepsRoleAndAddress(view, previous, id) && (stays || !isKnownToCluster(view.hosts[id]))) continue
     draft.roles.set(id, role)
-    const one = known.get(id)
-    if (one === undefined || isDeclaredLost(input, id) || !isStillInSpec(input, one, role))
-      draft.leaving.add(id)
+    if (!stays) draft.leaving.add(id)
   }
   for (const id of surplusServers(input, draft, known)) draft.leaving.add(id)
 }
 
-/** Assigns roles by name, then by label, then by hardware. Existing members keep theirs. */
+/** A member needs no fresh inventory to get another role, because it keeps its address. */
+const isUsable = (input: ResolveInput, draft: Draft, one: RoleCandidate): boolean =>
+  draft.roles.has(one.id)
+    ? !isDeclaredLost(input, one.id) && one.host.state === undefined
+    : isAssignable(input, one)
+
+/** Assigns the servers, then the agents. Members keep their roles as long as the spec allows it. */
 export const assignRoles = (input: ResolveInput): RoleAssignment => {
-  const draft: Draft = { roles: new Map(), leaving: new Set(), why: [], runnersUp: [], findings: [] }
+  const draft: Draft = {
+    roles: new Map(),
+    leaving: new Set(),
+    nextRoles: new Map(),
+    why: [],
+    runnersUp: [],
+    findings: [],
+  }
   const all = roleCandidatesOf(input.view)
   const byName = new Map(all.map((one) => [one.host.name, one]))
-  const free = all.filter((one) => isAssignable(input, one))
   keepMembers(input, draft, all)
+  const usable = all.filter((one) => isUsable(input, draft, one))
   assignNamedHosts(draft, input.spec.servers.names ?? [], { input, role: 'server', byName })
+  if (input.spec.servers.names === undefined) chooseServers(input, draft, usable)
   assignNamedHosts(draft, input.spec.agents?.names ?? [], { input, role: 'agent', byName })
-  if (input.spec.servers.names === undefined) {
-    chooseServers(input, draft, free)
-    checkServerCount(input, draft, all)
-  }
-  chooseAgents(input, draft, free)
+  if (input.spec.servers.names === undefined) checkServerCount(input, draft, all)
+  chooseAgents(input, draft, usable)
   reportSkippedHosts(input, draft, all)
   return draft
 }

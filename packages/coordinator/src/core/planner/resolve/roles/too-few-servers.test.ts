@@ -36,14 +36,11 @@ it.each<[string, Partial<TestHostSpec>, string]>([
   expect(findingsFor([buildHost({ name: 'x', labels: server, ...patch })])[0]).toMatch(`nearest: x (${why})`)
 })
 
-it('the finding says when a host has no recent inventory, is unreachable or is already an agent', () => {
+it('the finding says when a host has no recent inventory or is unreachable', () => {
   const host = buildHost({ name: 'x', labels: server })
   expect(findingsFor([unmeasured(host)])[0]).toMatch('x (no recent inventory yet)')
   expect(findingsFor([unmeasured({ ...host, online: { value: false, seenAt: 0 } })])[0]).toMatch(
     'x (unreachable)',
-  )
-  expect(findingsFor([host], { ...spec, agents: { names: ['x'] } })[0]).toMatch(
-    'x (an agent in this cluster)',
   )
 })
 

@@ -55,16 +55,17 @@ const ineligibilityReasons = (
 ): readonly Message[] => {
   const { host } = one
   const owner = owningClusterOf(host)
-  return [
+  const reasons = [
     ...stateReasons(one),
     ...(owner === null || owner === input.spec.cluster
       ? []
       : [createMessage('near.cluster', { cluster: owner })]),
-    ...(role === 'agent' ? [createMessage('near.agent')] : []),
     ...labelReasons(one, input.spec.servers.select ?? {}),
     ...(mayTakeRole(host, 'server') ? [] : [createMessage('near.role', { limit: host.mayBe })]),
     ...inventoryReasons(input, one),
   ]
+  // Only an automatic repair passes over an agent that could be promoted.
+  return reasons.length === 0 && role === 'agent' ? [createMessage('near.agent')] : reasons
 }
 
 /** Lists the hosts with the fewest reasons against being a server, each with its reasons. */

@@ -1,0 +1,80 @@
+import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import { byJoinOrder } from '../cluster-state/join-order.ts'
+import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'
+import { isListedInEtcd } from './clean-up-removed-host.ts'
+
+/** A cluster that has never run has no API to report that a Node is absent. */
+const isNodeGone = (input: PlannerInput, { heard: { node } }: Member): boolean =>
+  node === 'absent' ||
+  (node === undefined && membersOf(input).every(({ own }) => own.k3s?.wasActive !== true))
+
+/**
+ * True once nothing is left of a host's old role. A host may also have its new role already, if the
+ * coordinator's database was restored from a backup.
+ */
+const hasLeftOldRole = (input: PlannerInput, member: Member): boolean => {
+  const [next, installed] = [nextRoleOf(input.settled, member.id), member.own.k3s?.role]
+  if (next === undefined || !isLeaving(input, member.id) || isBeingChanged(input, member.id)) return false
+  if (installed === next && next !== member.role) return true
+  return !hasClusterFiles(member, input.spec.cluster) && isNodeGone(input, member) && !isListedInEtcd(member)
+}
+
+const withNewRole = (resolved: ResolvedConfig, { id, role }: Member): ResolvedConfig => {
+  const { leaving = [], roleChanges = {}, ...rest } = resolved
+  const stillLeaving = leaving.filter((other) => other !== id)
+  const pending = Object.entries(roleChanges).filter(([other]) => other !== id)
+  return {
+    ...rest,
+    roles: { ...rest.roles, [id]: nextRoleOf(resolved, id) ?? role },
+    ...(stillLeaving.length === 0 ? {} : { leaving: stillLeaving }),
+    ...(pending.length === 0 ? {} : { roleChanges: Object.fromEntries(pending) }),
+  }
+}
+
+/**
+ * Returns the resolved config in which a new server has taken over from the demoted first server. Null unless
+ * the first server is waiting for that, which it does if none of the existing servers stays.
+ */
+export const afterHandover = (
+  input: Pick<PlannerInput, 'spec' | 'view' | 'settled'>,
+): ResolvedConfig | null => {
+  const { settled: resolved } = input
+  const { seed, node, apiEndpoint, leaving = [] } = resolved
+  if (nextRoleOf(resolved, seed) !== 'agent' || isLeaving(input, seed)) return null
+  const roles = targetRolesOf(resolved)
+  const [successor] = (Object.keys(roles) as HostId[])
+    .filter((id) => roles[id] === 'server')
+    .map((id) => ({ id, name: hostNameOf(input, id) }))
+    .toSorted(byJoinOrder(input))
+  if (successor === undefined) return null
+  return {
+    ...resolved,
+    seed: successor.id,
+    leaving: [...leaving, seed].toSorted(),
+    apiEndpoint: apiEndpoint === node[seed]?.ip ? (node[successor.id]?.ip ?? apiEndpoint) : apiEndpoint,
+  }
+}
+
+const canTakeOver = (input: PlannerInput, id: HostId): boolean =>
+  membersOf(input, 'server').some(
+    (server) => server.id === id && server.membership === 'voter' && server.own.k3s?.wasActive === true,
+  )
+
+/**
+ * Records the progress of role changes in the resolved config: a host that has left gets its new role, and
+ * the usual rules then join it. The caller stores the result before it plans with it, because a host that is
+ * being installed again looks like one that hasn't left yet. Returns the same object if nothing has changed.
+ */
+export const advanceRoleChanges = (input: PlannerInput): ResolvedConfig => {
+  if (input.settled.roleChanges === undefined) return input.settled
+  const handedOver = afterHandover(input)
+  return membersOf(input)
+    .filter((member) => hasLeftOldRole(input, member))
+    .reduce(
+      withNewRole,
+      handedOver !== null && canTakeOver(input, handedOver.seed) ? handedOver : input.settled,
+    )
+}

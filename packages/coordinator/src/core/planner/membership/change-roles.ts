@@ -1,0 +1,103 @@
+import {
+  type Action,
+  createMessage,
+  formatCompactTime,
+  type PlannerInput,
+  type Rule,
+  type RuleResult,
+  type Wait,
+} from '@drover/protocol'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { byJoinOrder, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
+import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
+import { anyServerHasSnapshot, unusedSnapshotName } from '../requests.ts'
+import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { WAIT_LIMITS_MS, waitEtcdVote } from '../waits/wait.ts'
+import { isListedInEtcd } from './clean-up-removed-host.ts'
+import { decideRemoval } from './remove-members.ts'
+
+/** A change that can't be undone any more is finished first. Servers are added before any is taken away. */
+const priorityOf = (input: PlannerInput, member: Member): number => {
+  if (!hasClusterFiles(member, input.spec.cluster) || isOutOfEtcd(member)) return 0
+  if (!isLeaving(input, member.id)) return 5
+  return (member.role === 'agent' ? 2 : 4) - Number(member.heard.node === 'cordoned')
+}
+
+const pendingChanges = (input: PlannerInput): readonly Member[] =>
+  membersOf(input)
+    .filter(({ id }) => nextRoleOf(input.settled, id) !== undefined)
+    .toSorted((a, b) => priorityOf(input, a) - priorityOf(input, b) || byJoinOrder(input)(a, b))
+
+const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
+  k3s?.state === 'active' && (node === 'ready' || node === 'cordoned')
+
+/** A plan assumes nothing for this wait, because other rules bring the other host up. */
+const waitForOtherNode = ({ id }: Member, other: Member): Wait => ({
+  kind: 'prerequisites',
+  key: `role-change@${id}`,
+  reason: createMessage('wait.role-change', { other: other.name }),
+  on: [id],
+  endsWhen: createMessage('wait.node.ends'),
+  limit: WAIT_LIMITS_MS.prepared,
+  assume: {},
+})
+
+/**
+ * Returns what must be true before a host is taken down. The other Nodes must be able to take its pods, and
+ * etcd must accept a change. All hosts that change their role must be reachable, or the cluster could be left
+ * with two servers.
+ */
+const awaitRestOfCluster = (input: PlannerInput, next: Member, pending: readonly Member[]): RuleResult => {
+  const others = remainingMembersOf(input).filter((member) => !isSkippableOfflineAgent(input, member))
+  const nonVoters = isOnEtcd(input) ? otherNonVoters(input, next.id) : []
+  const unreachable = [...pending, ...others].filter((member) => !isReachable(input, member))
+  const awaited = [...new Set([...unreachable, ...nonVoters])]
+  if (awaited.length > 0) return decideForEachMember(input, awaited, (one) => ({ wait: waitEtcdVote(one) }))
+  const down = others.find((member) => !isUp(member))
+  return ruleResult([], down === undefined ? [] : [waitForOtherNode(next, down)])
+}
+
+/** Takes one snapshot per plan before a server leaves etcd, on a server that stays. */
+const decideSnapshot = (input: PlannerInput, member: Member): HostDecision => {
+  const by = pickEtcdChangeServer(input, member.id)
+  if (by === undefined || !isListedInEtcd(member)) return null
+  const { at = 0 } = input.settled.roleChanges?.[member.id] ?? {}
+  const name = unusedSnapshotName(input, `before-demotion-${formatCompactTime(at)}`)
+  return anyServerHasSnapshot(input, name)
+    ? null
+    : { action: takeSnapshotAction(input, by, { name, why: createMessage('why.snapshot.loss') }) }
+}
+
+const withReason = (input: PlannerInput, { id, name: host }: Member, action: Action): Action =>
+  action.kind === 'node.drain' || action.kind === 'k3s.uninstall'
+    ? {
+        ...action,
+        why: createMessage('why.role-change', { host, role: nextRoleOf(input.settled, id) ?? '' }),
+      }
+    : action
+
+const decide = (input: PlannerInput): RuleResult => {
+  const pending = input.settled.roleChanges === undefined ? [] : pendingChanges(input)
+  const [next] = pending
+  if (next === undefined) return { kind: 'done' }
+  const awaited =
+    priorityOf(input, next) === 0 ? ruleResult([], []) : awaitRestOfCluster(input, next, pending)
+  if (awaited.kind !== 'done' || !isLeaving(input, next.id)) return awaited
+  const decision = decideSnapshot(input, next) ?? decideRemoval(input, next)
+  if (decision === null) return { kind: 'done' }
+  return 'wait' in decision
+    ? ruleResult([], [decision.wait])
+    : ruleResult([withReason(input, next, decision.action)], [])
+}
+
+/**
+ * Takes the hosts that change their role out of the cluster, each only once the one before it is back. A host
+ * gets its new role from `advanceRoleChanges`, and then joins like a new one.
+ */
+export const changeRoles: Rule = { independent: false, decide }
