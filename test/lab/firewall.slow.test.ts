@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
     const output = await site.must(['apply', '-f', site.spec('two', SPEC), '--yes', '--wait'], {
       timeoutMs: 280_000,
     })
-    expect(output).toMatch(/run run-\S+ done\n$/)
+    expect(output).toMatch(/run run-\S+ done\nDone: \d+ steps? in .*\nNext: drover .*\n$/)
     const [run] = await listResources(site, 'runs', RunResponseSchema)
     expect(run?.orders.filter(({ kind, attempt }) => kind.startsWith('firewall') && attempt > 1)).toEqual([])
     const [, worker] = await Promise.all([describeHost(site, 'one'), describeHost(site, 'two')])

@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())('a cluster on a network with no default route', ()
       'one has no IPv4 default route (none in /proc/net/route)',
     )
     const output = await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 280_000 })
-    expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    expect(output).toMatch(/run run-[a-z2-7]{16} done\nDone: \d+ steps? in .*\nNext: drover .*\n$/)
   })
 
   test('without a real default route, nodes are Ready and reach Service IPs from their own addresses', async () => {

@@ -90,7 +90,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
       ['restore', 'home', '--latest', '--confirm', 'home', '--wait'],
       LONG_TIMEOUT,
     )
-    expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    expect(output).toMatch(/run run-[a-z2-7]{16} done\nDone: \d+ steps? in .*\nNext: drover .*\n$/)
     process.stdout.write(
       `snapshots: restored in ${String(Math.round((performance.now() - startedAt) / 100) / 10)} s\n`,
     )

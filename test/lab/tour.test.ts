@@ -145,7 +145,9 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   })
 
   test("the README tour's uninstall commands restore all three hosts to their original state", async () => {
-    expect(await runBlock('drover delete cluster')).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    expect(await runBlock('drover delete cluster')).toMatch(
+      /run run-[a-z2-7]{16} done\nDone: \d+ steps? in .*\nNext: drover .*\n$/,
+    )
     await runBlock('current/install.sh')
     await runBlock('--uninstall --purge')
     for (const name of NAMES) {

@@ -7,6 +7,7 @@ import type { StepKind, StepParams } from './steps/index.ts'
 import type { StepClass, HostChange } from './step.ts'
 import type { Role, View, ClusterViewPatch } from './view.ts'
 import type { ClusterSpec } from './resources/cluster-spec.ts'
+import type { PlanDiffs } from './resources/plan.ts'
 
 /**
  * Identifies a planned step as `kind@host#` plus the canonical JSON of its params, so replanning the same
@@ -313,7 +314,8 @@ type PlannedWait = Omit<Wait, 'kind'>
  */
 export type PlannedAction = {
   readonly action: Action
-  readonly touches: readonly HostChange[]
+  /** `diff` is an index into the plan's `diffs.files`. */
+  readonly touches: readonly (HostChange & { readonly diff?: number })[]
   readonly waits: readonly PlannedWait[]
   readonly members: number
   readonly voters: number
@@ -341,6 +343,8 @@ export type Plan = {
   readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
   readonly findings: readonly Finding[]
   readonly runnersUp: readonly Message[]
+  /** For display only. Omitted in plans that were stored before 0.4.0. */
+  readonly diffs?: PlanDiffs
 }
 
 /** How many times an action was sent, succeeded and failed. */

@@ -130,7 +130,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
       LONG_TIMEOUT,
     )
     expect(output).toMatch(/fetch the backup of snapshot .* from the coordinator/)
-    expect(output).toMatch(/run run-[a-z2-7]{16} done\n$/)
+    expect(output).toMatch(/run run-[a-z2-7]{16} done\nDone: \d+ steps? in .*\nNext: drover .*\n$/)
     expect(await one.must(`sha256sum < /var/lib/drover/snapshots/${newest?.name ?? ''}/state.db`)).toContain(
       newest?.sha256,
     )

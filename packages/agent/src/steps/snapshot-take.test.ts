@@ -147,6 +147,7 @@ describe('snapshot.take', () => {
     expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({
       type: 'FAILED',
       code: 'snapshot.none',
+      message: 'this server has no datastore in /var/lib/rancher/k3s/server/db',
     })
   })
 

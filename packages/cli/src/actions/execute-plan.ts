@@ -29,11 +29,7 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   printPlan(io, plan, options)
   throwOnPlanErrors(plan)
   if (plan.quiet) return
-  if (options.yes !== true && !(await confirmPlan(io))) {
-    throw new CliError(3, `plan ${plan.id} is waiting for approval`, {
-      remedy: `Approve it with: drover approve ${plan.id}`,
-    })
-  }
+  if (options.yes !== true) await confirmPlan(io, plan)
   await approvePlan(io, plan, options.wait === true || io.isTerminal)
 }
 
@@ -49,5 +45,19 @@ export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): 
   if (follow) await followRun(io, run.id, plan)
 }
 
-const confirmPlan = async (io: Io): Promise<boolean> =>
-  ['y', 'yes'].includes(((await io.ask('\nApprove this plan? [y/N] ')) ?? '').trim().toLowerCase())
+/**
+ * Throws unless the user approves. A declined plan is discarded. If there is no terminal to ask on, the plan
+ * waits for someone to approve it by its ID.
+ */
+const confirmPlan = async (io: Io, { id }: PlanResponse): Promise<void> => {
+  const answer = await io.ask('\nApprove this plan? [y/N] ')
+  if (answer === null && !io.isTerminal)
+    throw new CliError(3, `plan ${id} is waiting for approval`, {
+      remedy: `Approve it with: drover approve ${id}`,
+    })
+  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  await io.client().call('forecast.discard', { params: { id } })
+  throw new CliError(3, `plan ${id} is discarded; nothing was changed`, {
+    remedy: 'To apply it after all, run the command again and answer y.',
+  })
+}

@@ -9,7 +9,7 @@ export type PlanDetailOptions = { readonly steps?: boolean | undefined }
 /** The `--steps` flag, shared by all commands that print a plan or run. */
 export const STEPS_OPTION = [
   '--steps',
-  'show each step of each host, with every reason, file, unit, rule and wait',
+  'show each step of each host, with every reason, file, diff, unit, rule and wait',
 ] as const
 
 /** Renders a plan for a terminal of the given width. With `columns` 0 (no terminal), lines aren't wrapped. */

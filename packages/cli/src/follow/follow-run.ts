@@ -1,27 +1,21 @@
-import {
-  compareNames,
-  type PlanResponse,
-  type OrderResponse,
-  formatMessage,
-  type RunResponse,
-} from '@drover/protocol'
-import { withoutRunningStepWaits } from '@drover/protocol/summary'
+import { type PlanResponse, formatMessage, type RunResponse } from '@drover/protocol'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { createPortProber } from './prober.ts'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/run.ts'
-import { continueRunCommand, renderRun, isRunActive, runStateLabel } from '../render/runs/run.ts'
-import { mergeNumbersIntoRanges, withoutNumbers } from '../render/text/merge-texts.ts'
-import { waitLines } from '../render/runs/waits.ts'
+import { continueRunCommand, renderRun, isRunActive } from '../render/runs/run.ts'
+import { runResultLines } from '../render/runs/run-result.ts'
+import { createProgressLines } from './progress-lines.ts'
 
 const POLL_INTERVAL_MS = 1000
 const MAX_OUTAGE_MS = 120_000
 
 /**
  * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets a live display, which
- * uses the plan to list upcoming steps. A pipe gets one plain line per change.
+ * uses the plan to list upcoming steps. A pipe gets one plain line per change. Both end with the result and
+ * the next command.
  */
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
   const screen = io.isTerminal ? createLiveDisplay(io, plan) : createLineDisplay(io)
@@ -38,6 +32,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
     if (run !== null) {
       lastResponseAt = io.now()
       screen.show(run)
+      if (run.state === 'done') io.out(sanitizeText(`${runResultLines(run, plan).join('\n')}\n`))
       if (!isRunActive(run)) return throwUnlessDone(run)
       await runProbes(run).catch((error: unknown) =>
         screen.showError(
@@ -54,6 +49,10 @@ type RunDisplay = { readonly show: (run: RunResponse) => void; readonly showErro
 
 const throwUnlessDone = (run: RunResponse): RunResponse => {
   if (run.state === 'done') return run
+  if (run.state === 'superseded')
+    throw new CliError(1, `run ${run.id} is superseded: a newer plan was approved`, {
+      remedy: `Follow the new run with: drover status ${run.cluster}`,
+    })
   const reason = run.said === null ? '' : `: ${sanitizeLine(formatMessage(run.said))}`
   const exitCode = run.state === 'asking' ? 3 : 1
   throw new CliError(
@@ -65,47 +64,12 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
   )
 }
 
-const progressOf = ({ state, detail }: OrderResponse): string =>
-  `${state}${detail === '' ? '' : `: ${sanitizeLine(detail)}`}`
-
-/**
- * Formats one line per change. Hosts with the same progress share a line that lists all their names, so the
- * output can be searched by host.
- */
-const changeLines = (changed: readonly OrderResponse[]): readonly string[] => {
-  const groups = Map.groupBy(
-    changed,
-    (order) => `${formatMessage(order.does)} ${withoutNumbers(progressOf(order))}`,
-  )
-  return [...groups.values()].flatMap(([first, ...rest]) => {
-    if (first === undefined) return []
-    const hosts = [first, ...rest].map(({ host }) => host).toSorted(compareNames)
-    const progress = mergeNumbersIntoRanges([progressOf(first), ...rest.map(progressOf)])
-    return [sanitizeLine(`${hosts.join(', ')}  ${formatMessage(first.does)}  ${progress}`)]
-  })
-}
-
 const createLineDisplay = (io: Io): RunDisplay => {
   let lastError = ''
-  let shown: ReadonlyMap<string, string> = new Map()
+  const newLinesOf = createProgressLines()
   const show = (run: RunResponse): void => {
     lastError = ''
-    const now = new Map([
-      ...run.orders.map((order) => [order.id, withoutNumbers(progressOf(order))] as const),
-      ...run.waits.map((wait) => [wait.key, wait.reason.code] as const),
-      ['run', run.state] as const,
-    ])
-    const isNew = (key: string): boolean => shown.get(key) !== now.get(key)
-    const lines = [
-      ...changeLines(run.orders.filter(({ id }) => isNew(id))),
-      ...waitLines(
-        withoutRunningStepWaits(run.waits).filter(({ key }) => isNew(key)),
-        { now: io.now(), listsAllHosts: true },
-      ),
-      ...(isNew('run') ? [`run ${run.id} ${runStateLabel(run)}`] : []),
-    ]
-    shown = now
-    for (const line of lines) io.out(`${sanitizeLine(line)}\n`)
+    for (const line of newLinesOf(run, io.now())) io.out(`${line}\n`)
   }
   return {
     show,

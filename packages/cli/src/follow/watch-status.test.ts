@@ -63,7 +63,7 @@ describe('status --watch in a pipe', () => {
       20:26:40Z  node-1  server  ready  voter, leader  idle
       20:26:40Z  node-2  server  notReady  -  install k3s v1.36.2+k3s1 (origin: release): applying, 40 s: fetched 12 MB
       20:26:40Z  node-2  WAIT 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
-      20:26:43Z  Run run-aaaaaaaaaaaaaaaa   done 3 s ago   2 of 6 steps
+      20:26:43Z  Run run-aaaaaaaaaaaaaaaa   done 3 s ago   2 of 2 steps
       20:26:43Z  node-2  server  notReady  -  idle
       "
     `)
@@ -118,7 +118,7 @@ describe('status --watch on a terminal', () => {
       ).join('\n'),
     ).toMatchInlineSnapshot(`
       "Cluster home   API up   https://10.0.0.11:6443
-      Run run-aaaaaaaaaaaaaaaa   done 1 s ago   2 of 6 steps
+      Run run-aaaaaaaaaaaaaaaa   done 1 s ago   2 of 2 steps
       1 of 2 voters are healthy, and 2 must agree: the cluster can't accept writes.
 
       HOST    ROLE    NODE      MEMBER         NOW

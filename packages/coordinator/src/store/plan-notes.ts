@@ -19,7 +19,7 @@ export type PlanDiscard = { readonly id: string; readonly by: string }
 
 /** Marks a plan as discarded, so that it is no longer pending and can't be approved. */
 export const markPlanDiscarded = async (db: Db, { id, by }: PlanDiscard): Promise<void> => {
-  await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).execute()
+  await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).where('quiet', '=', 0).execute()
   await db
     .insertInto('forecast_note')
     .values({ id, discarded_by: by, json_version: JSON_VERSION })

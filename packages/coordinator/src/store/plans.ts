@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { DroverError, type Plan } from '@drover/protocol'
-import { sql } from 'kysely'
+import { type RawBuilder, sql } from 'kysely'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import { planBaseVersionOf } from './clusters.ts'
 import type { Db } from './db.ts'
@@ -32,6 +32,13 @@ const COMPRESS_FROM_BYTES = 1_000
 
 /** Orders plans by insertion, because two may have the same timestamp and the clock may be set back. */
 const INSERTION_ORDER = sql`forecast.rowid`
+
+/** The value of `quiet` for a plan that can be approved by its ID, but never waits for approval. */
+export const DRY_RUN = 2
+
+/** Matches the plans that replace earlier ones: all except dry runs that nobody has approved. */
+export const replacesEarlierPlans = (table: string): RawBuilder<boolean> =>
+  sql`(${sql.ref(`${table}.quiet`)} <> ${sql.lit(DRY_RUN)} or ${sql.ref(`${table}.approved_at`)} is not null)`
 
 const pack = ({ base, bytes, ...row }: PlanRow): Schema['forecast'] => ({
   json_version: JSON_VERSION,
@@ -83,7 +90,7 @@ export const countPlanSteps = ({ phases }: Pick<Plan, 'phases'>): number =>
 
 /**
  * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or only one. That
- * is each cluster's newest plan, unless it is approved, out of date or changes nothing.
+ * is each cluster's newest plan apart from dry runs, unless it is approved, out of date or changes nothing.
  */
 export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
   // These columns are all indexed, so the plans themselves, which may be large, aren't read.
@@ -93,6 +100,7 @@ export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyM
       const newest = by
         .selectFrom('forecast')
         .whereRef('forecast.cluster', '=', 'cluster.name')
+        .where(replacesEarlierPlans('forecast'))
         .orderBy(INSERTION_ORDER, 'desc')
         .limit(1)
       return [
@@ -143,6 +151,7 @@ export type PlanFilter = {
   /** The cluster's UID, to choose among clusters that have had the same name. Defaults to the most recent one. */
   readonly uid?: string | null | undefined
   readonly isApproved: boolean
+  readonly withoutDryRuns?: boolean
   readonly before?: number
   readonly limit: number
 }
@@ -158,6 +167,7 @@ export const readPlanIds = async (db: Db, filter: PlanFilter): Promise<readonly 
     .$if(cluster !== null, (query) => query.where('cluster', '=', cluster ?? ''))
     .$if(cluster !== null && uid === null, (query) => query.where(belongsToLatestCluster('forecast')))
     .$if(uid !== null, (query) => query.where('cluster_uid', '=', uid))
+    .$if(filter.withoutDryRuns === true, (query) => query.where(replacesEarlierPlans('forecast')))
     .$if(isApproved, (query) => query.orderBy(time, 'desc'))
     .orderBy(INSERTION_ORDER, 'desc')
     .limit(limit)

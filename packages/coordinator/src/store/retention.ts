@@ -3,6 +3,7 @@ import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } fro
 import { pruneAuditLog } from './audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
+import { DRY_RUN, replacesEarlierPlans } from './plans.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
@@ -69,7 +70,8 @@ const prunePlans: RetentionRule['forget'] = async (db, before, max) => {
             .selectFrom('forecast as later')
             .select('later.id')
             .whereRef('later.cluster', '=', 'forecast.cluster')
-            .whereRef('later.created_at', '>', 'forecast.created_at'),
+            .whereRef('later.created_at', '>', 'forecast.created_at')
+            .where((of) => of.or([replacesEarlierPlans('later'), of('forecast.quiet', '=', DRY_RUN)])),
         ),
       ]),
     )

@@ -127,8 +127,8 @@ export type Schema = {
       created_by: string
       approved_at: number | null
       approved_by: string | null
-      /** 1 if the plan changes nothing and therefore needs no approval. */
-      quiet?: 0 | 1 | undefined
+      /** Why the plan isn't waiting for approval: 1 if it changes nothing or was discarded, 2 for a dry run. */
+      quiet?: 0 | 1 | 2 | undefined
       base_revision: string | null
     }
   run: Owned &

@@ -1,7 +1,14 @@
 import type { Plan, PlanOutline } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { outlinePlan, type OutlineInput, type PlanChange } from '../core/planner/outline.ts'
-import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../store/plans.ts'
+import {
+  DRY_RUN,
+  parsePlanRow,
+  type PlanRow,
+  readPlanRow,
+  readPlanIds,
+  readRunIdOfPlan,
+} from '../store/plans.ts'
 import { readPlanMetadata } from '../store/plan-notes.ts'
 import { readRequest, type RequestRow } from '../store/requests.ts'
 import { readRun } from '../store/runs.ts'
@@ -57,8 +64,9 @@ const stateOf = async (
 ): Promise<PlanOutline['state']> => {
   if (row.approved_at !== null) return 'approved'
   if (isDiscarded) return 'discarded'
-  const [newest] = await readPlanIds(db, { cluster: row.cluster, isApproved: false, limit: 1 })
-  return newest === row.id && !isPlanOutOfDate(state, row) ? 'waiting' : 'overtaken'
+  const filter = { cluster: row.cluster, isApproved: false, withoutDryRuns: true, limit: 1 }
+  const isCurrent = row.quiet === DRY_RUN || (await readPlanIds(db, filter))[0] === row.id
+  return isCurrent && !isPlanOutOfDate(state, row) ? 'waiting' : 'overtaken'
 }
 
 /** Builds a plan's outline: its summary, state and run, without the steps. */
@@ -73,6 +81,7 @@ export const planOutlineView = async (context: Deps, row: PlanRow): Promise<Plan
     createdAt: row.created_at,
     createdBy: row.created_by,
     state: await stateOf(context, row, discardedBy !== null),
+    ...(row.quiet === DRY_RUN ? { dryRun: true } : {}),
     ...change,
     hasSpec: written !== null,
     run: run && {

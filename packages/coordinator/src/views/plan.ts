@@ -30,6 +30,7 @@ export const planView = (
     approvedAt: row.approved_at,
     run,
     quiet: isNoOpPlan(state, content),
+    ...(content.diffs === undefined ? {} : { diffs: content.diffs }),
     roles: Object.entries(targetRolesOf(content.settled))
       .map(([id, role]) => ({
         host: hostNameOf(state, id),

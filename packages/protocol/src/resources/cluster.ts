@@ -103,6 +103,10 @@ export const PlanQuerySchema = z.strictObject({
     .enum(['yes', 'no'])
     .default('no')
     .describe("yes: adopt the existing k3s on the spec's hosts, which Drover didn't install"),
+  dryRun: z
+    .enum(['yes', 'no'])
+    .default('no')
+    .describe("yes: the plan can be approved by its ID, but isn't reported as waiting for approval"),
 })
 /** Body of POST …/adoption: the names of the hosts that run the existing k3s cluster to take over. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })

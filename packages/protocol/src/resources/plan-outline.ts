@@ -24,6 +24,10 @@ export const PlanOutlineSchema = z
     state: z
       .enum(['waiting', 'approved', 'discarded', 'overtaken'])
       .describe('overtaken: there is a newer plan'),
+    dryRun: z
+      .boolean()
+      .optional()
+      .describe("true: it can be approved by its ID, but isn't reported as waiting for approval"),
     does: z.array(MessageSchema),
     before: ClusterShapeSchema.nullable().describe(
       "null: the cluster didn't exist, or this is no longer known",

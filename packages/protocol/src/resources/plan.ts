@@ -6,7 +6,31 @@ const HostChangeSchema = z.strictObject({
   what: z.enum(['file', 'unit', 'link', 'route', 'rule', 'process', 'member', 'node']),
   name: z.string(),
   how: z.enum(['made', 'changed', 'removed']),
+  diff: z.int().optional().describe("index into the plan's diffs.files; absent: there is no diff to show"),
 })
+
+const DiffSchema = z
+  .strictObject({
+    name: z.string().describe("`spec`, `manifest of add-on NAME`, or a file's path on the host"),
+    lines: z
+      .array(z.string())
+      .describe('each starts with + (added), - (removed) or a space (a parent key); secrets are hidden'),
+    omitted: z.int().describe('number of further lines, which are left out to limit the size'),
+  })
+  .meta({ id: 'Diff' })
+export type Diff = z.infer<typeof DiffSchema>
+
+const PlanDiffsSchema = z.strictObject({
+  spec: z
+    .array(DiffSchema)
+    .nullable()
+    .describe(
+      'against the approved spec that the plan was made from; empty: unchanged; null: the cluster is new',
+    ),
+  files: z.array(DiffSchema).describe('of files on hosts; steps with the same diff refer to one entry'),
+})
+/** What a plan changes in the spec and in files on hosts. */
+export type PlanDiffs = z.infer<typeof PlanDiffsSchema>
 
 /**
  * Something that Drover is waiting for, as the API returns it: the reason, the host names, the end condition
@@ -58,6 +82,7 @@ export const PlanSchema = z
     approvedAt: TimeSchema.nullable(),
     run: z.string().nullable(),
     quiet: z.boolean().describe('approving it would change nothing'),
+    diffs: PlanDiffsSchema.optional().describe('absent in plans that were made before 0.4.0'),
     roles: z.array(
       z.strictObject({
         host: z.string(),

@@ -4,5 +4,9 @@ import type { RunResponse } from '../resources/run.ts'
 export const countDoneSteps = (run: RunResponse): number =>
   run.orders.filter((order) => order.state === 'done' && order.kind !== 'kubeconfig.read').length
 
-/** Returns a run's total number of steps, which can exceed the plan's if host reports called for more. */
-export const countTotalSteps = (run: RunResponse): number => Math.max(run.planned, countDoneSteps(run))
+/**
+ * Returns a run's total number of steps. Host reports can call for more than the plan lists, and a run that
+ * is done may have needed fewer.
+ */
+export const countTotalSteps = (run: RunResponse): number =>
+  Math.max(run.state === 'done' ? 0 : run.planned, countDoneSteps(run))

@@ -80,6 +80,9 @@ const flattenSteps = (
 ): { readonly steps: readonly Step[]; readonly others: readonly OrderResponse[] } => {
   const agents = new Set(roles.flatMap(({ host, role }) => (role === 'agent' ? [host] : [])))
   const all = phases.flatMap(({ lines }, round) => lines.map((planned) => ({ planned, round })))
+  const uncordoned = new Set(
+    all.flatMap(({ planned }) => (planned.kind === 'node.uncordon' ? [targetHostOf(planned)] : [])),
+  )
   const states = matchStepsToOrders(
     all.map(({ planned }) => planned),
     run,
@@ -88,8 +91,10 @@ const flattenSteps = (
     const [host, does] = [targetHostOf(planned), listMessageOf(planned)]
     const isPrepared = planned.class === 'prepare' || planned.class === 'observe'
     // Preparation steps and steps on k3s agents can be merged into one line, even from different phases of
-    // the plan. Steps that change servers can't, because their order matters.
-    const isMovable = isPrepared || agents.has(host)
+    // the plan. Steps that change servers can't, because their order matters. Nor can the steps from a
+    // drain to its uncordon, or all Nodes would seem to be cordoned together.
+    const isCordoned = uncordoned.has(host) && /^(?:node\.(?:drain|uncordon)|k3s\.start)$/.test(planned.kind)
+    const isMovable = (isPrepared || agents.has(host)) && !isCordoned
     const isMain = !isPrepared || planned.kind === 'k3s.start'
     const [family = ''] = planned.kind.split('.')
     const key = `${planned.kind} ${planned.why.code} ${similarityKey(does)}${isMovable ? '' : ` ${String(round)}`}`

@@ -1,19 +1,29 @@
-import { type PlanResponse, formatMessage, type WaitResponse } from '@drover/protocol'
+import {
+  buildPlanStepGroups,
+  type PlanResponse,
+  type PlanStepGroup,
+  formatMessage,
+  type WaitResponse,
+} from '@drover/protocol'
 import { formatWaitLimit, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
+import { diffLines, specDiffLines } from './diffs.ts'
 import { findingLines } from './findings.ts'
 import { noStepsReason, failurePolicyLines } from './plan-notes.ts'
 import { renderTable } from '../text/table.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 /**
- * Renders a plan in full, host by host in the predicted order. Each step shows its reason, the files, systemd
- * units and firewall rules it changes, what it waits for, and the fault tolerance afterwards. `columns` is
- * the terminal width, or 0 without a terminal.
+ * Renders a plan in full, host by host, with the order and numbers of the summary. Each step shows its
+ * reason, the files, systemd units and firewall rules it changes with their diffs, what it waits for, and the
+ * fault tolerance afterwards. `columns` is the terminal width, or 0 without a terminal.
  */
 export const renderPlanDetails = (plan: PlanResponse, columns: number): string => {
   const parts = [
     `Plan for cluster ${plan.cluster}\n`,
+    specDiffLines(plan)
+      .map((line) => `${line}\n`)
+      .join(''),
     renderTable(
       ['HOST', 'ROLE', 'ADDRESS', 'INTERFACE'],
       plan.roles.map((role) => [role.host, role.role, role.ip, role.iface]),
@@ -21,7 +31,10 @@ export const renderPlanDetails = (plan: PlanResponse, columns: number): string =
     section('Why', plan.why.map(formatMessage)),
     section('Not chosen', plan.runnersUp.map(formatMessage)),
     plan.phases.some(({ lines }) => lines.length > 0)
-      ? `${section('Steps', stepLinesOf(plan))}${failurePolicyLines(plan)
+      ? `${section('Steps', stepLinesOf(plan))}${[
+          ...(plan.diffs === undefined ? [] : [NO_DIFF_NOTE]),
+          ...failurePolicyLines(plan),
+        ]
           .map((line) => `${line}\n`)
           .join('')}`
       : `${noStepsReason(plan)}\n`,
@@ -40,20 +53,59 @@ const section = (title: string, lines: readonly string[]): string =>
 
 const CHANGE_VERBS = { made: 'creates', changed: 'changes', removed: 'removes' } as const
 
-const stepLinesOf = ({ phases }: PlanResponse): readonly string[] => {
-  let number = 0
-  return phases.flatMap((phase) => [
-    ...phase.lines.flatMap((line) => {
-      number += 1
-      return [
-        `${String(number).padStart(2)}  ${line.host}  ${formatMessage(line.does)}   why: ${formatMessage(line.why)}`,
-        ...line.touches.map((touch) => `      ${CHANGE_VERBS[touch.how]} ${touch.what} ${touch.name}`),
-        ...line.waits.map(waitLine),
-        `      after this: ${pluralize(line.members, 'server')}, tolerates ${pluralize(line.tolerates, 'failure')}`,
-      ]
-    }),
-    ...phase.waits.map(waitLine),
-  ])
+const NO_DIFF_NOTE =
+  "Tokens, binaries, units and scripts are listed without a diff. A file that is already right isn't rewritten."
+
+type Step = PlanResponse['phases'][number]['lines'][number]
+
+/** Returns a function that lists what a step touches. A diff that several steps share is printed once. */
+const createTouchLines = ({ diffs }: PlanResponse): ((step: Step) => readonly string[]) => {
+  const printedOn = new Map<number, string>()
+  return ({ host, touches }) =>
+    touches.flatMap(({ how, what, name, diff: index = -1 }) => {
+      const line = `      ${CHANGE_VERBS[how]} ${what} ${name}`
+      const [diff, first] = [diffs?.files[index], printedOn.get(index)]
+      if (diff === undefined) return [line]
+      if (first !== undefined) return [`${line} (same diff as on ${first})`]
+      if (diff.lines.length > 0) printedOn.set(index, host)
+      return [line, ...diffLines(diff).map((text) => `        ${text}`)]
+    })
+}
+
+/** The plan lists all firewall tests together, although they don't run together. */
+const batchNote = ({ kind, rounds }: PlanStepGroup): readonly string[] =>
+  kind === 'firewall.stage' && rounds > 1
+    ? [`      hosts take this step in ${String(rounds)} batches; each keeps its rules before the next begins`]
+    : []
+
+const stepLinesOf = (plan: PlanResponse): readonly string[] => {
+  const steps = buildPlanStepGroups(plan, null).flatMap((group, at) =>
+    group.why
+      .flatMap(({ all }) => all)
+      .map((step, index) => ({
+        step,
+        number: String(at + 1).padStart(2),
+        notes: index === 0 ? batchNote(group) : [],
+      })),
+  )
+  // A phase's own waits follow its last step. Only the first phase can be without steps.
+  const waitsAfter = new Map(plan.phases.map(({ lines, waits }) => [lines.at(-1), waits.map(waitLine)]))
+  const touchLines = createTouchLines(plan)
+  return [
+    ...(waitsAfter.get(undefined) ?? []),
+    ...steps.flatMap(({ step, number, notes }) => [
+      `${number}  ${step.host}  ${formatMessage(step.does)}   why: ${formatMessage(step.why)}`,
+      ...notes,
+      ...touchLines(step),
+      ...step.waits.map(waitLine),
+      ...(step.class === 'prepare' || step.class === 'observe'
+        ? []
+        : [
+            `      after this: ${pluralize(step.members, 'server')}, tolerates ${pluralize(step.tolerates, 'failure')}`,
+          ]),
+      ...(waitsAfter.get(step) ?? []),
+    ]),
+  ]
 }
 
 const waitLine = (wait: WaitResponse): string =>

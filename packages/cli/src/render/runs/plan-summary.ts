@@ -12,12 +12,16 @@ import {
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
+import { specDiffLines } from './diffs.ts'
 import { findingRows } from './findings.ts'
 import { hasFatalFinding, noStepsReason, failurePolicyLines } from './plan-notes.ts'
 import { waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 type Row = readonly string[]
+
+/** The summary shows this many lines of each diff, and `--steps` the rest. */
+const MAX_DIFF_LINES = 40
 
 /** Disruptive step kinds. For these, the summary says when hosts run them one at a time. */
 const DISRUPTIVE_STEP_KINDS: readonly string[] = ['k3s.start', 'node.drain', 'k3s.uninstall', 'node.delete']
@@ -107,8 +111,8 @@ const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanRe
 ]
 
 /**
- * Renders a short plan: the hosts' roles, the steps with their hosts, and last the findings to read before
- * approving. `columns` is the terminal width, or 0 without a terminal.
+ * Renders a short plan: the changes to the spec, the hosts' roles, the steps with their hosts, and last the
+ * findings to read before approving. `columns` is the terminal width, or 0 without a terminal.
  */
 export const renderPlanSummary = (plan: PlanResponse, columns: number): string => {
   const lines = buildPlanStepGroups(plan, null)
@@ -120,8 +124,10 @@ export const renderPlanSummary = (plan: PlanResponse, columns: number): string =
     alignColumns(rows, columns)
       .map((line) => `${line}\n`)
       .join('')
+  const changes = wrapLines(specDiffLines(plan, MAX_DIFF_LINES), columns)
+  const head = [`Plan for cluster ${plan.cluster}${count}`, ...changes, ...(changes.length > 1 ? [''] : [])]
   const parts = [
-    `Plan for cluster ${plan.cluster}${count}\n${text(roleRows(plan))}`,
+    `${head.join('\n')}\n${text(roleRows(plan))}`,
     text(steps === 0 ? [[noStepsReason(plan)]] : stepRows(lines)),
     text(
       steps === 0

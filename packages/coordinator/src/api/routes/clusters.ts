@@ -109,6 +109,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         notes: [...notes, ...used, ...blocked],
         versionWord,
         isAdoption,
+        isDryRun: query.dryRun === 'yes',
         followsAddresses: true,
       },
       configWithReturnedHosts(context.state, spec.cluster),

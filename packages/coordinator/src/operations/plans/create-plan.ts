@@ -14,7 +14,8 @@ import {
   type View,
 } from '@drover/protocol'
 import type { PlanningDeps } from '../../context/context.ts'
-import { buildPlan } from '../../core/reconciler/build-plan.ts'
+import { withDiffs } from '../../core/diff/with-diffs.ts'
+import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
 import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
@@ -24,7 +25,7 @@ import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../state/no-op-plan.ts'
 import { withHostIncarnation } from '../../state/host-incarnation.ts'
 import { planBaseVersionOf, type ClusterRow } from '../../store/clusters.ts'
-import { type PlanRow, insertPlan } from '../../store/plans.ts'
+import { DRY_RUN, type PlanRow, insertPlan } from '../../store/plans.ts'
 import { openOrders } from '../../state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../state/planner-view.ts'
@@ -53,6 +54,8 @@ export type PlanRequest = {
   readonly among?: HostScope
   /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
+  /** A dry run can be approved by its ID, but doesn't wait for approval or replace a plan that does. */
+  readonly isDryRun?: boolean
   /**
    * Lets a member switch to another IP address if it no longer has its old one. Set when the operator applies
    * the spec.
@@ -140,11 +143,12 @@ export const createPlan = async (
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
   const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
   await context.specThread.renderCharts({ spec: input.spec, settled: resolved })
-  return storePlan(context, buildPlan({ ...input, settled: resolved }, { runnersUp, findings }), {
-    by: options.by,
-    base,
-  })
+  const plan = planWithDiffs(context, { ...input, settled: resolved }, { runnersUp, findings })
+  return storePlan(context, plan, { ...options, base })
 }
+
+const planWithDiffs = ({ state }: Deps, input: PlannerInput, outcome: ResolveOutcome): Plan =>
+  withDiffs(buildPlan(input, outcome), input, state.clusters.get(input.spec.cluster))
 
 const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
   [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
@@ -176,7 +180,7 @@ export const createRequestPlan = async (context: Deps, options: RequestPlanOptio
     hosts,
     requests,
   })
-  return storePlan(context, buildPlan(input, { runnersUp: [], findings }), { by, base: cluster })
+  return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), { by, base: cluster })
 }
 
 /** Resolves a spec against the current state without storing anything. */
@@ -245,10 +249,11 @@ const unresolvedInput = (
 const storePlan = async (
   context: Deps,
   planned: Plan,
-  { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
+  { by, base, isDryRun }: Pick<PlanRequest, 'by' | 'isDryRun'> & { readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {
   const plan = await withTokenFindings(context, planned)
   const bytes = Buffer.from(canonicalJson(plan as unknown as Json))
+  const quiet = isNoOpPlan(context.state, plan) ? 1 : 0
   const row: PlanRow = {
     id: newId('fc') as PlanId,
     cluster: plan.cluster,
@@ -259,7 +264,7 @@ const storePlan = async (
     approved_at: null,
     approved_by: null,
     base: planBaseVersionOf(base),
-    quiet: isNoOpPlan(context.state, plan) ? 1 : 0,
+    quiet: isDryRun === true ? DRY_RUN : quiet,
   }
   await insertPlan(context.db, row)
   return { row, forecast: plan }

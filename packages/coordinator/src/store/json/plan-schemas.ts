@@ -89,6 +89,8 @@ const isLine = ({ action, touches, waits: lineWaits, members, voters, tolerates 
  */
 const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 
+const diffs = z.array(z.looseObject({ name: text, lines: StringListSchema, omitted: number }))
+
 export const STORED_PLAN: z.ZodType<Plan> = storedObjectSchema<Plan>({
   cluster: text,
   spec: STORED_SPEC,
@@ -104,6 +106,7 @@ export const STORED_PLAN: z.ZodType<Plan> = storedObjectSchema<Plan>({
     }),
   ),
   runnersUp: z.array(StoredMessageSchema),
+  diffs: z.looseObject({ spec: diffs.nullable(), files: diffs }).optional(),
 })
 
 export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>({

@@ -1,0 +1,42 @@
+import { createMessage } from '@drover/protocol'
+import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
+import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { expect, it } from 'vitest'
+import { runResultLines } from '../render/runs/run-result.ts'
+import { createProgressLines } from './progress-lines.ts'
+
+it('a wait that comes and goes is printed once', () => {
+  const linesOf = createProgressLines()
+  const again = { ...SAMPLE_RUN, waits: SAMPLE_RUN.waits.map((wait) => ({ ...wait, key: 'other' })) }
+  const runs = [SAMPLE_RUN, { ...SAMPLE_RUN, waits: [] }, { ...SAMPLE_RUN, state: 'waiting' as const }, again]
+  expect(runs.map((run) => linesOf(run, FAKE_CLOCK_START).length)).toEqual([3, 0, 0, 0])
+})
+
+it('a run without changes prints what it is doing every 30 s', () => {
+  const linesOf = createProgressLines()
+  linesOf(SAMPLE_RUN, FAKE_CLOCK_START)
+  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 29_000)).toEqual([])
+  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 30_000)).toEqual([
+    expect.stringMatching(
+      /^still running after .*, 1 of 6 steps done; node-2: install k3s .*: fetched 12 MB$/,
+    ),
+  ])
+  expect(linesOf({ ...SAMPLE_RUN, orders: [] }, FAKE_CLOCK_START + 60_000)).toEqual([
+    expect.stringContaining("node-2: its Node isn't Ready yet"),
+  ])
+})
+
+it('the next command after a run fits what the plan did', () => {
+  const why = createMessage('why.delete', { who: 'anna' })
+  const deletion = SAMPLE_PLAN.phases.map(({ lines }) => ({
+    lines: lines.map((line) => ({ ...line, why })),
+    waits: [],
+  }))
+  const patches = [{}, { diffs: { spec: null, files: [] } }, { phases: deletion }, { phases: [] }]
+  expect(patches.map((patch) => runResultLines(FINISHED_RUN, { ...SAMPLE_PLAN, ...patch }).at(-1))).toEqual([
+    'Next: drover status home',
+    'Next: drover kubeconfig home > home.kubeconfig',
+    'Next: drover get hosts',
+    'Next: drover status',
+  ])
+})

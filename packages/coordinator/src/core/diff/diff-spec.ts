@@ -1,0 +1,36 @@
+import type { AddonSpec, Diff } from '@drover/protocol'
+import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
+import { diffLines, limitDiffs, type Line } from './diff-lines.ts'
+import { dataLines, manifestLines } from './yaml-lines.ts'
+
+/** Leaves out the manifests, which get diffs of their own, and adds the channel that chose the version. */
+const specLines = ({ spec, settled: { versionWord } }: ApprovedConfig): readonly Line[] =>
+  dataLines({
+    ...spec,
+    k3s: {
+      ...spec.k3s,
+      version: versionWord === undefined ? spec.k3s.version : `${spec.k3s.version} (${versionWord})`,
+    },
+    addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
+  })
+
+const diffManifest = ({ name, manifest = '' }: AddonSpec, { spec }: ApprovedConfig): Diff | null => {
+  const before = spec.addons?.find((addon) => addon.name === name)?.manifest ?? ''
+  if (before === manifest) return null
+  const [title, old, next] = [`manifest of add-on ${name}`, manifestLines(before), manifestLines(manifest)]
+  return old === null || next === null
+    ? { name: title, lines: [], omitted: manifest.split('\n').length }
+    : diffLines(title, old, next)
+}
+
+/**
+ * Compares a spec with the approved one. Both are parsed and have their defaults, so comments, key order and
+ * formatting make no difference.
+ */
+export const diffSpec = (approved: ApprovedConfig, planned: ApprovedConfig): Diff[] =>
+  limitDiffs(
+    [
+      diffLines('spec', specLines(approved), specLines(planned)),
+      ...(planned.spec.addons ?? []).map((addon) => diffManifest(addon, approved)),
+    ].filter((diff) => diff !== null),
+  )

@@ -1,0 +1,93 @@
+import type { Diff, Plan, PlannedAction, PlannerInput, View } from '@drover/protocol'
+import { applyPredictedEffects } from '../planner/actions/apply-patch.ts'
+import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
+import { diffLines, limitDiffs } from './diff-lines.ts'
+import { diffSpec } from './diff-spec.ts'
+import { contentOf, type FileContent, type FileSources, hasPath } from './host-files.ts'
+
+/** Each new host has a drop-in of its own. The first ones are enough to show what they look like. */
+const MAX_DIFFS_PER_PATH = 20
+
+type FileChange = { readonly path: string; readonly before: FileContent | null; readonly after: FileContent }
+
+/** Collects distinct diffs. `add` returns the index of a change's diff, or null if there is none to show. */
+type DiffList = {
+  readonly add: (change: FileChange, sources: FileSources) => number | null
+  readonly all: readonly Diff[]
+}
+
+const diffFile = ({ path, before, after }: FileChange, sources: FileSources): Diff | null => {
+  const [old, next] = [before === null ? [] : before.lines(sources), after.lines(sources)]
+  return old === null || next === null ? null : diffLines(path, old, next)
+}
+
+const createDiffList = (): DiffList => {
+  const all: Diff[] = []
+  const [byChange, byDiff] = [new Map<string, number | null>(), new Map<string, number>()]
+  const indexOf = (diff: Diff): number => {
+    const key = JSON.stringify(diff)
+    const known = byDiff.get(key)
+    if (known !== undefined) return known
+    const isTooMany = all.filter(({ name }) => name === diff.name).length >= MAX_DIFFS_PER_PATH
+    if (isTooMany && diff.lines.length > 0)
+      return indexOf({ name: diff.name, lines: [], omitted: diff.lines.length + diff.omitted })
+    byDiff.set(key, all.length)
+    return all.push(diff) - 1
+  }
+  const add: DiffList['add'] = (change, sources) => {
+    const key = JSON.stringify([change.path, change.before?.version, change.after.version])
+    if (!byChange.has(key)) {
+      const diff = diffFile(change, sources)
+      byChange.set(key, diff === null ? null : indexOf(diff))
+    }
+    return byChange.get(key) ?? null
+  }
+  return { add, all }
+}
+
+/** The predicted state before and after a phase. */
+type PhaseViews = { readonly before: View; readonly after: View }
+
+const touchesOf = (
+  { action: { host }, touches }: PlannedAction,
+  views: PhaseViews,
+  diffOf: (change: FileChange) => number | null,
+): PlannedAction['touches'] => {
+  const [before, after] = [views.before.hosts[host]?.own, views.after.hosts[host]?.own]
+  if (before === undefined || after === undefined) return touches
+  return touches.map((touch) => {
+    if (touch.how === 'removed') return touch
+    const { name: path } = touch
+    const next = contentOf(after, path)
+    const diff = next === null ? null : diffOf({ path, before: contentOf(before, path), after: next })
+    return {
+      ...touch,
+      how: hasPath(before, path) ? 'changed' : touch.how,
+      ...(diff === null ? {} : { diff }),
+    }
+  })
+}
+
+/**
+ * Adds to a plan what it changes in the approved spec (undefined for a new cluster) and in each host's files.
+ * The diffs are stored with the plan, because the state that they compare with is gone once it has run.
+ */
+export const withDiffs = (plan: Plan, input: PlannerInput, approved: ApprovedConfig | undefined): Plan => {
+  const configs = approved === undefined ? [input] : [input, approved]
+  const files = createDiffList()
+  let { view } = input
+  const phases = plan.phases.map((phase) => {
+    const actions = phase.lines.map(({ action }) => action)
+    const views = { before: view, after: applyPredictedEffects(view, actions, input.now) }
+    view = views.after
+    const lines = phase.lines.map((line) => ({
+      ...line,
+      touches: touchesOf(line, views, (change) =>
+        files.add(change, { host: line.action.host, input, configs }),
+      ),
+    }))
+    return { ...phase, lines }
+  })
+  const spec = approved === undefined ? null : diffSpec(approved, plan)
+  return { ...plan, phases, diffs: { spec, files: limitDiffs(files.all) } }
+}
