@@ -305,7 +305,14 @@ export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
 export { EventSchema, type Event, EventSeqSchema } from './resources/event.ts'
-export { type WaitResponse, FindingResponseSchema, PlanSchema, type PlanResponse } from './resources/plan.ts'
+export {
+  type WaitResponse,
+  FindingResponseSchema,
+  PlanSchema,
+  type PlanResponse,
+  type Diff,
+  type PlanDiffs,
+} from './resources/plan.ts'
 export { type CertificatesResponse } from './resources/certificates.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
 export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'

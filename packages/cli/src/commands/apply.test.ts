@@ -22,8 +22,24 @@ beforeAll(() => {
 afterAll(() => rmSync(fixture.folder, { recursive: true, force: true }))
 const file = (name: string): string => join(fixture.folder, name)
 const PLAN = 'POST /api/v1/clusters/home/forecast'
+const DRY_RUN = `${PLAN}?dryRun=yes`
 const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const READ = `GET /api/v1/runs/${SAMPLE_IDS.run}`
+const DISCARDED = {
+  id: SAMPLE_IDS.forecast,
+  cluster: 'home',
+  createdAt: 0,
+  createdBy: 'anna',
+  state: 'discarded',
+  does: [],
+  before: null,
+  after: null,
+  steps: 1,
+  right: 'operate',
+  isFinal: false,
+  hasSpec: true,
+  run: null,
+}
 
 describe('plan and apply', () => {
   it("`drover plan` prints each host's role and the steps of the plan", async () => {
@@ -32,7 +48,7 @@ describe('plan and apply', () => {
       said: message,
       bodies,
     } = await runCliCommand(['plan', '-f', file('spec.yaml')], {
-      answers: { [PLAN]: SAMPLE_PLAN },
+      answers: { [DRY_RUN]: SAMPLE_PLAN },
     })
     expect([code, bodies]).toEqual([0, [{ spec: SPEC }]])
     expect(message.out).toMatchInlineSnapshot(`
@@ -51,7 +67,7 @@ describe('plan and apply', () => {
 
   it("`drover plan --steps` also prints each step's reason, changed files and units, and wait conditions", async () => {
     const { said: message } = await runCliCommand(['plan', '-f', file('spec.yaml'), '--steps'], {
-      answers: { [PLAN]: SAMPLE_PLAN },
+      answers: { [DRY_RUN]: SAMPLE_PLAN },
     })
     expect(message.out).toMatchInlineSnapshot(`
       "Plan for cluster home
@@ -92,26 +108,27 @@ describe('plan and apply', () => {
   })
 
   it('the CLI asks the coordinator for a newer k3s release only with --upgrade', async () => {
-    const options = { answers: { [`${PLAN}?upgrade=yes`]: SAMPLE_PLAN, [PLAN]: SAMPLE_PLAN } }
+    const options = { answers: { [`${PLAN}?upgrade=yes&dryRun=yes`]: SAMPLE_PLAN, [PLAN]: SAMPLE_PLAN } }
     expect((await runCliCommand(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([
-      `${PLAN}?upgrade=yes`,
+      `${PLAN}?upgrade=yes&dryRun=yes`,
     ])
     expect((await runCliCommand(['apply', '-f', file('spec.yaml')], options)).sent).toEqual([PLAN])
   })
 
-  it('`drover apply` prompts for approval and exits with 3 unless the user says yes', async () => {
-    for (const typed of [null, '', 'n', 'yesterday']) {
-      const {
-        code,
-        sent,
-        said: message,
-      } = await runCliCommand(['apply', '-f', file('spec.yaml')], {
-        answers: { [PLAN]: SAMPLE_PLAN },
-        typed,
-      })
-      expect([code, sent]).toEqual([3, [PLAN]])
-      expect(message.err).toContain(`drover approve ${SAMPLE_IDS.forecast}`)
-    }
+  it('`drover apply` without a terminal leaves its plan waiting and exits with 3', async () => {
+    const answers = { [PLAN]: SAMPLE_PLAN }
+    const { code, sent, said: message } = await runCliCommand(['apply', '-f', file('spec.yaml')], { answers })
+    expect([code, sent]).toEqual([3, [PLAN]])
+    expect(message.err).toContain(`drover approve ${SAMPLE_IDS.forecast}`)
+  })
+
+  it('`drover apply` on a terminal discards its plan and exits with 3 unless the user says yes', async () => {
+    const discard = `DELETE /api/v1/forecasts/${SAMPLE_IDS.forecast}`
+    const answers = { [PLAN]: SAMPLE_PLAN, [discard]: DISCARDED }
+    for (const typed of [null, '', 'n', 'yesterday'])
+      expect(
+        await runCliCommand(['apply', '-f', file('spec.yaml')], { answers, typed, isTerminal: true }),
+      ).toMatchObject({ code: 3, sent: [PLAN, discard] })
   })
 
   it('`drover apply --yes` approves the printed plan by its hash and, without a terminal, returns at once', async () => {
@@ -147,7 +164,7 @@ describe('plan and apply', () => {
     for (const input of ['cluster: Home!\n', 'agents: {}\n', '[', 'home']) {
       const { code, said: message } = await runCliCommand(['plan', '-f', '-'], {
         input,
-        answers: { 'POST /api/v1/clusters/unnamed/forecast': refused },
+        answers: { 'POST /api/v1/clusters/unnamed/forecast?dryRun=yes': refused },
       })
       expect([code, message.err]).toEqual([1, expect.stringContaining('line 1:1 cluster')])
     }
@@ -175,7 +192,7 @@ describe('plan and apply', () => {
       findings: [{ level: 'fatal', said: { code: 'host.offline', args: { host: 'node-1' } }, on: [] }],
     }
     const { said: message } = await runCliCommand(['plan', '-f', file('spec.yaml')], {
-      answers: { [PLAN]: fatal },
+      answers: { [DRY_RUN]: fatal },
     })
     expect(message.out).not.toContain('Nothing to do')
     expect(message.out).toContain('There are no steps')
@@ -212,9 +229,10 @@ describe('following a run', () => {
       node-1  install k3s v1.36.2+k3s1 (origin: release)  done
       node-2  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 12 MB
       WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min
-      run run-aaaaaaaaaaaaaaaa running
       node-2  install k3s v1.36.2+k3s1 (origin: release)  done
       run run-aaaaaaaaaaaaaaaa done
+      Done: 2 steps in 60 s.
+      Next: drover status home
       "
     `)
   })

@@ -92,7 +92,7 @@ export const plan: CliCommand = (program, io) => {
     .hook('preAction', (command) => checkSpecSource('plan', command.args[0], command.opts()))
     .action(
       async (cluster: string | undefined, options: PlanDetailOptions & SpecOptions & { output: string }) => {
-        const response = await requestPlan(io, { ...options, cluster })
+        const response = await requestPlan(io, { ...options, cluster }, true)
         if (options.output === 'json') io.out(jsonText(response))
         else printPlan(io, response, options)
         throwOnPlanErrors(response)

@@ -40,7 +40,7 @@ const changeLines = (changed: readonly OrderResponse[]): readonly string[] => {
   })
 }
 
-/** Identifies a wait by what it says, because the same wait comes and goes between steps under changing keys. */
+/** Identifies a wait by its text, because the same wait comes and goes under changing keys. */
 const waitIdentity = ({ on, reason }: WaitResponse): string =>
   `${on.join()} ${withoutNumbers(formatMessage(reason))}`
 

@@ -30,7 +30,7 @@ export const hideLine = (text: string): string => `${/^ *(?:- )?/.exec(text)?.[0
 
 const namesSecret = (text = ''): boolean => SECRET_NAME.test(NAME_FIELD.exec(text)?.[1] ?? '')
 
-/** Hides the rest of a line after a secret's name, and the value of an environment variable with such a name. */
+/** Hides what follows a secret's name, and the value of an environment variable with such a name. */
 const hideNamedSecret = (text: string, neighbours: readonly (string | undefined)[]): string => {
   if (text.includes('value') && VALUE_FIELD.test(text) && [text, ...neighbours].some(namesSecret))
     return text.replace(VALUE_FIELD, HIDDEN)

@@ -7,7 +7,7 @@ import { deleteExpiredRows } from '../../tasks/prune-history.ts'
 const fixture = {} as { coordinator: TestCoordinator; token: string }
 const OTHER = `${SMALL_SPEC}options: { disable: [traefik] }\n`
 
-const call = async (line: string, body?: object): Promise<TestResponse['json']> =>
+const call = async (line: Parameters<typeof callApi>[1], body?: object): Promise<TestResponse['json']> =>
   (await callApi(fixture.coordinator, line, { token: fixture.token, ...(body && { body }) })).json
 const plan = (spec: string, query = ''): Promise<TestResponse['json']> => {
   fixture.coordinator.clock.advance(1)

@@ -131,7 +131,7 @@ const nonVoterMembership = (observation: MembershipObservation, id: HostId, host
 export const membershipOf = (observation: MembershipObservation, id: HostId): Membership => {
   const host = observation.view.hosts[id]
   if (host === undefined || isRemovedFromEtcd(observation, id, host)) return 'none'
-  return reportsOwnVote(observation, host) || isListedAsVoter(host)
-    ? 'voter'
-    : nonVoterMembership(observation, id, host)
+  if (isListedAsVoter(host)) return 'voter'
+  if (reportsOwnVote(observation, host)) return isVoteReportLate(observation, host) ? 'late' : 'voter'
+  return nonVoterMembership(observation, id, host)
 }
