@@ -1,5 +1,5 @@
 import { compress, type CompressionMethod } from './compress.ts'
-import { TAR_END, tarEntry, type TarEntry } from './tar.ts'
+import { TAR_END, tarEntry, type TarEntry } from '@drover/protocol/node'
 
 /** A tar entry and its compression method. */
 export interface PackedEntry extends TarEntry {

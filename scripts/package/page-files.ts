@@ -4,11 +4,6 @@ import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { MESSAGES, type Route, ROUTES } from '@drover/protocol'
 import { build, type Plugin } from 'esbuild'
-import { ADOPTION_MESSAGES } from '../../packages/protocol/src/messages/catalog/adoption-messages.ts'
-import { BACKUP_MESSAGES } from '../../packages/protocol/src/messages/catalog/backup-messages.ts'
-import { ROLE_AND_ADDRESS_MESSAGES } from '../../packages/protocol/src/messages/catalog/choice-messages.ts'
-import { EVENT_MESSAGES } from '../../packages/protocol/src/messages/catalog/event-messages.ts'
-import { LOG_MESSAGES } from '../../packages/protocol/src/messages/catalog/log-messages.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
@@ -17,22 +12,16 @@ const CALLS = Object.entries<Route>(ROUTES)
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**
- * The message templates left out of the web page's bundle to keep it under 60 kB. For these, the page shows
- * the text from the API response.
+ * The messages that the web page composes itself, so it needs their templates. For all others it shows the
+ * text from the API response.
  */
-const EXCLUDED_MESSAGES = {
-  ...ADOPTION_MESSAGES,
-  ...BACKUP_MESSAGES,
-  ...EVENT_MESSAGES,
-  ...ROLE_AND_ADDRESS_MESSAGES,
-  ...LOG_MESSAGES,
-}
+const BUNDLED_MESSAGES = /^(?:step\.|risk\.|hosts\.each$)/
 
 const pageMessagesPlugin: Plugin = {
-  name: 'shown-sentences',
+  name: 'bundled-messages',
   setup: (bundler) => {
     const included = Object.fromEntries(
-      Object.entries(MESSAGES).filter(([code]) => !(code in EXCLUDED_MESSAGES)),
+      Object.entries(MESSAGES).filter(([code]) => BUNDLED_MESSAGES.test(code)),
     )
     bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
       contents: `export const MESSAGES = ${JSON.stringify(included)}`,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { buildCompressedTar } from './archive.ts'
-import { TAR_END, tarEntry } from './tar.ts'
+import { TAR_END, tarEntry } from '@drover/protocol/node'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-tar-'))
 afterAll(() => rmSync(folder, { recursive: true }))

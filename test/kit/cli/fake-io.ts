@@ -62,7 +62,7 @@ export const FAKE_ADMIN_TOKEN = {
 const defaultResponse = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return FAKE_ADMIN_TOKEN
   if (line === 'GET /api/v1/findings') return []
-  return line.endsWith('/checks') || line.endsWith('/live')
+  return /\/(?:checks|live|conditions)$/.test(line)
     ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
     : undefined
 }

@@ -38,6 +38,9 @@ const NAME_FETCHERS = {
 
 const FIRST_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>> = {
   status: 'clusters',
+  doctor: 'clusters',
+  mute: 'clusters',
+  unmute: 'clusters',
   kubeconfig: 'clusters',
   restore: 'clusters',
   logs: 'hosts',
@@ -53,6 +56,7 @@ const SECOND_ARGUMENT_KINDS: Readonly<Record<string, keyof typeof NAME_FETCHERS>
   delete: 'clusters',
   snapshots: 'clusters',
   backups: 'clusters',
+  conditions: 'clusters',
 }
 
 /**

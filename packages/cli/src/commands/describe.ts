@@ -1,9 +1,11 @@
 import { Argument, Option } from 'commander'
 import { stringify } from 'yaml'
-import { type ClusterResponse, groupSimilar, formatMessageGroup } from '@drover/protocol'
+import { type ClusterResponse, groupSimilar, formatMessageGroup, type HostResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
+import { fetchConditions } from '../queries/conditions.ts'
+import { renderConditionSection } from '../render/resources/conditions.ts'
 import { describeHost } from '../render/resources/describe-host.ts'
 import { renderEtcdSection } from '../render/resources/etcd.ts'
 import { jsonText, yamlText } from '../render/text/json-yaml.ts'
@@ -20,9 +22,7 @@ import { nameArgument } from '../input/arguments.ts'
 const KINDS = {
   host: async (io: Io, name: string) => {
     const host = await io.client().call('host.read', { params: { name } })
-    const text = async (): Promise<string> =>
-      describeHost(host, { now: io.now(), checks: await fetchHostChecks(io, name, {}) })
-    return { resource: host, text }
+    return { resource: host, text: () => hostText(io, host) }
   },
   cluster: async (io: Io, name: string) => {
     const cluster = await io.client().call('cluster.read', { params: { name } })
@@ -42,6 +42,16 @@ const KINDS = {
   },
 } as const
 
+const hostText = async (io: Io, host: HostResponse): Promise<string> => {
+  const view = { now: io.now(), columns: io.columns, host: host.name }
+  const report = host.cluster === null ? null : await fetchConditions(io, host.cluster)
+  return describeHost(host, {
+    now: view.now,
+    checks: await fetchHostChecks(io, host.name, {}),
+    conditions: renderConditionSection(report, view),
+  })
+}
+
 const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> => {
   const view = { now: io.now(), columns: io.columns }
   const why = groupSimilar(cluster.why, (message) => ({
@@ -50,6 +60,7 @@ const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> =>
   }))
   return [
     renderClusterStatus(cluster, await fetchClusterRun(io.client(), cluster), view),
+    renderConditionSection(await fetchConditions(io, cluster.name), view),
     renderEtcdSection(cluster, io.now()),
     renderFailureImpact(cluster, io.columns),
     renderSchedules(cluster.schedules, io.now()),

@@ -5,8 +5,10 @@ import type { CliCommand } from '../command.ts'
 import { probePorts, contradictsFirewallRules } from '../queries/probe-ports.ts'
 import type { Io } from '../io.ts'
 import { readAuditedRequests } from '../queries/audit.ts'
+import { listConditions } from '../queries/conditions.ts'
 import { AUDIT_LISTING } from '../render/resources/audit.ts'
 import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
+import { renderConditionList } from '../render/resources/conditions.ts'
 import { renderEtcdMembers } from '../render/resources/etcd.ts'
 import { scheduledJobListing } from '../render/resources/scheduled-jobs.ts'
 import {
@@ -60,6 +62,8 @@ const LISTS: Readonly<Record<string, (io: Io, output: OutputFormat, asked: ListF
       renderList(await io.client().call('host.list'), hostListing(io.now()), output),
     clusters: async (io, output) =>
       renderList(await io.client().call('cluster.list'), clusterListing(io.now()), output),
+    conditions: async (io, output, { cluster }) =>
+      renderConditionList(await listConditions(io, cluster), output, io.now()),
     runs: async (io, output, { cluster }) => {
       const query = cluster === undefined ? {} : { cluster }
       return renderList(await io.client().call('run.list', { query }), runListing(io.now()), output)
@@ -144,6 +148,7 @@ const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
 }
 
 const CLUSTER_SCOPED_LISTS: readonly string[] = [
+  'conditions',
   'runs',
   'snapshots',
   'backups',
@@ -187,6 +192,7 @@ const listArgument = (): Argument => {
 
 const HELP = `
 Among the lists:
+  conditions    the health of clusters and their hosts
   backups       snapshots that are backed up on the coordinator
   members       a cluster's etcd members
   ports         a cluster's open ports

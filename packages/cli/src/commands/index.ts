@@ -10,12 +10,14 @@ import { check } from './check.ts'
 import { completeWords, completion } from './completion.ts'
 import { describe } from './describe.ts'
 import { discard } from './discard.ts'
+import { doctor } from './doctor.ts'
 import { get } from './get.ts'
 import { init, login } from './init.ts'
 import { joinCommand } from './join-command.ts'
 import { kubeconfig } from './kubeconfig.ts'
 import { logs } from './logs.ts'
 import { deleteCluster, remove } from './remove.ts'
+import { mute, unmute } from './mute.ts'
 import { notify } from './notify.ts'
 import { open } from './open.ts'
 import { recovery } from './recovery.ts'
@@ -44,6 +46,9 @@ export const COMMANDS: readonly CliCommand[] = [
   approve,
   discard,
   status,
+  doctor,
+  mute,
+  unmute,
   open,
   notify,
   audit,

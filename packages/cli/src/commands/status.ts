@@ -1,8 +1,9 @@
-import type { ClusterResponse, RouteResponse } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
+import { fetchClusters } from '../queries/clusters.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
 import { healthSummaryOf, fetchOverview } from '../queries/overview.ts'
 import { fetchClusterRun } from '../queries/run.ts'
@@ -14,11 +15,6 @@ import { renderClusterStatus } from '../render/resources/status.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 import { watchStatus } from '../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
-
-const fetchClusters = async (io: Io, name: string | undefined): Promise<ClusterResponse[]> =>
-  name === undefined
-    ? io.client().call('cluster.list')
-    : [await io.client().call('cluster.read', { params: { name } })]
 
 const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> =>
   Promise.all(

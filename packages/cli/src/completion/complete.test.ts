@@ -35,6 +35,7 @@ describe('completion', () => {
     expect(await words('get', '')).toEqual([
       'hosts',
       'clusters',
+      'conditions',
       'runs',
       'tokens',
       'artifacts',

@@ -1,8 +1,7 @@
 import { createContext } from 'preact'
 import { useContext, useEffect, useRef, useState } from 'preact/hooks'
-import type { Overview, Message, Session } from '@drover/protocol'
+import type { Overview, Session } from '@drover/protocol'
 import type { RouteResponse, RouteInput } from '@drover/protocol/routes'
-import { fillTemplate } from '@drover/protocol/summary'
 import type { PageLocation } from '../page-location.ts'
 import { type CallableRoute, RequestError } from './api.ts'
 import type { Connection } from './session.ts'
@@ -82,16 +81,4 @@ export const useQuery = <K extends CallableRoute>(
     setRound((count) => count + 1)
   }
   return loaded.key === key ? { ...loaded, again } : { value: null, refusal: null, again }
-}
-
-/**
- * Returns a function that looks up the suggested fix for each of the given findings (errors and warnings).
- * The texts are fetched on demand, because they would make up an eighth of the page's bundle.
- */
-export const useRemedyLookup = (
-  all: readonly { readonly said: Message | null }[],
-): ((message: Message) => string | null) => {
-  const codes = [...new Set(all.flatMap(({ said: message }) => message?.code ?? []))].toSorted().join()
-  const texts = useQuery('finding.remedies', codes === '' ? null : { query: { codes } }).value
-  return ({ code, args }) => fillTemplate(texts?.[code] ?? '', args) || null
 }

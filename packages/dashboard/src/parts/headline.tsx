@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { type Summary, buildSummaries, type StatusIconKind, formatDuration } from '@drover/protocol/summary'
 import type { RequestError } from '../live/api.ts'
-import { usePage, useRemedyLookup } from '../live/page-context.ts'
+import { usePage } from '../live/page-context.ts'
 import { capitalize, formatDateTime } from '../format.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { Section } from './section.tsx'
@@ -55,10 +55,11 @@ export const StatusHeadline = (props: Props) => {
 /** Returns the status summaries of one cluster, or of all clusters. */
 export const useSummaries = (cluster?: string): readonly [Summary, ...Summary[]] => {
   const { live, now } = usePage()
-  const remedy = useRemedyLookup(
-    live.clusters.flatMap(({ findings, run }) => [...findings, ...(run === null ? [] : [run])]),
+  return buildSummaries(
+    live,
+    { cluster, clock: (at) => formatDateTime(at, now), remedy: ({ nextStep }) => nextStep ?? null },
+    now,
   )
-  return buildSummaries(live, { cluster, clock: (at) => formatDateTime(at, now), remedy }, now)
 }
 
 const SummaryLink = ({ to, as }: Pick<Summary, 'to'> & { readonly as?: string }) =>

@@ -14,7 +14,7 @@ import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { describePlanActions } from '../parts/plan-history.tsx'
 import { Checkbox, useField } from '../parts/field.tsx'
-import { Findings, useFindingTexts } from '../parts/findings.tsx'
+import { Findings, findingTexts } from '../parts/findings.tsx'
 import { capitalize, formatDateTime } from '../format.ts'
 
 /** The props for showing a plan that isn't approved yet. `again` refetches the plan's state. */
@@ -74,7 +74,7 @@ const ApprovalForm = ({
     useState<readonly number[]>([]),
     useHasPermission(outline.right),
   ]
-  const asks = useFindingTexts(plan.findings)('asks')
+  const asks = findingTexts(plan.findings, 'asks')
   const props = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
   if (!mayApprove)
     return (
@@ -146,7 +146,7 @@ const explainObsoletePlan = (
 export const PlanApproval = (props: ApprovalProps) => {
   const [{ plan, outline }, [stale, setStale]] = [props, useState<string | null>(null)]
   const [sentence, ...why] = explainObsoletePlan(outline, stale) ?? []
-  const fatal = useFindingTexts(plan.findings)('fatal')
+  const fatal = findingTexts(plan.findings, 'fatal')
   if (sentence !== undefined)
     return (
       <StatusHeadline mark="next" sentence={sentence} lines={why}>

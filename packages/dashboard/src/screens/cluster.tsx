@@ -3,6 +3,7 @@ import { isHostUnreachable } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
+import { Conditions } from '../parts/conditions.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { DefinitionList, Section } from '../parts/section.tsx'
@@ -85,6 +86,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <SummaryList all={useSummaries(cluster.name)}>
         {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
       </SummaryList>
+      <Conditions cluster={cluster} />
       {cluster.votes.of > 0 && (
         <Section title={cluster.datastore === 'etcd' ? 'etcd' : 'SQLite'}>
           <QuorumDiagram cluster={cluster} servers={servers} details={details} />

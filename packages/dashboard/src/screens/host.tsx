@@ -1,4 +1,4 @@
-import type { ClusterResponse, HostOverview } from '@drover/protocol'
+import type { ClusterOverview, ClusterResponse, HostOverview } from '@drover/protocol'
 import {
   ensureFullStop,
   describeFailureImpact,
@@ -8,7 +8,8 @@ import {
 } from '@drover/protocol/summary'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
 import { StatusHeadline } from '../parts/headline.tsx'
-import { useFindingTexts } from '../parts/findings.tsx'
+import { Conditions, problemsOf } from '../parts/conditions.tsx'
+import { findingTexts } from '../parts/findings.tsx'
 import { Section } from '../parts/section.tsx'
 import { withQuery } from '../page-location.ts'
 import { hostStatusLabel } from '../format.ts'
@@ -46,28 +47,29 @@ const Logs = ({ host: { name, role, silentSince } }: { readonly host: HostOvervi
   )
 }
 
+/** The headline of a host that is online and runs no step. */
+const idleHeadline = (
+  { name }: HostOverview,
+  cluster: ClusterOverview | undefined,
+  hasFindings: boolean,
+): readonly [StatusIconKind, string] => {
+  const problems = cluster === undefined ? [] : problemsOf({ cluster, host: name })
+  if (hasFindings || problems.some(({ status }) => status === 'False'))
+    return ['ask', `${name} needs attention.`]
+  if (problems.length > 0) return ['wait', `Drover can't tell whether ${name} is healthy.`]
+  return ['well', cluster === undefined ? `${name} is free.` : `${name} is healthy.`]
+}
+
 const hostHeadline = (
   { live, now }: PageContextValue,
   host: HostOverview,
   hasFindings: boolean,
 ): readonly [StatusIconKind, string] => {
-  const { name, cluster } = host
-  const [mark, status] = hostStatusLabel(
-    host,
-    live.clusters.find((one) => one.name === cluster)?.waits ?? [],
-    now,
-  )
-  if (mark !== null)
-    return [
-      mark,
-      ensureFullStop(
-        mark === 'work' || (mark === 'lost' && hasK3sFailed(host))
-          ? `${name}: ${status}`
-          : `${name} is ${status}`,
-      ),
-    ]
-  if (hasFindings) return ['ask', `${name} needs attention.`]
-  return ['well', cluster === null ? `${name} is free.` : `${name} is healthy.`]
+  const cluster = live.clusters.find(({ name }) => name === host.cluster)
+  const [mark, status] = hostStatusLabel(host, cluster?.waits ?? [], now)
+  if (mark === null) return idleHeadline(host, cluster, hasFindings)
+  const isClause = mark === 'work' || (mark === 'lost' && hasK3sFailed(host))
+  return [mark, ensureFullStop(`${host.name}${isClause ? ':' : ' is'} ${status}`)]
 }
 
 const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOverview): readonly string[] => {
@@ -90,7 +92,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
   const cluster = useQuery('cluster.read', own ? { params: { name: own.name } } : null, own).value
   const found = [
     ...host.findings.map((message) => ensureFullStop(formatMessage(message))),
-    ...useFindingTexts(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [])('fatal', 'asks'),
+    ...findingTexts(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [], 'fatal', 'asks'),
   ]
   const [mark, sentence] = hostHeadline(page, host, found.length > 0)
   const compare =
@@ -106,6 +108,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
       >
         <HostActions host={host} />
       </StatusHeadline>
+      {own && <Conditions cluster={own} host={host.name} />}
       {details && <HostDetails host={host} details={details} />}
       <Logs host={host} />
     </>

@@ -53,6 +53,25 @@ const BeforeAndAfter = ({ outline: { before, after } }: { readonly outline: Plan
   )
 }
 
+const SpecDiff = ({ plan }: Pick<ApprovalProps, 'plan'>) => {
+  const diffs = plan.diffs?.spec ?? []
+  return (
+    diffs.length > 0 && (
+      <Section title="Spec changes">
+        {diffs.map(({ name, lines, omitted }) => (
+          <pre class="command" tabIndex={0} role="region" aria-label={`Changes to the ${name}`}>
+            {[
+              ...(name === 'spec' ? [] : [`${name}:`]),
+              ...lines,
+              ...(omitted === 0 ? [] : [`… and ${pluralize(omitted, 'more line')}`]),
+            ].join('\n')}
+          </pre>
+        ))}
+      </Section>
+    )
+  )
+}
+
 const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
   const { plan, outline } = props
   const lines = useMemo(() => buildPlanStepGroups(plan, null), [plan])
@@ -62,6 +81,7 @@ const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
   return (
     <>
       <PlanApproval {...props} lines={lines} />
+      <SpecDiff plan={plan} />
       <BeforeAndAfter outline={outline} />
       {lines.length > 0 && (
         <Section title="Steps">

@@ -14,7 +14,7 @@ import {
   withoutRunningStepWaits,
   formatWait,
 } from '@drover/protocol/summary'
-import { usePage, useRemedyLookup } from '../live/page-context.ts'
+import { usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { describePlanActions } from '../parts/plan-history.tsx'
@@ -39,7 +39,7 @@ const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
   return ['done', `Completed the plan that ${describePlanActions(outline)}.`, `${took} ${outcome}.`, ...left]
 }
 
-const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedyLookup>): ProgressSummary => {
+const summarizeStoppedRun = ({ run }: Props): ProgressSummary => {
   const { said: message, state, back } = run
   const progress = `${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done`
   const rollbackHint = back === undefined ? [] : [ensureFullStop(formatMessage(back))]
@@ -50,7 +50,7 @@ const summarizeStoppedRun = ({ run }: Props, remedy: ReturnType<typeof useRemedy
       ...rollbackHint,
     ]
   if (state === 'paused') return ['wait', `This run is paused; ${progress}.`, ...rollbackHint]
-  const next = remedy(message) ?? lastFailed(run)?.remedy ?? ''
+  const next = message.nextStep ?? lastFailed(run)?.remedy ?? ''
   return [
     'ask',
     ensureFullStop(`The run needs attention: ${formatMessage(message)}`),
@@ -115,13 +115,12 @@ const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const RunProgress = (props: Props) => {
   const [{ now }, { run }] = [usePage(), props]
-  const remedy = useRemedyLookup([run])
   const isActive = run.state === 'running' || run.state === 'waiting'
   const [mark, sentence, ...lines] = isActive
     ? summarizeActiveRun(props, now)
     : run.state === 'done'
       ? summarizeFinishedRun(props)
-      : summarizeStoppedRun(props, remedy)
+      : summarizeStoppedRun(props)
   const evidence =
     mark === 'ask' ? (lastFailed(run)?.evidence ?? '').trim().split('\n').slice(-8).join('\n') : ''
   return (

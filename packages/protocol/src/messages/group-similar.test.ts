@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Message } from '../message.ts'
-import { createMessage } from './format-message.ts'
+import { createMessage, formatMessage } from './format-message.ts'
 import { groupSimilar, formatMessageGroup } from './group-similar.ts'
 
 const host = (
@@ -39,4 +39,35 @@ it('merging similar messages combines the host lists in their arguments', () => 
   expect(texts([wait('a', 'node-1, node-2'), wait('b', 'node-2, node-3')])).toEqual([
     'a, b: testing its new firewall rules: connections from node-1, node-2, node-3 to 22',
   ])
+})
+
+/** The message as a program without its template receives it. */
+const withUnknownCode = ({ said: message, on }: ReturnType<typeof host>): ReturnType<typeof host> => ({
+  said: { ...message, code: `new.${message.code}` as Message['code'], text: formatMessage(message) },
+  on,
+})
+
+it('messages with an unknown code are merged from their texts, with the same result', () => {
+  const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
+    host(name, createMessage('wait.witness', { witnesses, ports: '22' }))
+  const all = [
+    ...[memory('agent', 300), memory('node-1', 256), memory('node-10', 280)],
+    ...[wait('a', 'node-1, node-2'), wait('b', 'node-2')],
+    host('c', createMessage('finding.used-port', { host: 'c', port: 'tcp/80' })),
+  ]
+  expect(texts(all.map(withUnknownCode))).toEqual(texts(all))
+})
+
+it('a merged next step has a placeholder in its command, and a range for converted numbers', () => {
+  const slow = (name: string, us: number): ReturnType<typeof host> =>
+    host(name, {
+      code: 'new.slow' as Message['code'],
+      args: { host: name, us },
+      text: `${name} takes ${String(us / 1000)} ms on 10.0.0.1`,
+      nextStep: `run drover logs ${name}`,
+    })
+  expect(groupSimilar([slow('x', 24_000), slow('y', 12_000)], (item) => item)[0]?.said).toMatchObject({
+    text: 'each takes 12 to 24 ms on 10.0.0.1',
+    nextStep: 'run drover logs HOST',
+  })
 })

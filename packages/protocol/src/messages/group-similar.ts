@@ -1,6 +1,7 @@
 import type { Message } from '../message.ts'
 import { isKnownMessageCode, createMessage, formatMessage } from './format-message.ts'
 import { compareNames, formatNameList } from './host-names.ts'
+import { recoverTemplate } from './recover-template.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
 
 /** A message and the hosts that it applies to. */
@@ -13,9 +14,9 @@ const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
  * Returns a key that is equal for messages that can be merged. It ignores the host, numeric arguments and
  * host lists.
  */
-export const similarityKey = ({ code, args, text }: Message): string =>
+export const similarityKey = ({ code, args }: Message): string =>
   JSON.stringify([
-    isKnownMessageCode(code) ? code : (text ?? code),
+    code,
     ...Object.entries(args)
       .filter(
         ([name, value]) => name !== 'host' && typeof value !== 'number' && !HOST_LIST_ARGS.includes(name),
@@ -29,8 +30,8 @@ export const similarityKey = ({ code, args, text }: Message): string =>
  */
 const COMMAND_WITH_HOST = /(?:drover [^.;)]*|--without )\{host\}/
 
-const hostPlaceholder = (code: Message['code']): string =>
-  COMMAND_WITH_HOST.test(MESSAGES[code]) ? 'HOST' : formatMessage(createMessage('hosts.each'))
+const hostPlaceholder = (template: string): string =>
+  COMMAND_WITH_HOST.test(template) ? 'HOST' : formatMessage(createMessage('hosts.each'))
 
 const mergeValues = (values: readonly (string | number)[]): string | number => {
   const [first = ''] = values
@@ -41,26 +42,42 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
   return formatNameList(values.flatMap((value) => String(value).split(', ')))
 }
 
+type Similar = readonly [Message, ...Message[]]
+
+const differingArgs = (all: Similar): readonly string[] =>
+  Object.keys(all[0].args).filter((name) => all.some(({ args }) => args[name] !== all[0].args[name]))
+
+const mergeArgs = (all: Similar, template: string): Message['args'] => ({
+  ...all[0].args,
+  ...Object.fromEntries(
+    differingArgs(all).map((name) => [
+      name,
+      name === 'host' ? hostPlaceholder(template) : mergeValues(all.map(({ args }) => args[name] ?? '')),
+    ]),
+  ),
+})
+
+/** Merges a text that the coordinator formatted, for a code whose template this program doesn't have. */
+const mergeFormatted = (all: Similar, field: 'text' | 'nextStep'): Partial<Message> => {
+  if (all[0][field] === undefined) return {}
+  const names = differingArgs(all)
+  const template = recoverTemplate(
+    all.map((message) => ({ text: message[field] ?? '', args: message.args })),
+    names,
+  )
+  const args = mergeArgs(all, template)
+  return { [field]: names.reduce((text, name) => text.split(`{${name}}`).join(String(args[name])), template) }
+}
+
 /**
  * Merges similar messages into one. Differing host names are replaced by a placeholder, and differing numbers
  * by a range.
  */
-export const mergeMessages = (all: readonly [Message, ...Message[]]): Message => {
-  const [first] = all
-  if (!isKnownMessageCode(first.code)) return first
-  const names = Object.keys(first.args)
-  const isOneHost = all.every(({ args }) => args['host'] === first.args['host'])
-  return {
-    code: first.code,
-    args: Object.fromEntries(
-      names.map((name) => [
-        name,
-        name === 'host' && !isOneHost
-          ? hostPlaceholder(first.code)
-          : mergeValues(all.map(({ args }) => args[name] ?? '')),
-      ]),
-    ),
-  }
+export const mergeMessages = (all: Similar): Message => {
+  const { code } = all[0]
+  return isKnownMessageCode(code)
+    ? { code, args: mergeArgs(all, MESSAGES[code]) }
+    : { code, args: mergeArgs(all, ''), ...mergeFormatted(all, 'text'), ...mergeFormatted(all, 'nextStep') }
 }
 
 /** A group of items with similar messages, and their merged message. */

@@ -78,6 +78,7 @@ export {
   type CoordinatorHandshakeIdentity,
   type SessionOffer,
 } from './handshake-server.ts'
+export { TAR_END, tarEntry, type TarEntry } from './tar.ts'
 export { serverTokenFingerprint } from './token-fingerprint.ts'
 export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'

@@ -6,11 +6,15 @@ import { failedCheckRows } from './host-checks.ts'
 import { etcdMemberLabel } from './listings.ts'
 import { formatLatency } from '../text/units.ts'
 
+type HostDetails = {
+  readonly now: number
+  readonly checks: HostChecks | null
+  /** The rendered section with the host's conditions. */
+  readonly conditions?: string
+}
+
 /** Renders `describe host`: everything known about a host, with the age of each section. */
-export const describeHost = (
-  host: HostResponse,
-  { now, checks }: { readonly now: number; readonly checks: HostChecks | null },
-): string => {
+export const describeHost = (host: HostResponse, { now, checks, conditions = '' }: HostDetails): string => {
   const age = (section: string): string => {
     const at = host.seenAt[section]
     return at === undefined
@@ -20,6 +24,7 @@ export const describeHost = (
   return sanitizeText(
     [
       heading(host, now),
+      conditions,
       `\nk3s (${age('facts')})\n${unit(host)}`,
       `\nFirewall (${age('facts')})\n${firewall(host)}`,
       `\nHardware (${age('hardware')})\n${hardware(host.inventory)}`,

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width'
-import wrapAnsi from 'wrap-ansi'
 import { sanitizeLine } from '../../sanitize-text.ts'
+import { GLUE, wrapText } from './wrap-text.ts'
 
 type Rows = readonly (readonly string[])[]
 
@@ -13,14 +13,11 @@ const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S
 
 const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
 
-/** A placeholder for the spaces inside a phrase such as "60 s", so that the line doesn't break there. */
-const GLUE = '\ue000'
-
 /** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
 export const wrapWords = (text: string, width: number): readonly string[] => {
   if (stringWidth(text) <= width) return [text]
   const glued = text.replaceAll(WORDS, (word) => word.replaceAll(' ', GLUE))
-  return wrapAnsi(glued, width, { hard: true }).replaceAll(GLUE, ' ').split('\n')
+  return wrapText(glued, width)
 }
 
 /** Returns the maximum of `widthOf` over the cells of each column. */

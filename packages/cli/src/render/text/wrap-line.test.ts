@@ -22,3 +22,18 @@ it('wrapLine splits a word that is longer than the row', () => {
     `    ${'x'.repeat(9)}`,
   ])
 })
+
+it.each([
+  [
+    'To fix it, free some space, then run `drover restore home --latest --yes`.',
+    'drover restore home --latest --yes',
+  ],
+  [
+    'On the host, run `sudo systemctl restart systemd-timesyncd` and wait.',
+    'sudo systemctl restart systemd-timesyncd',
+  ],
+  ['next: run drover rotate certificates home; it restarts k3s', 'drover rotate certificates home'],
+])('wrapLine never breaks the command in %j', (line, command) => {
+  for (let width = 20; width < line.length; width += 1)
+    expect(wrapLine(line, width)).toContainEqual(expect.stringContaining(command))
+})

@@ -1,8 +1,11 @@
-import wrapAnsi from 'wrap-ansi'
+import { wrapText } from './wrap-text.ts'
 
 const HANGING_INDENT = 4
 
-/** Wraps a line at spaces into rows of at most `width` columns, with a hanging indent. Longer words are split. */
+/**
+ * Wraps a line at spaces into rows of at most `width` columns, with a hanging indent. Longer words are split,
+ * but never a command.
+ */
 export const wrapLine = (line: string, width: number): readonly string[] => {
   if (line.length <= width) return [line]
   // Normalise the Unicode first, as wrap-ansi does, so that the first row's length can be used to slice off
@@ -10,9 +13,7 @@ export const wrapLine = (line: string, width: number): readonly string[] => {
   const text = line.trimStart().normalize()
   const rowsOf = (part: string, spaces: number): readonly string[] => {
     const indent = ' '.repeat(Math.min(spaces, Math.floor(width / 2)))
-    return wrapAnsi(part, width - indent.length, { hard: true })
-      .split('\n')
-      .map((row) => `${indent}${row}`)
+    return wrapText(part, width - indent.length).map((row) => `${indent}${row}`)
   }
   const depth = line.length - line.trimStart().length
   const [first = ''] = rowsOf(text, depth)

@@ -8,20 +8,23 @@ export interface TarEntry {
   readonly path: string
   readonly mode: number
   readonly content: Uint8Array
+  /** The modification time in seconds since the epoch. */
+  readonly mtime?: number
 }
 
 /** The two empty blocks that end an archive. */
 export const TAR_END = new Uint8Array(2 * BLOCK_BYTES)
 
 /**
- * Encodes a ustar entry (POSIX 1003.1-1988) as a header and a padded body. The owner is 0:0 and the time is
- * 0, so the output is reproducible. The pieces can be compressed separately and concatenated, because gzip
- * and xz both read that as one stream.
+ * Encodes a ustar entry (POSIX 1003.1-1988) as a header and a padded body. The owner is 0:0 and the time is 0
+ * by default, so the output is reproducible. The pieces can be compressed separately and concatenated,
+ * because gzip and xz both read that as one stream.
  */
 export const tarEntry = ({
   path,
   mode,
   content,
+  mtime = 0,
 }: TarEntry): readonly [header: Uint8Array, body: Uint8Array] => {
   if (Buffer.byteLength(path) > 100) throw new Error(`${path}: longer than the 100 bytes of a ustar name`)
   const size = content.byteLength
@@ -31,7 +34,7 @@ export const tarEntry = ({
   header.write(octal(0, 7), 108)
   header.write(octal(0, 7), 116)
   header.write(octal(size, 11), 124)
-  header.write(octal(0, 11), 136)
+  header.write(octal(mtime, 11), 136)
   header.write('        ', 148)
   header.write(path.endsWith('/') ? '5' : '0', 156)
   header.write('ustar\u000000', 257)

@@ -1,0 +1,123 @@
+import type { ClusterConditions, Condition } from '@drover/protocol'
+import { formatDuration, formatNameList, pluralize, utcTimeFormatter } from '@drover/protocol/summary'
+import { sanitizeLine } from '../../sanitize-text.ts'
+import type { RunRenderOptions } from '../runs/run.ts'
+import { alignColumns } from '../text/columns.ts'
+import { jsonText, yamlText } from '../text/json-yaml.ts'
+import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
+import { wrapLines } from '../text/wrap-line.ts'
+import { type ConditionGroup, groupConditions, rootCausesOf } from './condition-groups.ts'
+
+const MAX_PROBLEMS = 10
+
+const muteText = ({ muted }: Condition, now: number): string =>
+  muted === null
+    ? ''
+    : `muted by ${muted.by}${muted.until === null ? '' : ` until ${utcTimeFormatter(now)(muted.until)}`}: ${muted.reason}`
+
+/** The indented lines below a problem: its evidence, its condition, and its mute. */
+export const conditionDetailLines = (condition: Condition, now: number): readonly string[] => {
+  const { type, status, hosts, evidence, lastTransitionTime } = condition
+  const where = hosts.length === 0 ? '' : ` on ${formatNameList(hosts)}`
+  return [
+    evidence === null ? '' : `evidence: ${evidence}`,
+    `${type} has been ${status}${where} for ${formatDuration(now - lastTransitionTime)}`,
+    muteText(condition, now),
+  ].flatMap((line) => (line === '' ? [] : `  ${line}`))
+}
+
+/** Lists the root causes among a cluster's conditions, each with its remedy on the same line. */
+export const problemLines = (cluster: string, conditions: readonly Condition[], now: number): string[] => {
+  const all = rootCausesOf(conditions)
+  return [
+    ...all
+      .slice(0, MAX_PROBLEMS)
+      .flatMap((one) => [`${one.message} ${one.remedy ?? ''}`.trim(), ...conditionDetailLines(one, now)]),
+    ...(all.length > MAX_PROBLEMS
+      ? [`${pluralize(all.length - MAX_PROBLEMS, 'more problem')}: drover get conditions ${cluster} -o wide`]
+      : []),
+  ]
+}
+
+/** Sanitises lines that contain text from hosts, and wraps them to the terminal. */
+export const renderLines = (lines: readonly string[], columns: number): string =>
+  wrapLines(lines.map(sanitizeLine), columns)
+    .map((line) => `${line}\n`)
+    .join('')
+
+const scopeOf = ({ members }: ConditionGroup): string =>
+  members.length === 0 ? 'cluster' : formatNameList(members)
+
+const statusOf = ({ status, muted }: Condition): string => (muted === null ? status : `${status} (muted)`)
+
+const reasonOf = ({ reason, causedBy }: Condition): string =>
+  causedBy === undefined || causedBy === reason ? reason : `${reason}, because of ${causedBy}`
+
+const conditionTable = (groups: readonly ConditionGroup[], columns: number): readonly string[] =>
+  alignColumns(
+    [
+      ['CONDITION', 'STATUS', 'ON', 'REASON'],
+      ...groups.map((group) => [group.type, statusOf(group), scopeOf(group), reasonOf(group)]),
+    ],
+    columns,
+  )
+
+/** Renders `drover doctor` for one cluster: the root causes with their remedies, then every condition. */
+export const renderDiagnosis = (report: ClusterConditions, { now, columns }: RunRenderOptions): string => {
+  const groups = groupConditions(report)
+  const head = report.healthy
+    ? [`${report.cluster} is healthy: every condition is True on ${pluralize(report.hosts.length, 'host')}.`]
+    : [...problemLines(report.cluster, groups, now), '', `Conditions of ${report.cluster}`]
+  return `${renderLines(head, columns)}${conditionTable(groups, columns).join('\n')}\n`
+}
+
+/** Renders the conditions for `describe cluster`, or those of one member for `describe host`. */
+export const renderConditionSection = (
+  report: ClusterConditions | null,
+  { now, columns, host }: RunRenderOptions & { readonly host?: string },
+): string => {
+  if (report === null) return ''
+  const groups = groupConditions(
+    host === undefined
+      ? report
+      : { ...report, conditions: [], hosts: report.hosts.filter(({ name }) => name === host) },
+  )
+  const lines = [
+    ...problemLines(report.cluster, groups, now),
+    ...conditionTable(groups, Math.max(0, columns - 2)),
+  ].map((line) => `  ${line}`)
+  return groups.length === 0 ? '' : `\nConditions\n${renderLines(lines, columns)}`
+}
+
+const conditionListing = (now: number): ResourceListing<ConditionGroup> => ({
+  name: ({ type }) => type,
+  columns: [
+    ['CLUSTER', ({ cluster }) => cluster],
+    ['CONDITION', ({ type }) => type],
+    ['STATUS', statusOf],
+    ['ON', scopeOf],
+    ['SINCE', ({ lastTransitionTime }) => formatDuration(now - lastTransitionTime)],
+    ['REASON', reasonOf],
+  ],
+  wide: [
+    [
+      'MESSAGE',
+      (one) =>
+        [one.message, one.remedy, one.evidence && `Evidence: ${one.evidence}`, muteText(one, now)]
+          .filter(Boolean)
+          .join(' '),
+    ],
+  ],
+  none: 'No clusters yet.',
+})
+
+/** Renders `drover get conditions`. JSON and YAML list each host's conditions separately. */
+export const renderConditionList = (
+  reports: readonly ClusterConditions[],
+  output: OutputFormat,
+  now: number,
+): string => {
+  if (output === 'json') return jsonText(reports)
+  if (output === 'yaml') return yamlText(reports)
+  return renderList(reports.flatMap(groupConditions), conditionListing(now), output)
+}
