@@ -188,6 +188,25 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
   })
 
+  it("a user mutes and unmutes a host's condition, and gets from its remedy to the plan", async () => {
+    const host = site.hosts[3]
+    if (host === undefined) throw new Error('there is a node-4')
+    Object.assign(host.facts.k3s ?? {}, { state: 'stopped' })
+    host.health = { k3s: { status: 'failed', reason: 'K3sStopped', evidence: '<img src=x>' } }
+    await reportFacts(site.coordinator, host, site.nodes)
+    await visit('/h/node-4', /K3sRunning became False.*drover apply home.*<img src=x>/)
+    await tabToAndPress(page, /^All conditions/)
+    await waitForText(page, /Mute alert/, 'main')
+    await tabTo(page, /^Reason/)
+    await page.keyboard.type('known')
+    await tabToAndPress(page, /^Mute alert/)
+    await waitForText(page, /on node-4. Muted by anna until .*: known/, 'main')
+    await tabToAndPress(page, /^Unmute/)
+    await waitForText(page, /^(?!.*Muted by).*Unmuted K3sRunning on node-4/, 'main')
+    await tabToAndPress(page, /^Plan the repair/)
+    await waitForText(page, /^This plan .*Approve \d+ step/, 'main')
+  })
+
   it('the page shows a failing background task of the coordinator within a minute', async () => {
     await visit('/', /Hosts/)
     const failures = new Map([[null, { message: 'no room', since: 0, count: 9, retryAt: Infinity }]])

@@ -1,18 +1,19 @@
 import type { RouteResponse } from '@drover/protocol'
-import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchClusters } from '../queries/clusters.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
-import { healthSummaryOf, fetchOverview } from '../queries/overview.ts'
+import { healthSummaryOf, fetchOverview, summariesOf } from '../queries/overview.ts'
 import { fetchClusterRun } from '../queries/run.ts'
 import { alignColumns } from '../render/text/columns.ts'
 import { findingRows } from '../render/runs/findings.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { type ClusterStatus, NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
-import { wrapLines } from '../render/text/wrap-line.ts'
+import { summaryLines } from '../render/resources/summaries.ts'
+import { renderLines } from '../render/text/render-lines.ts'
 import { watchStatus } from '../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 
@@ -29,9 +30,7 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
   if (statuses.length === 0) return `${NO_CLUSTERS_TEXT}\n`
   const overview = await fetchOverview(io)
   return [
-    ...(overview === null
-      ? []
-      : [`${wrapLines([sanitizeLine(healthSummaryOf(overview, name).sentence)], io.columns).join('\n')}\n`]),
+    ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
     ...statuses.map(({ cluster, run }) =>
       renderClusterStatus(cluster, run, { now: io.now(), columns: io.columns }),
     ),

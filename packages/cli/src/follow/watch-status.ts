@@ -12,6 +12,7 @@ import {
   NO_CLUSTERS_TEXT,
 } from '../render/resources/live-status.ts'
 import { healthSummaryOf, subscribeToOverview } from '../queries/overview.ts'
+import { headlineOf } from '../render/resources/summaries.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 
 const POLL_INTERVAL_MS = 1000
@@ -169,7 +170,7 @@ export const watchStatus = async (
     const seen = subscription.now()
     display.update(
       read.statuses,
-      seen && healthSummaryOf(seen.live, cluster, io.now() - seen.receivedAt).sentence,
+      seen && headlineOf(healthSummaryOf(seen.live, cluster, io.now() - seen.receivedAt)),
     )
   }
   const refresh = async (): Promise<void> => {

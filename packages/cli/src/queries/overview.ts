@@ -16,9 +16,17 @@ import type { Io } from '../io.ts'
 export const fetchOverview = (io: Io): Promise<Overview | null> =>
   io.client().call('live.read').catch(nullOnCliError)
 
-/** Returns the health summary of one cluster, or of all, as of `ageMs` after the overview was built. */
+/** Returns the summaries of one cluster, or of all, as of `ageMs` after the overview was built. */
+export const summariesOf = (
+  live: Overview,
+  cluster: string | undefined,
+  ageMs = 0,
+): readonly [Summary, ...Summary[]] =>
+  buildSummaries(live, { cluster, clock: utcTimeFormatter(live.at), remedy: remedyFor }, live.at + ageMs)
+
+/** Returns the most serious of those summaries. */
 export const healthSummaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>
-  buildSummaries(live, { cluster, clock: utcTimeFormatter(live.at), remedy: remedyFor }, live.at + ageMs)[0]
+  summariesOf(live, cluster, ageMs)[0]
 
 /**
  * A continuously updated overview. `now` returns it with the time of its last update, or null while it is

@@ -65,7 +65,7 @@ const clusterSources = (client: Client, { spec, ...cluster }: ClusterResponse): 
   const [{ name }, folder] = [cluster, `clusters/${cluster.name}`]
   return [
     [`${folder}/cluster.json`, async () => cluster],
-    [`${folder}/spec.json`, async () => maskSpec(spec)],
+    [`${folder}/spec.json`, async () => spec && maskSpec(spec)],
     [`${folder}/plans.json`, () => readPlans(client, name)],
     [`${folder}/runs.json`, () => client.call('run.list', { query: { cluster: name, limit: MAX_RUNS } })],
     [`${folder}/events.json`, () => readEvents(client, name)],

@@ -45,7 +45,7 @@ export const writeSupportBundle = async (io: Io, options: BundleOptions): Promis
     cli: { version, node: process.version, platform: `${process.platform} ${process.arch}` },
     missing,
   }
-  const secrets = [...new Set(clusters.flatMap(({ spec }) => secretsOfSpec(spec)))]
+  const secrets = [...new Set(clusters.flatMap(({ spec }) => (spec === null ? [] : secretsOfSpec(spec))))]
   const files = [['about.json', about] as const, ...collected.files].toSorted(([a], [b]) => (a < b ? -1 : 1))
   const entries = files.flatMap(([name, content]) =>
     tarEntry({

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { ClusterOverview, Condition } from '@drover/protocol'
-import { useQuery, usePage } from '../live/page-context.ts'
+import type { ClusterConditions, ClusterOverview, Condition } from '@drover/protocol'
+import { type QueryResult, useQuery, usePage } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { MuteForm } from './mute-form.tsx'
@@ -40,75 +40,96 @@ const RepairButton = ({ name }: { readonly name: string }) => {
   )
 }
 
-const Problem = ({ condition, cluster }: { readonly condition: Condition; readonly cluster: string }) => {
-  const { type, status, message, remedy, evidence, hosts, lastTransitionTime } = condition
+const Transition = ({ condition, cluster }: { readonly condition: Condition; readonly cluster: string }) => {
+  const { type, status, reason, hosts, lastTransitionTime } = condition
   return (
-    <li>
-      <p>
-        <StatusIcon is={status === 'False' ? 'lost' : 'silent'} />
-        <b>
-          <FormattedText>{message}</FormattedText>
-        </b>{' '}
-        <FormattedText>{remedy ?? ''}</FormattedText>
-      </p>
-      {evidence !== null && (
-        <p>
-          <code>{evidence}</code>
-        </p>
-      )}
-      <p class="soft">
-        {type} became {status} <Time at={lastTransitionTime} as="ago" />
-        {hosts.length > 0 && [' on ', <HostLinks hosts={hosts} all={`/hosts?cluster=${cluster}`} />]}.
-        {muteText(condition, usePage().now)}
-      </p>
-    </li>
+    <>
+      {type} became {status} ({reason}) <Time at={lastTransitionTime} as="ago" />
+      {hosts.length > 0 && [' on ', <HostLinks hosts={hosts} all={`/hosts?cluster=${cluster}`} />]}.
+      {muteText(condition, usePage().now)}
+    </>
   )
 }
 
-const AllConditions = ({ cluster, host }: Props) => {
+const Explanation = ({ condition: { message, remedy, evidence } }: { readonly condition: Condition }) => (
+  <>
+    <p>
+      <b>
+        <FormattedText>{message}</FormattedText>
+      </b>{' '}
+      <FormattedText>{remedy ?? ''}</FormattedText>
+    </p>
+    {evidence !== null && (
+      <p>
+        <code>{evidence}</code>
+      </p>
+    )}
+  </>
+)
+
+/** Returns a host's conditions. Without a name it returns those of any host, for their types. */
+const hostConditionsOf = (report: ClusterConditions | null, host: string | undefined): readonly Condition[] =>
+  report?.hosts.find(({ name }) => host === undefined || name === host)?.conditions ?? []
+
+const AllConditions = ({
+  cluster,
+  host,
+  query: { value, refusal, again },
+}: Props & { readonly query: QueryResult<ClusterConditions> }) => {
   const { now } = usePage()
-  const request = { params: { name: cluster.name } }
-  const { value, refusal, again } = useQuery('condition.list', request, JSON.stringify(cluster.conditions))
   if (value === null) return <p>{refusal?.message ?? 'Loading…'}</p>
-  const ofHost = value.hosts.find(({ name }) => host === undefined || name === host)?.conditions ?? []
+  const ofHost = hostConditionsOf(value, host)
   const shown = host === undefined ? value.conditions : ofHost
   const rows = shown.map((one) => ({
     key: one.type,
     cells: () => [one.type, one.status, <FormattedText>{one.message + muteText(one, now)}</FormattedText>],
   }))
-  const types = [...problemsOf({ cluster, host }), ...shown, ...ofHost]
-    .map(({ type }) => type)
-    .filter((type) => host === undefined || ofHost.some((one) => one.type === type))
+  const all = [...shown, ...ofHost].map(({ type }) => type)
+  const failing = problemsOf({ cluster, host }).flatMap(({ type }) => (all.includes(type) ? type : []))
   return (
     <>
       <Table columns={[['Condition', 2], ['Status'], ['Message', 3]]} rows={rows} />
-      <MuteForm cluster={cluster.name} host={host} types={types} onDone={again} />
+      <MuteForm cluster={cluster.name} host={host} types={[...failing, ...all]} onDone={again} />
     </>
   )
 }
 
+const rootCausesOf = (all: readonly Condition[]): readonly Condition[] => {
+  const problems = all.filter(({ status }) => status !== 'True')
+  const roots = problems.filter(({ causedBy }) => causedBy === undefined)
+  return (roots.length > 0 ? roots : problems).slice(0, MAX_PROBLEMS)
+}
+
 /**
- * The conditions of a cluster, or of one of its hosts: the root causes with their remedies, and the complete
- * list. That is loaded on request, because it covers every host.
+ * The conditions of a cluster or of one of its hosts: the root causes, and the complete list. A cluster's
+ * summaries already explain its problems. A host's are loaded, because the overview has only the text of the
+ * first host with each fault.
  */
 export const Conditions = ({ cluster, host }: Props) => {
-  const [isOpen, setOpen] = useState(false)
+  const [[isOpen, setOpen], { name }] = [useState(false), cluster]
   const problems = problemsOf({ cluster, host })
-  const roots = problems.filter(({ causedBy }) => causedBy === undefined)
-  const shown = (roots.length > 0 ? roots : problems).slice(0, MAX_PROBLEMS)
+  const isNeeded = isOpen || (host !== undefined && problems.length > 0)
+  const query = useQuery('condition.list', isNeeded ? { params: { name } } : null, JSON.stringify(problems))
+  const shown = rootCausesOf(host === undefined ? problems : hostConditionsOf(query.value, host))
   return (
     <Section title="Conditions">
-      <ul class="items">
-        {shown.map((condition) => (
-          <Problem condition={condition} cluster={cluster.name} />
-        ))}
-      </ul>
-      {shown.some(({ command }) => command === `drover apply ${cluster.name}`) && (
-        <RepairButton name={cluster.name} />
+      {shown.length > 0 && (
+        <ul class="items">
+          {shown.map((condition) => (
+            <li>
+              <p>
+                <StatusIcon is={condition.status === 'False' ? 'lost' : 'silent'} />
+                <Transition condition={condition} cluster={name} />
+              </p>
+              {host !== undefined && <Explanation condition={condition} />}
+            </li>
+          ))}
+        </ul>
       )}
+      {shown.some(({ command }) => command === `drover apply ${name}`) && <RepairButton name={name} />}
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>All conditions and mutes</summary>
-        {isOpen && <AllConditions cluster={cluster} host={host} />}
+        {isOpen && <AllConditions cluster={cluster} host={host} query={query} />}
       </details>
     </Section>
   )

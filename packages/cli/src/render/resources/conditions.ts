@@ -1,11 +1,10 @@
 import type { ClusterConditions, Condition } from '@drover/protocol'
 import { formatDuration, formatNameList, pluralize, utcTimeFormatter } from '@drover/protocol/summary'
-import { sanitizeLine } from '../../sanitize-text.ts'
 import type { RunRenderOptions } from '../runs/run.ts'
 import { alignColumns } from '../text/columns.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
 import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
-import { wrapLines } from '../text/wrap-line.ts'
+import { renderLines } from '../text/render-lines.ts'
 import { type ConditionGroup, groupConditions, rootCausesOf } from './condition-groups.ts'
 
 const MAX_PROBLEMS = 10
@@ -16,7 +15,7 @@ const muteText = ({ muted }: Condition, now: number): string =>
     : `muted by ${muted.by}${muted.until === null ? '' : ` until ${utcTimeFormatter(now)(muted.until)}`}: ${muted.reason}`
 
 /** The indented lines below a problem: its evidence, its condition, and its mute. */
-export const conditionDetailLines = (condition: Condition, now: number): readonly string[] => {
+const conditionDetailLines = (condition: Condition, now: number): readonly string[] => {
   const { type, status, hosts, evidence, lastTransitionTime } = condition
   const where = hosts.length === 0 ? '' : ` on ${formatNameList(hosts)}`
   return [
@@ -27,7 +26,7 @@ export const conditionDetailLines = (condition: Condition, now: number): readonl
 }
 
 /** Lists the root causes among a cluster's conditions, each with its remedy on the same line. */
-export const problemLines = (cluster: string, conditions: readonly Condition[], now: number): string[] => {
+const problemLines = (cluster: string, conditions: readonly Condition[], now: number): string[] => {
   const all = rootCausesOf(conditions)
   return [
     ...all
@@ -38,12 +37,6 @@ export const problemLines = (cluster: string, conditions: readonly Condition[], 
       : []),
   ]
 }
-
-/** Sanitises lines that contain text from hosts, and wraps them to the terminal. */
-export const renderLines = (lines: readonly string[], columns: number): string =>
-  wrapLines(lines.map(sanitizeLine), columns)
-    .map((line) => `${line}\n`)
-    .join('')
 
 const scopeOf = ({ members }: ConditionGroup): string =>
   members.length === 0 ? 'cluster' : formatNameList(members)
