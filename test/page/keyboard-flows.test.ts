@@ -205,6 +205,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^(?!.*Muted by).*Unmuted K3sRunning on node-4/, 'main')
     await tabToAndPress(page, /^Plan the repair/)
     await waitForText(page, /^This plan .*Approve \d+ step/, 'main')
+    expect(await runs()).toBe(1)
   })
 
   it('the page shows a failing background task of the coordinator within a minute', async () => {

@@ -21,14 +21,33 @@ describe('drover doctor', () => {
   it('on a healthy cluster, says that it is checking, lists the conditions and exits with 0', async () => {
     const { code, said } = await runCliCommand(['doctor'], { answers: answersWith(buildSampleConditions(3)) })
     expect([code, said.err]).toEqual([0, 'Checking 1 host of home, for 20 s at most.\n'])
-    expect(said.out).toMatchInlineSnapshot()
+    expect(said.out).toMatchInlineSnapshot(`
+      "home is healthy: every condition is True on 3 hosts.
+      CONDITION      STATUS  ON                      REASON
+      DiskAvailable  True    node-1, node-2, node-3  Passed
+      K3sRunning     True    node-1, node-2, node-3  Passed
+      NodesReady     True    cluster                 Passed
+      "
+    `)
   })
 
   it('with a fault on 900 of 1,000 hosts, prints its cause and command once, first, and exits with 3', async () => {
     const answers = answersWith(buildSampleConditions(1000, (host) => Number(host.slice(5)) > 100))
     const { code, said } = await runCliCommand(['doctor', 'home'], { answers })
     expect(code).toBe(3)
-    expect(said.out).toMatchInlineSnapshot()
+    expect(said.out).toMatchInlineSnapshot(`
+      "k3s is stopped on node-101. To fix it, run \`drover apply home\`.
+        evidence: k3s.service is inactive
+        K3sRunning has been False on node-101 to node-1000 for 3 min
+
+      Conditions of home
+      CONDITION      STATUS  ON                     REASON
+      DiskAvailable  True    node-1 to node-1000    Passed
+      K3sRunning     True    node-1 to node-100     Passed
+      K3sRunning     False   node-101 to node-1000  K3sStopped
+      NodesReady     False   cluster                NodeNotReady, because of K3sStopped
+      "
+    `)
   })
 
   it('with -o json, prints only the conditions on standard output', async () => {
@@ -72,7 +91,14 @@ describe('conditions in other commands', () => {
     (await runCliCommand(line.split(' '), { answers })).said.out
 
   it('`drover get conditions` merges equal conditions of several hosts', async () => {
-    expect(await outputOf('get conditions')).toMatchInlineSnapshot()
+    expect(await outputOf('get conditions')).toMatchInlineSnapshot(`
+      "CLUSTER  CONDITION      STATUS  ON                      SINCE  REASON
+      home     DiskAvailable  True    node-1, node-2, node-3  3 min  Passed
+      home     K3sRunning     False   node-1                  3 min  K3sStopped
+      home     K3sRunning     True    node-2, node-3          3 min  Passed
+      home     NodesReady     False   cluster                 3 min  NodeNotReady, because of K3sStopped
+      "
+    `)
   })
 
   it("`drover describe` shows a host's own conditions, and all for a cluster", async () => {

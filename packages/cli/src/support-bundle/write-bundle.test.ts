@@ -68,17 +68,19 @@ const SPEC = {
 }
 
 const OUTLINE = {
-  ...{ id: SAMPLE_IDS.forecast, cluster: 'home', createdAt: 1, createdBy: 'admin', state: 'approved' },
-  ...{
-    does: [],
-    before: null,
-    after: null,
-    steps: 1,
-    right: 'operate',
-    isFinal: false,
-    hasSpec: true,
-    run: null,
-  },
+  id: SAMPLE_IDS.forecast,
+  cluster: 'home',
+  createdAt: 1,
+  createdBy: 'admin',
+  state: 'approved',
+  does: [],
+  before: null,
+  after: null,
+  steps: 1,
+  right: 'operate',
+  isFinal: false,
+  hasSpec: true,
+  run: null,
 }
 const EVENT = {
   id: '1',
@@ -162,7 +164,26 @@ it('a bundle contains none of the secrets planted in logs, spec, plans, runs, ev
     serverOptions: { 'kube-apiserver-arg': ['some-password=[secret]', 'v=2'] },
   })
   expect(statSync(fixture.path).mode & 0o777).toBe(0o600)
-  expect(names()).toMatchInlineSnapshot()
+  expect(names()).toMatchInlineSnapshot(`
+    [
+      "drover/about.json",
+      "drover/clusters/home/cluster.json",
+      "drover/clusters/home/conditions.json",
+      "drover/clusters/home/events.json",
+      "drover/clusters/home/plans.json",
+      "drover/clusters/home/runs.json",
+      "drover/clusters/home/spec.json",
+      "drover/coordinator/findings.json",
+      "drover/coordinator/health.json",
+      "drover/coordinator/journal.log",
+      "drover/hosts.json",
+      "drover/hosts/node-1/drover-agent.log",
+      "drover/hosts/node-1/k3s.log",
+      "drover/hosts/node-3/drover-agent.log",
+      "drover/hosts/node-3/k3s.log",
+      "drover/versions.json",
+    ]
+  `)
 })
 
 it('a bundle has the logs of 20 hosts, the failing one among them, and notes what is left out', async () => {

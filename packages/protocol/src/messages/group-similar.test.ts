@@ -51,8 +51,11 @@ it('messages with an unknown code are merged from their texts, with the same res
   const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
     host(name, createMessage('wait.witness', { witnesses, ports: '22' }))
   const all = [
-    ...[memory('agent', 300), memory('node-1', 256), memory('node-10', 280)],
-    ...[wait('a', 'node-1, node-2'), wait('b', 'node-2')],
+    memory('agent', 300),
+    memory('node-1', 256),
+    memory('node-10', 280),
+    wait('a', 'node-1, node-2'),
+    wait('b', 'node-2'),
     host('c', createMessage('finding.used-port', { host: 'c', port: 'tcp/80' })),
   ]
   expect(texts(all.map(withUnknownCode))).toEqual(texts(all))
