@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { bundleAll } from '../scripts/bundle/bundle.ts'
 import { AGENT_COMPRESSION_PRESETS, buildAgentArchive } from '../scripts/package/agent-archive.ts'
 import { type Arch, nodeFromLockfile, nodeRuntimeFor } from '../scripts/package/runtime.ts'
-import { tarEntry } from '../scripts/package/tar.ts'
+import { tarEntry } from '../packages/protocol/src/node/tar.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { ClusterConditions, ClusterOverview, Condition } from '@drover/protocol'
 import { type QueryResult, useQuery, usePage } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
-import { ActionButton, useHasPermission } from './action-button.tsx'
+import { ActionButton } from './action-button.tsx'
 import { MuteForm } from './mute-form.tsx'
 import { Section } from './section.tsx'
 import { StatusIcon } from './status-icon.tsx'
@@ -23,22 +23,13 @@ const muteText = ({ muted }: Condition, now: number): string =>
     : ` Muted by ${muted.by}${muted.until === null ? '' : ` until ${formatDateTime(muted.until, now)}`}: ${muted.reason}`
 
 /** Plans the approved spec again, as `drover apply CLUSTER` does. */
-const RepairButton = ({ name }: { readonly name: string }) => {
-  const spec = useQuery('cluster.spec', useHasPermission('operate') ? { params: { name } } : null).value
-  return (
-    spec && (
-      <p class="does">
-        <ActionButton
-          first
-          route="cluster.forecast"
-          ask={{ params: { name }, body: { spec: spec.text, files: spec.files } }}
-        >
-          Plan the repair…
-        </ActionButton>
-      </p>
-    )
-  )
-}
+const RepairButton = ({ name }: { readonly name: string }) => (
+  <p class="does">
+    <ActionButton first route="cluster.forecast" ask={{ params: { name }, body: {} }}>
+      Plan the repair…
+    </ActionButton>
+  </p>
+)
 
 const Transition = ({ condition, cluster }: { readonly condition: Condition; readonly cluster: string }) => {
   const { type, status, reason, hosts, lastTransitionTime } = condition
