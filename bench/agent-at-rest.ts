@@ -36,7 +36,7 @@ const medianOf = (children: readonly ChildProcess[]): ProcessMemory => {
 }
 
 /** Measures the memory of an empty script on the same Node.js binary, as a baseline. */
-const measureEmptyNode = async (
+export const measureEmptyNode = async (
   node: string,
   folder: string,
   options: readonly string[],
@@ -126,6 +126,26 @@ export const measureIdleAgentsWithLabel = async (label: string): Promise<readonl
   }
 }
 
+/** Compares a Drover agent's memory with its budget, which is relative to an empty Node.js process. */
+export const memoryRows = (
+  label: string,
+  { resident, anonymous }: ProcessMemory,
+  empty: ProcessMemory,
+): readonly BenchRow[] => [
+  {
+    name: `agent ${label}, resident set`,
+    value: formatMegabytes(resident),
+    ratio: `${(resident / empty.resident).toFixed(2)} x empty`,
+    limit: '<= 1.35 x empty',
+  },
+  {
+    name: `agent ${label}, anonymous memory`,
+    value: formatMegabytes(anonymous),
+    ratio: `empty + ${formatMegabytes(anonymous - empty.anonymous)}`,
+    limit: '<= empty + 10 MB',
+  },
+]
+
 const emptyRow = (options: string, { resident, anonymous }: ProcessMemory): BenchRow => ({
   name: `an empty Node, ${options}`,
   value: `${formatMegabytes(resident)}, ${formatMegabytes(anonymous)} anonymous`,
@@ -163,22 +183,11 @@ const measure = async (
   const before = agents.map((child) => cpuTimeMsOf(pidOf(child)))
   await wait(MINUTE_MS)
   const busy = median(agents.map((child, index) => cpuTimeMsOf(pidOf(child)) - (before[index] ?? 0)))
-  const { resident, anonymous } = medianOf(agents)
+  const memory = medianOf(agents)
   const followers = firewallMonitorMemoryOf(agents)
   await Promise.all(agents.map(stopProcess))
   return [
-    {
-      name: `agent ${label}, resident set`,
-      value: formatMegabytes(resident),
-      ratio: `${(resident / empty.resident).toFixed(2)} x empty`,
-      limit: '<= 1.35 x empty',
-    },
-    {
-      name: `agent ${label}, anonymous memory`,
-      value: formatMegabytes(anonymous),
-      ratio: `empty + ${formatMegabytes(anonymous - empty.anonymous)}`,
-      limit: '<= empty + 10 MB',
-    },
+    ...memoryRows(label, memory, empty),
     { name: `agent ${label}, processor time in a minute`, value: `${busy.toFixed(0)} ms` },
     ...(followers.length === 0
       ? []

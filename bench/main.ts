@@ -1,10 +1,13 @@
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
+import { FAULTS } from '../test/lab/faults/catalogue.ts'
 import { measureAdoption } from './adoption.ts'
 import { measureIdleAgent } from './agent-at-rest.ts'
+import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureDownloadSize } from './download-size.ts'
+import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
 import { measureFirewallFlush } from './firewall-flush.ts'
 import { measureGrowToHa } from './grow-to-ha.ts'
@@ -13,8 +16,9 @@ import { measureInputValidation } from './input.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
+import { measureQuietCluster } from './quiet-cluster.ts'
 import { measureHostReplacement } from './replace-host.ts'
-import type { BenchRow } from './row.ts'
+import type { BenchOptions, BenchRow } from './row.ts'
 import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
@@ -26,8 +30,10 @@ const BENCHES = [
   { name: 'adopted', takes: '4 min', measure: measureAdoption },
   { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
+  { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },
+  { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
   { name: 'flushed', takes: '2 min', measure: measureFirewallFlush },
   { name: 'grown', takes: '4 min', measure: measureGrowToHa },
@@ -36,6 +42,7 @@ const BENCHES = [
   { name: 'page', takes: '6 min', measure: measureWebPage },
   { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
+  { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 'sessions', takes: '4 min', measure: measureAgentSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
@@ -45,12 +52,15 @@ const BENCHES = [
 ] as const satisfies readonly {
   readonly name: string
   readonly takes: string
-  readonly measure: () => Promise<readonly BenchRow[]>
+  readonly measure: (options: BenchOptions) => Promise<readonly BenchRow[]>
 }[]
 
-const HELP = `npm run bench [-- --only NAME]
+const HELP = `npm run bench [-- NAME | --only NAME…]
+npm run bench -- faults [FAULT…] [--site pair|ha]
+npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
-${BENCHES.map(({ name, takes }) => `  ${name.padEnd(14)} ${takes}\n`).join('')}`
+${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
+`
 
 const print = (text: string): void => void process.stdout.write(text)
 
@@ -60,22 +70,43 @@ const loadAverage = (): string =>
     .map((figure) => figure.toFixed(2))
     .join(' ')
 
-const { values } = parseArgs({
-  options: { only: { type: 'string', multiple: true }, help: { type: 'boolean', default: false } },
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    only: { type: 'string', multiple: true, default: [] },
+    site: { type: 'string' },
+    minutes: { type: 'string' },
+    help: { type: 'boolean', default: false },
+  },
 })
-const wanted = BENCHES.filter(({ name }) => values.only?.includes(name) ?? true)
-const unknown = values.only?.find((only) => BENCHES.every(({ name }) => name !== only))
+const named = [...values.only, ...positionals.slice(0, 1)]
+const wanted = BENCHES.filter(({ name }) => named.length === 0 || named.includes(name))
+const options: BenchOptions = {
+  faults: positionals.slice(1),
+  site: (['pair', 'ha'] as const).find((site) => site === values.site),
+  minutes: values.minutes === undefined ? undefined : Number(values.minutes),
+}
+
+const unknownOf = (what: string, given: readonly string[], known: readonly { name: string }[]): string[] =>
+  given.filter((one) => known.every(({ name }) => name !== one)).map((one) => `no ${what} "${one}"`)
+
+const [problem] = [
+  ...unknownOf('bench', named, BENCHES),
+  ...unknownOf('fault', options.faults, FAULTS),
+  ...(options.site === values.site ? [] : ['--site is pair or ha']),
+  ...((options.minutes ?? 1) > 0 ? [] : ['--minutes is a positive number']),
+]
 
 if (values.help) print(HELP)
-else if (unknown === undefined) {
+else if (problem === undefined) {
   const rows: BenchRow[] = []
   print(`load average at the beginning: ${loadAverage()}\n`)
   for (const { name, takes, measure } of wanted) {
     print(`${name} (${takes}) …\n`)
-    rows.push(...(await measure()))
+    rows.push(...(await measure(options)))
   }
   print(`load average at the end: ${loadAverage()}\n\n${formatBenchTable(rows)}`)
 } else {
-  process.stderr.write(`bench: no bench ${JSON.stringify(unknown)}\n${HELP}`)
+  process.stderr.write(`bench: ${problem}\n${HELP}`)
   process.exitCode = 2
 }

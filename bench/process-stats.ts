@@ -42,3 +42,17 @@ export const stopProcess = async (child: ChildProcess): Promise<void> => {
   child.kill()
   await gone
 }
+
+/** The unit of the times in /proc/PID/stat. */
+const MS_PER_TICK = 10
+
+/** Returns the CPU time of a process and of the children that it has waited for, in milliseconds. */
+export const cpuTimeWithChildrenMsOf = (pid: number): number => {
+  const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8')
+  // utime, stime, cutime and cstime are fields 14 to 17. Field 2 is the name, which may contain spaces.
+  const ticks = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .slice(11, 15)
+  return ticks.reduce((sum, count) => sum + Number(count) * MS_PER_TICK, 0)
+}

@@ -1,3 +1,12 @@
+import type { FaultSiteName } from '../test/lab/faults/fault.ts'
+
+/** What the command line chose for the parts that take options. */
+export type BenchOptions = {
+  readonly faults: readonly string[]
+  readonly site: FaultSiteName | undefined
+  readonly minutes: number | undefined
+}
+
 /**
  * One row of the results table. `limit` is the budget, `ratio` compares two values from the same run, and
  * `k3s` names the k3s that was used.

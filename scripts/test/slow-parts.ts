@@ -9,7 +9,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*'],
   install: ['test/lab/{install-*,npm,state-files,new-certificate,clone,clean-up,kinds,faults}'],
-  ha: ['test/lab/{ha-partitions,ha-shrink,grow,replace,moved}'],
+  ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,labels-and-drain}'],

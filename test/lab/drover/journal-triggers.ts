@@ -104,12 +104,16 @@ const argumentsOf = (pid: number): string[] => {
   }
 }
 
+/** Returns this machine's PIDs of one kind of Drover agent process on a host. */
+export const findAgentPids = (lab: string, host: Host, kind: AgentProcess): readonly number[] =>
+  cgroupPids(lab, host.name).filter((pid) => isVictim(pid, kind))
+
 /**
  * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
  * processes killed.
  */
 export const killAgent = (lab: string, host: Host, victim: AgentProcess): number => {
-  const pids = cgroupPids(lab, host.name).filter((pid) => isVictim(pid, victim))
+  const pids = findAgentPids(lab, host, victim)
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return pids.length
 }
