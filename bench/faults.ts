@@ -38,6 +38,10 @@ const tryFault = async (site: Site, fault: Fault): Promise<Outcome> => {
   }
 }
 
+/** After a wrong diagnosis, the cluster may look healthy with the fault still in place. */
+const isClean = ({ isRecovered, diagnosis }: Outcome): boolean =>
+  isRecovered && diagnosis?.isCauseRight === true
+
 /** Tries faults one after another. A site that can't be repaired is replaced, so it can't spoil later results. */
 const tryFaults = async (faults: readonly Fault[]): Promise<{ outcomes: Outcome[]; k3s: string }> => {
   const outcomes: Outcome[] = []
@@ -49,9 +53,8 @@ const tryFaults = async (faults: readonly Fault[]): Promise<{ outcomes: Outcome[
       k3s = k3sLabelOf(site)
       const outcome = await tryFault(site, fault)
       outcomes.push(outcome)
-      // After a wrong diagnosis, the cluster may look healthy with the fault still in place.
-      const isClean = outcome.isRecovered && outcome.diagnosis?.isCauseRight === true
-      if (faults[index + 1]?.site === fault.site && (isClean || (await undoFault(site, fault)))) continue
+      if (faults[index + 1]?.site === fault.site && (isClean(outcome) || (await undoFault(site, fault))))
+        continue
       await site.close()
       site = null
     }

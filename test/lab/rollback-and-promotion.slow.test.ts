@@ -109,6 +109,7 @@ describe.skipIf(skipOrFail())('a cluster of one server and two agents', () => {
   test('is created and becomes healthy', async () => {
     await returnToWorkingSpec()
     workingConfig = await one.readFile(K3S_LAYOUT.dropIn)
+    expect(workingConfig).not.toContain('image-gc-high-threshold')
     await kubectl(one, ['create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default'])
     if (!site.k3s.isReal) return
     await kubectl(one, ['apply', '-f', '-'], WORKLOAD)

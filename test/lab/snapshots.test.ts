@@ -4,12 +4,17 @@ import { fileURLToPath } from 'node:url'
 import { ClusterResponseSchema, type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
+import { waitUntilHealthy } from './drover/health.ts'
 import { openSite, type Site } from './drover/site.ts'
+import { faultNamed } from './faults/catalogue.ts'
+import { ON_AGENT } from './faults/fault.ts'
+import { followRemedy, injectAndDiagnose } from './faults/try-fault.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/small.yaml', import.meta.url))
+const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
 const LONG_TIMEOUT = { timeoutMs: 280_000 }
 
 describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => {
@@ -45,7 +50,23 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     kubeconfig = join(site.adminDir, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     expect(await kubectl('get', 'nodes')).toContain('two')
+    if (!IS_REAL) await waitUntilHealthy(site)
   })
+
+  // On a real k3s this cluster's add-ons may lack their images, so it needn't be healthy. The bench covers k3s.
+  test.skipIf(IS_REAL).each(['unit-disabled', 'ip-forwarding-off', 'k3s-stopped'])(
+    'after the fault %s on the worker, `drover status` names the cause and its command repairs it',
+    async (name) => {
+      const fault = { ...faultNamed(name), ...ON_AGENT, host: 'two' }
+      const diagnosis = await injectAndDiagnose(site, fault, true)
+      expect(diagnosis).toMatchObject({
+        isCalledHealthy: false,
+        isCauseRight: true,
+        line: expect.stringMatching(fault.cause) as string,
+      })
+      expect(await followRemedy(site, fault, diagnosis)).toBe('drover apply home')
+    },
+  )
 
   test('a snapshot taken during writes is consistent, and `drover get snapshots` lists its metadata', async () => {
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')

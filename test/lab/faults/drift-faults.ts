@@ -51,7 +51,7 @@ export const DRIFT_FAULTS: readonly Fault[] = [
     ...ON_AGENT,
     inject: `save ${nodePassword}; rm ${nodePassword}; restart`,
     cause: /node password/,
-    reasons: ['NodePasswordRejected'],
+    reasons: ['NodePasswordRejected', 'NodePasswordMissing'],
     undo: `restore ${nodePassword}`,
   },
   {
@@ -75,7 +75,7 @@ export const DRIFT_FAULTS: readonly Fault[] = [
     ...ON_AGENT,
     inject: `save ${UNIT_FILE}; sed -i 's/^Restart=.*/Restart=no/' ${UNIT_FILE}; systemctl daemon-reload`,
     cause: /unit|\.service/,
-    reasons: ['UnitChanged', 'ConfigChanged'],
+    reasons: ['UnitChanged'],
     undo: `restore ${UNIT_FILE}; systemctl daemon-reload`,
   },
   {

@@ -82,7 +82,8 @@ const manualPartOf = (fault: Fault, remedy: string, command: string | null): Fau
  * that didn't help.
  */
 export const followRemedy = async (site: Site, fault: Fault, { line, shown }: Diagnosis): Promise<string> => {
-  const { remedy = null, command = null } = shown ?? {}
+  if (shown === undefined) throw new Error('the first line names no condition')
+  const { remedy, command } = shown
   if (remedy === null || !line.includes(command ?? '')) throw new Error('the first line has no remedy')
   const manual = manualPartOf(fault, remedy, command)
   if (manual !== undefined) await runFaultAction(site, fault, manual)

@@ -100,6 +100,15 @@ function checkLabels({ context, options }: LocalNode): void {
   throw new ExitError(0)
 }
 
+/** Of the kubelet's settings only one is validated, which is enough for a test to make it exit. */
+function checkSettings({ context, options }: LocalNode): void {
+  const percent = Number(/image-gc-high-threshold=(\d+)/.exec(options.all('kubelet-arg').join(' '))?.[1] ?? 0)
+  if (percent <= 100) return
+  const text = `failed to validate kubelet configuration, error: invalid configuration: imageGCHighThresholdPercent (--image-gc-high-threshold) ${percent} must be between 0 and 100, inclusive`
+  context.log('error', `Shutdown request received: "kubelet exited: ${text}"`)
+  throw new ExitError(0)
+}
+
 /** A wrong sysctl value makes the process exit with code 1, without a fatal log line. */
 function checkKernel({ context, options }: LocalNode): void {
   const faults = kernelDefaultErrors(options)
@@ -115,7 +124,7 @@ function checkKernel({ context, options }: LocalNode): void {
  * Starts the kubelet and resolves once the Node is registered. It then becomes Ready and sends heartbeats in
  * the background.
  *
- * @throws ExitError if a label is forbidden or the `protect-kernel-defaults` check fails
+ * @throws ExitError if a label or setting is invalid, or the `protect-kernel-defaults` check fails
  */
 export async function startKubelet(self: LocalNode, access: ServerAccess): Promise<void> {
   self.context.log(
@@ -124,6 +133,7 @@ export async function startKubelet(self: LocalNode, access: ServerAccess): Promi
   )
   self.context.log('info', 'Kubelet version', { kubeletVersion: self.context.version, logger: 'k3s' })
   checkLabels(self)
+  checkSettings(self)
   checkKernel(self)
   await retryUntilDone(self, () => register(self, access))
   self.context.log('info', `Annotations and labels have been set successfully on node: ${self.context.node}`)
