@@ -301,7 +301,10 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
       .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),
     schedule: schedule === null ? null : { text: schedule, fired: {} },
     etcd: etcdOf(etcd, host.ip),
-    health: scriptedHealthOf(k3s, own.health === null ? host.health : { k3s: { status: 'failed', reason: own.health } }),
+    health: scriptedHealthOf(
+      k3s,
+      own.health === null ? host.health : { k3s: { status: 'failed', reason: own.health } },
+    ),
   }
   return {
     ageMs: 0,

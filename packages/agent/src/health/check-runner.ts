@@ -1,6 +1,5 @@
-import type { HealthResult } from '@drover/protocol'
+import { type HealthResult, redactSecrets } from '@drover/protocol'
 import { truncateText } from '../core/parse/truncate-text.ts'
-import { redactSecrets } from '../core/redact-secrets.ts'
 import { type CheckResult, PENDING, unknown } from './check.ts'
 import { ApiUnavailableError } from './kube-api.ts'
 

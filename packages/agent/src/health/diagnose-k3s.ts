@@ -1,7 +1,13 @@
-import { type HealthResult, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import {
+  type HealthResult,
+  K3S_LAYOUT,
+  type Role,
+  k3sUnitFileOf,
+  k3sUnitOf,
+  redactSecrets,
+} from '@drover/protocol'
 import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
 import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
-import { redactSecrets } from '../core/redact-secrets.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'

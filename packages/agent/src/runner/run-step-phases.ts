@@ -1,9 +1,15 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { DroverError, type Json, type StepKind, STEPS, type TypedOrder } from '@drover/protocol'
+import {
+  DroverError,
+  type Json,
+  type StepKind,
+  STEPS,
+  type TypedOrder,
+  redactSecrets,
+} from '@drover/protocol'
 import type { AgentSettings } from '../core/agent-settings.ts'
 import type { JournalRecord } from '../core/journal-record.ts'
 import type { PolicyDenial } from '../core/policy.ts'
-import { redactSecrets } from '../core/redact-secrets.ts'
 import {
   advanceStepState,
   type FinalRecord,

@@ -71,7 +71,11 @@ const planCallOf = async (io: Io, { cluster: name = '', file }: SpecOptions): Pr
   }
 }
 
-const requestPlan = async (io: Io, { upgrade, ...source }: SpecOptions, isDryRun = false): Promise<PlanResponse> => {
+const requestPlan = async (
+  io: Io,
+  { upgrade, ...source }: SpecOptions,
+  isDryRun = false,
+): Promise<PlanResponse> => {
   const call = await planCallOf(io, source)
   return io.client().call('cluster.forecast', {
     ...call,

@@ -1,8 +1,14 @@
-import { K3S_LAYOUT, type ReportedFacts, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import {
+  K3S_LAYOUT,
+  type ReportedFacts,
+  type Role,
+  k3sUnitFileOf,
+  k3sUnitOf,
+  redactSecrets,
+} from '@drover/protocol'
 import { isRunningK3sUpToDate, type K3sStartRecord } from '../../core/k3s/install/markers.ts'
 import { isNewerThanDatastoreError } from '../../core/k3s/start-faults.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
-import { redactSecrets } from '../../core/redact-secrets.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../../host/read/datastore.ts'

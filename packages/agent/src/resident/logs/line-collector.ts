@@ -1,5 +1,4 @@
-import type { ToAgentBody, LogStart, LogLine } from '@drover/protocol'
-import { redactSecrets } from '../../core/redact-secrets.ts'
+import { type ToAgentBody, type LogStart, type LogLine, redactSecrets } from '@drover/protocol'
 
 /** Matching log lines, oldest first. See the `logs.found` message. */
 export type LogSearchResult = {

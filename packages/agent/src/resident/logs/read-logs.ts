@@ -1,5 +1,4 @@
-import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
-import { redactSecrets } from '../../core/redact-secrets.ts'
+import { type ToAgentBody, type ToCoordinatorBody, redactSecrets } from '@drover/protocol'
 import type { ToolsReader } from '../../host/tools.ts'
 import { splitIntoChunks } from '../shared/split-into-chunks.ts'
 
