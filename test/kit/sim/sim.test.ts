@@ -121,7 +121,7 @@ describe('a permanently lost host', () => {
     ['one', 1],
     // With this seed, another agent's start times out just as its Node appears, and then its token changes.
     ['three', 19],
-    // With this seed, an agent is lost before it is adopted.
+    // With this seed, a server is lost before it is adopted.
     ['adopt', 30],
   ] as const)(
     "a permanently lost host harms no other host and doesn't block deletion (scenario %s, seed %i)",

@@ -110,8 +110,8 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   // Nothing is installed or started for a cluster that needs a restore, so that k3s can't create an empty one.
   if (serversWipedBeyondRepair(input).length > 0) return [takeSnapshots, deleteSnapshots, serveKubeconfig]
   const pending = membersToAdopt(input)
-  if (pending.some(({ role }) => role === 'server')) return [adoptExistingK3s]
-  // Schedule snapshots even while k3s agents remain to be adopted, because an offline agent can delay that
+  if (pending.some(({ id }) => id === input.settled.seed)) return [adoptExistingK3s]
+  // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
   // for a long time.
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
   return restoreRequestOf(input) !== undefined && !isSnapshotRestored(input)

@@ -49,7 +49,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 /**
  * Adopts a running k3s cluster without restarting anything: first the first server, which reports the
  * cluster's tokens, then all other hosts together. Other planner rules are suspended until every host is
- * adopted, except that snapshots start once all servers are adopted.
+ * adopted, except that snapshots start once the first server is adopted.
  */
 export const adoptExistingK3s: Rule = {
   independent: false,

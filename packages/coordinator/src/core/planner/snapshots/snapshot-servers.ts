@@ -6,14 +6,14 @@ import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /**
  * Returns the servers that can take a snapshot now, best first. On SQLite that is the first server, reachable
- * or not. On etcd it is every voter, with the leader last because it is the busiest.
+ * or not. On etcd it is every voter that Drover manages, with the leader last because it is the busiest.
  */
 export const snapshotCapableServers = (input: PlannerInput): readonly Member[] => {
   const firstServer = firstServerOf(input)
   if (!isOnEtcd(input)) return firstServer === undefined ? [] : [firstServer]
   const leader = input.view.facts.leader?.value ?? null
   const voters = serversInJoinOrder(input).filter(
-    ({ membership, own }) => membership === 'voter' && isVotingMember(own.etcd),
+    ({ membership, own }) => membership === 'voter' && isVotingMember(own.etcd) && own.claim !== null,
   )
   return [...voters.filter(({ id }) => id !== leader), ...voters.filter(({ id }) => id === leader)]
 }
