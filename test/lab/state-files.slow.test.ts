@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     const [before, had] = [await pid(), await tokens()]
     const output = await main.must(`drover-coordinator restore ${BACKUP} --yes`)
     expect(output).toMatch(
-      /hosts +1\n[^]*The previous one is now \/[^]*The coordinator is running again\.\n$/,
+      /hosts +1\n[^]*The previous one is now \/[^]*The coordinator is running again\.\n[^]*drover recovery\n$/,
     )
     await waitForHostOnline()
     expect([await pid(), await tokens()]).toEqual([expect.not.stringMatching(before), had - 1])
