@@ -41,11 +41,10 @@ it("a lenient schema drops the coordinator's text from a message whose code the 
   expect(toLenientSchema(FindingResponseSchema).parse(finding).said).toEqual(message)
 })
 
-it('messages with an unknown code are printed separately, each with its own text', () => {
+it('messages with an unknown code are merged from their texts if only the host differs', () => {
   const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Message[]
   expect(groupSimilar(both, (message) => ({ said: message, on: [] })).map(formatMessageGroup)).toEqual([
-    'a comet is near one',
-    'a comet is near two',
+    'a comet is near each',
   ])
 })
 

@@ -87,13 +87,13 @@ describe('plan and apply', () => {
     `)
   })
 
-  it.each(['plan', 'apply'])(
-    '`drover %s CLUSTER` sends no spec, so that the approved one is planned',
-    async (name) => {
-      const { sent, bodies } = await runCliCommand([name, 'home'], { answers: { [PLAN]: SAMPLE_PLAN } })
-      expect([sent, bodies]).toEqual([[PLAN], [{}]])
-    },
-  )
+  it.each([
+    ['plan', DRY_RUN],
+    ['apply', PLAN],
+  ])('`drover %s CLUSTER` sends no spec, so that the approved one is planned', async (name, route) => {
+    const { sent, bodies } = await runCliCommand([name, 'home'], { answers: { [route]: SAMPLE_PLAN } })
+    expect([sent, bodies]).toEqual([[route], [{}]])
+  })
 
   it.each([
     [['apply'], 'drover apply -f FILE'],
