@@ -109,7 +109,7 @@ describe('commands that Drover suggests', () => {
     ['Run drover get pods, then try again.', 'invalid'],
     ['See drover get members.', 'which cluster'],
     ['Fix it with drover aply -f SPEC', 'unknown command'],
-    ['Fix it with drover apply', 'required option'],
+    ['Fix it with drover apply', 'which spec'],
     ['drover restore NAME', 'which snapshot'],
     ['drover logs HOST --unit etcd shows why', 'invalid'],
     ['drover status --all', 'unknown option'],

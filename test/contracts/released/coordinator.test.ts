@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import type { HostId } from '@drover/protocol'
+import type { HostId, HostResponse } from '@drover/protocol'
 import { runRotateKeyCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
 import {
   deriveBackupKey,
@@ -35,6 +35,22 @@ const withCurrentWording = (recorded: string): string =>
     .replaceAll('the coordinator has copied snapshot', 'the coordinator has backed up snapshot')
     .replaceAll('and checked that the copy opens', 'and verified the backup')
 
+/**
+ * Applies two corrections to a recorded response. An unreachable host, as every host is here, shows `unknown`
+ * instead of its last state, and the plan that replaced `five` doesn't list it among the servers.
+ */
+const corrected = (path: string, recorded: unknown): unknown =>
+  JSON.parse(JSON.stringify(recorded), (key, value: Record<string, unknown> | null) => {
+    if (key === 'roles' && path.endsWith('/fc-yzmt6zxrhbkilt3c'))
+      return (value as unknown as { host: string }[]).filter(({ host }) => host !== 'five')
+    if (value?.['online'] !== false) return value
+    const { k3s } = value
+    if (typeof k3s === 'string') return { ...value, k3s: 'unknown', node: 'unknown' }
+    return 'fingerprint' in value
+      ? { ...value, etcd: null, node: null, k3s: k3s && { ...(k3s as object), state: 'unknown' } }
+      : value
+  })
+
 const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
@@ -51,8 +67,16 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     const headers = { host: '10.0.0.2:8443' }
     for (const [path, expected] of Object.entries(answers)) {
       const { status, json } = await callApi(coordinator, `GET ${path}`, { token, headers })
-      expect([path, status, json]).toEqual([path, 200, expected])
+      expect([path, status, json]).toEqual([path, 200, corrected(path, expected)])
     }
+    const stored = [...coordinator.context.state.hosts.values()].map(({ name, facts }) => [
+      name,
+      [facts?.value.facts.k3s?.state, facts?.value.facts.etcd?.id],
+    ])
+    const hosts = answers['/api/v1/hosts'] as readonly HostResponse[]
+    expect(Object.fromEntries(stored)).toMatchObject(
+      Object.fromEntries(hosts.map(({ name, k3s, etcd }) => [name, [k3s?.state, etcd?.id]])),
+    )
     await coordinator.plan()
     expect(coordinator.lines.filter(({ level }) => level === 'error')).toEqual([])
     await coordinator.stop()

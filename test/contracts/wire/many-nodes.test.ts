@@ -148,8 +148,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
         }),
         health: () => NO_HEALTH_CHECKS,
         collect: async () => ({ sections: {}, failed: {} }),
-        onLink: () => undefined,
-        log: () => undefined,
+        output: { onLink: () => undefined, log: () => undefined },
       }),
     )
   }

@@ -9,7 +9,7 @@ import { createHostFactsReader } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
 import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
 import { startHealthMonitor } from '../health/health-monitor.ts'
-import { createRealProbes } from '../health/real-probes.ts'
+import { createRealProbes } from './real-probes.ts'
 import type { HostWriter } from '../host/host.ts'
 import { streamToolOutput } from '../host/real/follow.ts'
 import { readHostProxies } from '../host/real/host-proxies.ts'
@@ -153,13 +153,15 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       }),
     ...factSourcesOf(host),
     collect: createInventoryCollector(children),
-    onLink: (state) => {
-      const status = toAgentStatus(state, readHostProxies)
-      if (status === null) return
-      writeStatusFile(paths.statusFile, status, identity)
-      log(`${status.state}: ${status.message}`)
+    output: {
+      onLink: (state) => {
+        const status = toAgentStatus(state, readHostProxies)
+        if (status === null) return
+        writeStatusFile(paths.statusFile, status, identity)
+        log(`${status.state}: ${status.message}`)
+      },
+      log,
     },
-    log,
   })
   await waitForStopSignal()
   await resident.stop()

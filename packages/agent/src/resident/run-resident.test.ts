@@ -115,8 +115,7 @@ describe('the agent daemon against a minimal coordinator', () => {
         collectRequests.push({ sections, fresh })
         return { sections: { network: { nics: [], routes: [], defaultRoute: null } }, failed: {} }
       },
-      onLink: (state) => states.push(state),
-      log: () => undefined,
+      output: { onLink: (state) => states.push(state), log: () => undefined },
     })
     residents.push(resident)
     return resident

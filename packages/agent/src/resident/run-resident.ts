@@ -53,9 +53,8 @@ export type AgentDaemonOptions = {
     callbacks: Pick<HealthMonitorOptions, 'monotonic' | 'onChange' | 'onError'>,
   ) => HealthMonitor
   readonly collect: (sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>
-  readonly onLink: (state: LinkState) => void
-  /** Writes one line to the unit's log. */
-  readonly log: (linkRef: string) => void
+  /** `log` writes one line to the unit's log. */
+  readonly output: { readonly onLink: (state: LinkState) => void; readonly log: (line: string) => void }
 }
 
 /** Callbacks that the agent process passes to the step executor. */
@@ -122,7 +121,8 @@ const assemble = (options: AgentDaemonOptions) => {
   }
   const monotonic = (): number => performance.now()
   const onError = (error: unknown): void => {
-    if (!(error instanceof LinkClosed)) options.log(error instanceof Error ? error.message : String(error))
+    if (!(error instanceof LinkClosed))
+      options.output.log(error instanceof Error ? error.message : String(error))
   }
   const inventory = startInventoryReporter({
     collect: options.collect,
@@ -209,14 +209,14 @@ const linkPartsOf = ({
     try {
       await handle(body)
     } catch (error) {
-      options.log(
+      options.output.log(
         `closing the session after a ${t} message failed: ${error instanceof Error ? error.message : String(error)}`,
       )
       throw error
     }
   },
   onState: (state) => {
-    options.onLink(state)
+    options.output.onLink(state)
     if (state.kind === 'open') onSessionOpen()
   },
 })

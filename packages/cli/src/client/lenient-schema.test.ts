@@ -43,9 +43,11 @@ it("a lenient schema drops the coordinator's text from a message whose code the 
 
 it('messages with an unknown code are merged from their texts if only the host differs', () => {
   const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Message[]
-  expect(groupSimilar(both, (message) => ({ said: message, on: [] })).map(formatMessageGroup)).toEqual([
-    'a comet is near each',
-  ])
+  expect(
+    groupSimilar(both, (message) => ({ said: message, on: [String(message.args['host'])] })).map(
+      formatMessageGroup,
+    ),
+  ).toEqual(['one, two: a comet is near each'])
 })
 
 it.each([{ state: 7 }, { state: '\u001B[2J' }, { orders: null }, { id: 'other' }])(

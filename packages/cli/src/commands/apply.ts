@@ -29,30 +29,37 @@ const UPGRADE_OPTION = [
 const CLUSTER_ARGUMENT = ['[cluster]', "use this cluster's approved spec again, to repair its hosts"] as const
 const FILE_OPTION = ['-f, --file <file>', 'the spec file, or - for standard input'] as const
 
+const usageError = (message: string, remedy: string): CliError => new CliError(2, message, { remedy })
+
+/** Returns the parser for a command's cluster argument, which is easily mistaken for the spec file. */
+const clusterParserFor =
+  (command: string) =>
+  (text: string): string => {
+    if (/[./]|^-$/.test(text))
+      throw usageError(
+        `${text} looks like a file, not a cluster`,
+        `To use it as the spec: drover ${command} -f ${text}`,
+      )
+    if (ClusterNameSchema.safeParse(text).success) return text
+    throw usageError(
+      `${JSON.stringify(text)} isn't a valid cluster name`,
+      'List the clusters with drover get clusters',
+    )
+  }
+
 /** Exactly one of a cluster and a spec file must be given. Checked before the coordinator is contacted. */
 const checkSpecSource = (
   command: string,
   cluster: string | undefined,
   { file, upgrade }: SpecOptions,
 ): void => {
-  const fail = (message: string, remedy: string): never => {
-    throw new CliError(2, message, { remedy })
-  }
   const both = `For a spec file: drover ${command} -f FILE. For a cluster's approved spec: drover ${command} CLUSTER`
-  if (cluster === undefined)
-    return file === undefined ? fail('which spec? Name a file or a cluster', both) : undefined
-  if (file !== undefined) fail('name either a cluster or a spec file, not both', both)
-  if (/[./]|^-$/.test(cluster))
-    fail(
-      `${cluster} looks like a file, not a cluster`,
-      `To use it as the spec: drover ${command} -f ${cluster}`,
-    )
-  if (!ClusterNameSchema.safeParse(cluster).success)
-    fail(
-      `${JSON.stringify(cluster)} isn't a valid cluster name`,
-      'List the clusters with drover get clusters',
-    )
-  if (upgrade !== undefined) fail('--upgrade needs a spec file', `Run drover ${command} -f FILE --upgrade`)
+  if (cluster === undefined && file === undefined)
+    throw usageError('which spec? Name a file or a cluster', both)
+  if (cluster === undefined) return
+  if (file !== undefined) throw usageError('name either a cluster or a spec file, not both', both)
+  if (upgrade !== undefined)
+    throw usageError('--upgrade needs a spec file', `Run drover ${command} -f FILE --upgrade`)
 }
 
 type PlanCall = {
@@ -88,7 +95,7 @@ export const plan: CliCommand = (program, io) => {
   program
     .command('plan')
     .description('show what a spec would change, without changing anything')
-    .argument(...CLUSTER_ARGUMENT)
+    .argument(...CLUSTER_ARGUMENT, clusterParserFor('plan'))
     .option(...FILE_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
@@ -111,7 +118,7 @@ export const apply: CliCommand = (program, io) => {
   program
     .command('apply')
     .description('show what a spec would change, ask for approval, and apply it')
-    .argument(...CLUSTER_ARGUMENT)
+    .argument(...CLUSTER_ARGUMENT, clusterParserFor('apply'))
     .option(...FILE_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)

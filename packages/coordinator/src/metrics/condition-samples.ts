@@ -1,9 +1,9 @@
 import { CLUSTER_CONDITIONS } from '@drover/protocol'
 import { CAUSES } from '@drover/protocol/health'
 import type { Context } from '../context/context.ts'
-import type { CurrentConditions } from '../health/conditions/current.ts'
-import { isRootFault } from '../health/conditions/verdict.ts'
-import { conditionEntriesOf } from '../views/conditions.ts'
+import type { CurrentConditions } from '../conditions/current.ts'
+import { isRootFault } from '../conditions/verdict.ts'
+import { conditionEntriesOf } from '../conditions/responses.ts'
 
 // No series has a host label, so their number doesn't grow with the size of a cluster.
 

@@ -1,6 +1,6 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
 import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
-import type { CurrentConditions } from '../health/conditions/current.ts'
+import type { CurrentConditions } from '../conditions/current.ts'
 import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'

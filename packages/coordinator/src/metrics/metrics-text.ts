@@ -1,6 +1,6 @@
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../context/context.ts'
-import { currentConditions } from '../health/conditions/current.ts'
+import { currentConditions } from '../conditions/current.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../store/notification-channels.ts'
 import { GAUGES } from './gauges.ts'

@@ -25,7 +25,7 @@ const muteText = ({ muted }: Condition, now: number): string =>
 /** Plans the approved spec again, as `drover apply CLUSTER` does. */
 const RepairButton = ({ name }: { readonly name: string }) => (
   <p class="does">
-    <ActionButton first route="cluster.forecast" ask={{ params: { name }, body: {} }}>
+    <ActionButton first route="cluster.forecast" ask={{ params: { name }, query: {}, body: {} }}>
       Plan the repair…
     </ActionButton>
   </p>

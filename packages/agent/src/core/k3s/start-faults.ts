@@ -231,7 +231,7 @@ const exitFault = (exited: readonly (readonly string[])[], isDown: boolean): K3s
     isDown ||
     Math.max(exited.length, lines.filter((line) => line.includes('level=fatal')).length) >= MAX_EXITS
   const [best] = matchesIn(process.filter((line) => !isRetryLine(line))).toSorted((a, b) => a.index - b.index)
-  const entry = FAULT_PATTERNS[best?.index ?? -1]
+  const entry = best && FAULT_PATTERNS[best.index]
   if (best === undefined || entry === undefined) return isCertain ? unknownFault(process) : null
   const count = matchesIn(lines).filter(({ index }) => index === best.index).length
   return isCertain || count >= (entry.min ?? 1) ? describeFault(entry, best.line, process) : null

@@ -1,9 +1,9 @@
 import { type ClusterConditions, DroverError } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { currentConditions } from '../../health/conditions/current.ts'
+import { currentConditions } from '../../conditions/current.ts'
 import { muteCondition, unmuteCondition } from '../../operations/mute-condition.ts'
-import { runHealthChecks } from '../../sessions/request-health-checks.ts'
-import { conditionsView } from '../../views/conditions.ts'
+import { runHealthChecks } from '../../health/request-checks.ts'
+import { conditionsView } from '../../conditions/responses.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

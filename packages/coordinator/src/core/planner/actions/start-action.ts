@@ -20,15 +20,16 @@ import { repairParamsOf } from './repair-params.ts'
 const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {
   const { seed } = input.settled
   const url = joinUrl(input, id) ?? ''
+  const wasActive = own.k3s?.wasActive === true
   if (role === 'agent')
-    return own.k3s?.wasActive === true && !isK3sRunning(own.k3s)
+    return wasActive && !isK3sRunning(own.k3s)
       ? createMessage('why.start.stopped', { host: name })
       : createMessage('why.start.agent', { url })
   if (id !== seed)
-    return own.k3s?.wasActive === true
+    return wasActive
       ? createMessage('why.start.member', { host: name })
       : createMessage('why.start.join', { host: name, url })
-  return createMessage(own.k3s?.wasActive === true ? 'why.start.stopped' : 'why.start.first', { host: name })
+  return createMessage(wasActive ? 'why.start.stopped' : 'why.start.first', { host: name })
 }
 
 /** True if an agent was started before a change to the settings that it inherits from the servers. */

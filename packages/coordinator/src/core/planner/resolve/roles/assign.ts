@@ -139,9 +139,13 @@ const pickSpread = (
 const promotionCostOf = (input: ResolveInput, draft: Draft, one: RoleCandidate): number => {
   const { id, host } = one
   if (draft.roles.has(id) && !host.online.value) return 5
-  if (input.previous?.roleChanges?.[id]?.role === 'server') return 0
-  if (draft.roles.has(id)) return draft.roles.get(id) === 'server' ? 0 : 4
-  if (input.spec.agents?.names?.includes(host.name) === true) return 3
+  if (input.previous?.roleChanges?.[id]?.role === 'server' || draft.roles.get(id) === 'server') return 0
+  if (draft.roles.has(id)) return 4
+  return freeHostCostOf(input, one)
+}
+
+const freeHostCostOf = (input: ResolveInput, one: RoleCandidate): number => {
+  if (input.spec.agents?.names?.includes(one.host.name) === true) return 3
   return isSelectedAsAgent(input, one) ? 2 : 1
 }
 

@@ -10,11 +10,11 @@ import {
 import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
 import { ensureFullStop, formatNameList } from '@drover/protocol/summary'
 import type { Context } from '../context/context.ts'
-import { SUMMED_UP } from '../health/conditions/cluster-verdicts.ts'
-import type { CurrentConditions } from '../health/conditions/current.ts'
-import { findingCodesOf } from '../health/conditions/finding-sources.ts'
-import type { MemberInput } from '../health/conditions/input.ts'
-import { isFalse, isTrue, PASSED, type Verdict } from '../health/conditions/verdict.ts'
+import { SUMMED_UP } from './cluster-verdicts.ts'
+import type { CurrentConditions } from './current.ts'
+import { findingCodesOf } from './finding-sources.ts'
+import type { MemberInput } from './input.ts'
+import { isFalse, isTrue, PASSED, type Verdict } from './verdict.ts'
 import { isMuteInForce, type Mute } from '../state/mutes.ts'
 
 type Deps = Pick<Context, 'state' | 'wallTime'>

@@ -8,7 +8,7 @@ import {
   type ObservedNode,
 } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
-import { describeStep } from '../../views/plan.ts'
+import { describeStep } from '../views/plan.ts'
 import { verdictOfFindings } from './finding-sources.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import {

@@ -1,5 +1,5 @@
 import type { Condition, HostConditionType } from '@drover/protocol'
-import type { ConditionHistory, ConditionRecord } from '../../state/condition-memory.ts'
+import type { ConditionHistory, ConditionRecord } from '../state/condition-memory.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import {
   type HostVerdicts,

@@ -9,7 +9,7 @@ import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/script
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { patchState } from '../../state/patch-state.ts'
+import { patchState } from '../state/patch-state.ts'
 
 type HealthByHost = Readonly<Record<string, ReportedFacts['health']>>
 
@@ -236,7 +236,7 @@ describe('a cluster with one server on SQLite and an agent', () => {
       false,
     ])
     await report({ 'node-2': { dns: { status: 'unknown' } } })
-    const [{ lastTransitionTime = 0 } = {}] = await roots()
+    const lastTransitionTime = (await roots())[0]?.lastTransitionTime ?? 0
     expect([await headline(), await alerts()]).toEqual(['Checking the health of home.', []])
     await pass(180)
     expect([await roots(), await alerts()]).toMatchObject([[{ lastTransitionTime }], ['failed']])

@@ -1,4 +1,4 @@
-import type { ConditionHistories } from '../../state/condition-memory.ts'
+import type { ConditionHistories } from '../state/condition-memory.ts'
 import { judgeCluster, sumUpHosts } from './cluster-verdicts.ts'
 import { excuseOwnChange, excuseRecovery, excuseSideEffects } from './excuse.ts'
 import { type Evaluation, explainAcrossHosts } from './explain-cluster.ts'

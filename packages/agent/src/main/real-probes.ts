@@ -3,7 +3,7 @@ import { statfs } from 'node:fs'
 import { promisify } from 'node:util'
 import { createTcpDialer } from '@drover/protocol/node'
 import { createHttpClient } from '../host/real/loopback.ts'
-import type { DnsOutcome, HealthProbes } from './probes.ts'
+import type { DnsOutcome, HealthProbes } from '../health/probes.ts'
 
 /** ENODATA says that the name exists, in the other address family. */
 const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DnsOutcome>> = {

@@ -1,4 +1,4 @@
-import type { ConditionHistory, ConditionRecord } from '../../state/condition-memory.ts'
+import type { ConditionHistory, ConditionRecord } from '../state/condition-memory.ts'
 import { isTrue, type Verdict } from './verdict.ts'
 
 /** These causes aren't faults, so their effects need no time to recover. */
