@@ -65,7 +65,7 @@ export const demoServerFailure = async (stage: DemoContext): Promise<void> => {
   print(await kubectl(stage, ...LIST_CONFIGMAPS))
   const isHealthy = async (): Promise<true | null> =>
     (await drover.must(['status'])).includes(' is healthy: ') || null
-  await until('all to be well', isHealthy, { limitMs: 240_000, everyMs: 1_000 })
+  await until('a healthy cluster', isHealthy, { limitMs: 240_000, everyMs: 1_000 })
   printTitle('drover get members home; drover status')
   print(await drover.must(['get', 'members', 'home']))
   print(await drover.must(['status']))

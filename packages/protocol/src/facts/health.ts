@@ -47,6 +47,7 @@ const RESTART_REASONS = [
   'BinaryReplaced',
   'NodeMissing',
   'KubeletNotResponding',
+  'ContainerRuntimeDown',
   'IPForwardingDisabled',
   'BridgeNetfilterDisabled',
   'FlannelInterfaceMissing',

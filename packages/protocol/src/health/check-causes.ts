@@ -114,7 +114,7 @@ export const CHECK_CAUSES = {
   KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
   ContainerRuntimeDown: {
     message: "the Node {host} isn't Ready, because containerd doesn't respond",
-    advice: RESTART,
+    command: APPLY_COMMAND,
   },
   DiskPressure: {
     message: 'the kubelet on {host} is evicting pods, because its disk is nearly full',
