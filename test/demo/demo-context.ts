@@ -7,6 +7,9 @@ import type { Host } from '../lab/host.ts'
 import type { createDemoTimer } from './clock.ts'
 import { print } from './print.ts'
 
+/** Lab hosts can't pull images, so a real k3s is never healthy with these components. */
+const COMPONENTS_WITH_IMAGES = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik']
+
 /** The environment shared by the demo's chapters: a coordinator, hosts, a k3s binary and a timer. */
 export type DemoContext = {
   readonly drover: DroverLab
@@ -32,7 +35,12 @@ export const applyExampleSpec = async (
   const spec = join(drover.adminDir, example.file)
   writeFileSync(
     spec,
-    text.replaceAll('v1.36.2+k3s1', k3s.version).replace('203.0.113.0/24', `${drover.lab.admin.address}/32`),
+    text
+      .replaceAll('v1.36.2+k3s1', k3s.version)
+      .replace('203.0.113.0/24', `${drover.lab.admin.address}/32`)
+      .replace('disable: [traefik]', (same) =>
+        k3s.isReal ? `disable: [${COMPONENTS_WITH_IMAGES.join(', ')}]` : same,
+      ),
   )
   print(
     await clock.time(example.takes, () =>
