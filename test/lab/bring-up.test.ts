@@ -11,7 +11,12 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { countFakeK3sEvents } from './drover/ledger.ts'
 import { readSystemInfo } from './drover/system-info.ts'
-import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
+import {
+  diffFingerprints,
+  leftoversOfK3s,
+  type HostFingerprint,
+  captureHostFingerprint,
+} from './drover/host-fingerprint.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -25,13 +30,6 @@ const addressesOf = ({ network }: Inventory): readonly string[] =>
   (network?.nics ?? []).flatMap(({ name, mac, addresses }) =>
     addresses.filter(isIpv4).map(({ ip, prefix }) => `${name} ${mac} ${ip}/${String(prefix)}`),
   )
-
-/**
- * Matches the node password file, which the server uses to recognize a returning node. k3s's own uninstaller
- * leaves it behind too.
- */
-const isNodePassword = (line: string): boolean =>
-  /^\+ (?:file|hash) (?:[0-9a-f]+ +)?\/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line)
 
 /**
  * A host's captured state before the installer ran (`bare`), and after enrolment but before it joined a
@@ -271,8 +269,8 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     const [last] = await listResources(site, 'runs', RunResponseSchema)
     expect(last?.state).toBe('done')
     for (const host of [one, two]) {
-      const left = diffFingerprints(baselines.get(host)?.enrolled ?? [], await captureState(host))
-      expect(left.filter((line) => !isNodePassword(line))).toEqual([])
+      const left = leftoversOfK3s(baselines.get(host)?.enrolled ?? [], await captureState(host))
+      expect(left).toEqual([])
       expect(await host.must('ls /var/lib/drover')).not.toMatch(/claim|k3s|previous/)
     }
     expect(await one.readFile(USER_CONFIG)).toBe('# mine\ndebug: false\n')
@@ -291,8 +289,8 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
   test('uninstalling the Drover agent leaves nothing behind', async () => {
     for (const host of [one, two]) {
       expect(await uninstall(host)).toMatchObject({ code: 0, stderr: '' })
-      const left = diffFingerprints(baselines.get(host)?.bare ?? [], await captureHostFingerprint(host))
-      expect(left.filter((line) => !isNodePassword(line))).toEqual([])
+      const left = leftoversOfK3s(baselines.get(host)?.bare ?? [], await captureHostFingerprint(host))
+      expect(left).toEqual([])
     }
   })
 

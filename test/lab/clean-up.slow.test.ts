@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
+import { leftoversOfK3s, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -29,22 +29,8 @@ const NAMES = Object.keys(HOST_SETUP_SCRIPTS) as Name[]
 const spec = (name: string): string =>
   `cluster: ${name}\nk3s: { version: VERSION }\nservers: { count: 1, select: { role: ${name} } }\nnetwork: { node: 10.0.0.0/24 }\noptions: { disable: [traefik] }\n`
 
-/**
- * Matches the node password file, which the server uses to recognize a returning node. k3s's own uninstaller
- * leaves it behind too.
- */
-const isNodePassword = (line: string): boolean =>
-  /^\+ (?:file|hash) (?:[0-9a-f]+ +)?\/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line)
-/**
- * Matches the sysctls that a real k3s sets at startup. Known limitation: they aren't reset until the next
- * boot.
- */
-const isSetByK3s = (line: string): boolean =>
-  /^[-+] sysctl \S+\/(?:forwarding|ip_forward|route_localnet|accept_redirects|nf_conntrack_tcp_timeout_\w+):/.test(
-    line,
-  )
 const leftovers = (before: HostFingerprint | undefined, now: HostFingerprint): readonly string[] =>
-  diffFingerprints(before ?? [], now).filter((line) => !isNodePassword(line) && !isSetByK3s(line))
+  leftoversOfK3s(before ?? [], now)
 
 describe.skipIf(skipOrFail())('cleanup on customized hosts', () => {
   let site: Site

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
-import { runCommand } from './command.ts'
+import { runCommand, stdoutOrThrow } from './command.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { findLabLeftovers, tearDownLab } from './teardown.ts'
 
@@ -33,7 +33,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
   })
 
   it("the lab CLI lists hosts, passes on a command's exit code, and powers a host off and on", async () => {
-    await command('up', '1')
+    stdoutOrThrow(['lab up'], await command('up', '1'))
     const listed: unknown = JSON.parse((await command('list', '-o', 'json')).stdout)
     expect(listed).toMatchObject([{ name: 'node-1', address: '10.0.0.11', state: 'on' }])
     const ran = await runCommand([

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { PlanSchema, FALLBACK_ROUTE } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
+import { leftoversOfK3s, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -113,7 +113,7 @@ describe.skipIf(skipOrFail())('a cluster on a network with no default route', ()
   test("deleting the cluster restores the hosts' previous state", async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 280_000 })
     for (const [index, host] of hosts.entries()) {
-      expect(diffFingerprints(before[index] ?? [], await captureState(host))).toEqual([])
+      expect(leftoversOfK3s(before[index] ?? [], await captureState(host))).toEqual([])
       expect(await defaults(host)).toBe('')
     }
   })

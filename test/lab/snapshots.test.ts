@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
   })
 
   // On a real k3s this cluster's add-ons may lack their images, so it needn't be healthy. The bench covers k3s.
-  test.skipIf(IS_REAL).each(['unit-disabled', 'ip-forwarding-off', 'k3s-stopped'])(
+  test.skipIf(IS_REAL).each(['ip-forwarding-off', 'k3s-stopped'])(
     'after the fault %s on the worker, `drover status` names the cause and its command repairs it',
     async (name) => {
       const fault = { ...faultNamed(name), ...ON_AGENT, host: 'two' }

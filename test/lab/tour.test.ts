@@ -6,7 +6,7 @@ import * as z from 'zod'
 import { runCommand, runOrThrow, type ExecResult } from './command.ts'
 import { prepareK3sBinary, type K3sBinary } from './drover/k3s-binary.ts'
 import { waitForJournalRecord } from './drover/journal-triggers.ts'
-import { diffFingerprints, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
+import { leftoversOfK3s, type HostFingerprint, captureHostFingerprint } from './drover/host-fingerprint.ts'
 import { type ReadmeTourBlock, parseReadmeTour } from './drover/read-tour.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
@@ -151,13 +151,11 @@ describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
     await runBlock('current/install.sh')
     await runBlock('--uninstall --purge')
     for (const name of NAMES) {
-      const left = diffFingerprints(
+      const left = leftoversOfK3s(
         bare[name] ?? [],
         await captureHostFingerprint(lab.host(name), { without: ['/root'] }),
       )
-      expect(left.filter((line) => !/ \/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line))).toEqual(
-        [],
-      )
+      expect(left).toEqual([])
     }
   })
 })

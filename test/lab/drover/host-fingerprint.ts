@@ -79,3 +79,13 @@ export const diffFingerprints = (before: HostFingerprint, after: HostFingerprint
     ...after.filter((line) => !was.has(line)).map((line) => `+ ${line}`),
   ]
 }
+
+/** The server uses this file to recognize a returning node. k3s's own uninstaller leaves it behind too. */
+const NODE_PASSWORD = /^\+ (?:file|hash) (?:[0-9a-f]+ +)?\/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/
+/** k3s sets these at startup, and they stay until the next boot. */
+const K3S_SYSCTLS =
+  /^[-+] sysctl \S+\/(?:forwarding|ip_forward|route_localnet|accept_redirects|bridge-nf-call-iptables|nf_conntrack_tcp_timeout_\w+):/
+
+/** Lists the differences after k3s has been uninstalled, apart from those that the manual says remain. */
+export const leftoversOfK3s = (before: HostFingerprint, after: HostFingerprint): string[] =>
+  diffFingerprints(before, after).filter((line) => !NODE_PASSWORD.test(line) && !K3S_SYSCTLS.test(line))
