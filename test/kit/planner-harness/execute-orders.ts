@@ -3,6 +3,7 @@ import { needsApproval } from '../../../packages/coordinator/src/core/planner/re
 import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
 import {
   addJoiningLearners,
+  restoreQuorum,
   canOrderFinish,
   dropMembersOnRestore,
   findHostById,
@@ -139,6 +140,7 @@ export const executeDueOrders = (harness: PlannerHarness): void => {
     for (const order of cluster.open.filter((one) => isDue(harness, one)))
       finishOrder(harness, cluster, order)
     addJoiningLearners(harness, cluster)
+    restoreQuorum(harness, cluster)
   }
   for (const host of harness.hosts.values()) {
     wakeKubelet(harness, host)

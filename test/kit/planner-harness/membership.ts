@@ -1,4 +1,4 @@
-import type { ActionOfKind, HostId } from '@drover/protocol'
+import { type ActionOfKind, type HostId, isK3sRunning, quorumOf } from '@drover/protocol'
 import {
   checkAddLearner,
   checkPromoteLearner,
@@ -121,5 +121,20 @@ export const addJoiningLearners = (harness: PlannerHarness, cluster: HarnessClus
       },
     }
     logEvent(harness, `${host.name}: etcd learner`)
+  }
+}
+
+/** Servers that were started without waiting for etcd's quorum come up once a majority runs. */
+export const restoreQuorum = (harness: PlannerHarness, cluster: HarnessCluster): void => {
+  const voters = [...harness.hosts.values()].filter(
+    (host) => host.cluster === cluster.name && host.facts.listed === 'voter',
+  )
+  const running = voters.filter(({ online, facts }) => online && isK3sRunning(facts.k3s))
+  if (running.length < quorumOf(voters.length)) return
+  for (const host of running) {
+    const { k3s, etcd } = host.facts
+    if (k3s?.state === 'starting' && etcd === 'none') {
+      host.facts = { ...host.facts, k3s: { ...k3s, state: 'active' }, etcd: 'voter' }
+    }
   }
 }
