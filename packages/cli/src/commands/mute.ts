@@ -36,7 +36,7 @@ const hostOption = (): Option =>
 const hostField = (type: Type, host: string | undefined): { readonly host?: string } => {
   if (host === undefined) return {}
   if (HOST_CONDITIONS.some((one) => one === type)) return { host }
-  throw new CliError(2, `${type} is a condition of the whole cluster`, { remedy: 'Leave out --host.' })
+  throw new CliError(2, `${type} is a cluster condition`, { remedy: 'Leave out --host.' })
 }
 
 const MUTE_HELP = `

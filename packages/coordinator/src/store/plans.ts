@@ -36,7 +36,7 @@ const INSERTION_ORDER = sql`forecast.rowid`
 /** The value of `quiet` for a plan that can be approved by its ID, but never waits for approval. */
 export const DRY_RUN = 2
 
-/** Matches the plans that replace earlier ones: all except dry runs that nobody has approved. */
+/** Matches the plans that replace earlier ones: all except unapproved dry runs. */
 export const replacesEarlierPlans = (table: string): RawBuilder<boolean> =>
   sql`(${sql.ref(`${table}.quiet`)} <> ${sql.lit(DRY_RUN)} or ${sql.ref(`${table}.approved_at`)} is not null)`
 

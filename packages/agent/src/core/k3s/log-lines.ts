@@ -7,7 +7,7 @@ const CONNECTED = /is up and running|msg="Running kubelet /
 
 /**
  * k3s or a component logs why the process is about to exit. A failed component often ends k3s with exit code
- * 0, and after k3s has told systemd that it is ready.
+ * 0, and after k3s has signalled readiness to systemd.
  */
 const EXIT =
   /level=fatal|level=error msg="Shutdown request received: |^(?:panic: |Error: |Incorrect Usage|F\d{4} )|"level":"(?:fatal|panic)"|Failed to (?:start ContainerManager|start cAdvisor|listen and serve)|This node has been removed from the cluster|"msg":"server error","error":"the member has been permanently removed/

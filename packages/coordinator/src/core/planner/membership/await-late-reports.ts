@@ -3,7 +3,7 @@ import { membersOf } from '../cluster-state/members.ts'
 import { waitForFreshFacts } from '../waits/wait.ts'
 
 /**
- * Holds back actions while a server's report is late. Nobody knows then whether it votes, and snapshots,
+ * Holds back actions while a server's report is late. Its vote is then unknown, and snapshots,
  * restarts, removals and the approved fault tolerance all depend on that.
  */
 export const awaitLateReports = (

@@ -149,7 +149,7 @@ const freeHostCostOf = (input: ResolveInput, one: RoleCandidate): number => {
   return isSelectedAsAgent(input, one) ? 2 : 1
 }
 
-/** An automatic repair doesn't take a running agent down, because nobody reviews its plan. */
+/** An automatic repair doesn't take a running agent down, because its plan isn't reviewed. */
 const mayPromoteAgents = ({ previous }: ResolveInput): boolean =>
   Object.keys(previous?.roles ?? {}).every((id) => previous?.lost?.[id as HostId]?.unasked !== true)
 
