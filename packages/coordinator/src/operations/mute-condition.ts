@@ -13,10 +13,7 @@ type MuteTarget = { readonly type: Condition['type']; readonly host?: string | u
 const memberIdOf = ({ state }: Deps, cluster: ClusterRow, { type, host }: MuteTarget): HostId | null => {
   if (host === undefined) return null
   if (!HOST_CONDITIONS.some((one) => one === type))
-    throw new DroverError(
-      'request.invalid',
-      `${type} is a cluster condition, so leave out the host`,
-    )
+    throw new DroverError('request.invalid', `${type} is a cluster condition, so leave out the host`)
   const id = hostByName(state, host)?.id
   if (id === undefined || !Object.hasOwn(cluster.settled.roles, id))
     throw new DroverError('resource.unknown', `cluster ${cluster.name} has no host called ${host}`)

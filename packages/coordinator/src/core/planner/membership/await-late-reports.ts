@@ -3,8 +3,8 @@ import { membersOf } from '../cluster-state/members.ts'
 import { waitForFreshFacts } from '../waits/wait.ts'
 
 /**
- * Holds back actions while a server's report is late. Its vote is then unknown, and snapshots,
- * restarts, removals and the approved fault tolerance all depend on that.
+ * Holds back actions while a server's report is late. Its vote is then unknown, and snapshots, restarts,
+ * removals and the approved fault tolerance all depend on that.
  */
 export const awaitLateReports = (
   input: PlannerInput,
