@@ -271,3 +271,20 @@ export const SAMPLE_PLAN = {
   removesLearner: false,
   findings: [],
 } as unknown as PlanResponse
+
+/** The response to discarding the sample plan. */
+export const DISCARDED_PLAN = {
+  id: SAMPLE_IDS.forecast,
+  cluster: 'home',
+  createdAt: 0,
+  createdBy: 'anna',
+  state: 'discarded',
+  does: [],
+  before: null,
+  after: null,
+  steps: 1,
+  right: 'operate',
+  isFinal: false,
+  hasSpec: true,
+  run: null,
+}

@@ -362,6 +362,11 @@ export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'vo
       modules: {},
       usedPorts: [],
       foreignK3s: [],
+      certificates: {
+        leaves: { 'agent/client-kubelet.crt': Date.UTC(2100, 0) },
+        authorities: {},
+        served: null,
+      },
       kernel: { ...DEFAULT_HOST_MEASUREMENTS.kernel },
       data: {
         path: '/var/lib/rancher',

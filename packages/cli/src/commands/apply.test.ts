@@ -8,6 +8,7 @@ import {
   SAMPLE_PLAN,
   SAMPLE_IDS,
   SAMPLE_RUN,
+  DISCARDED_PLAN,
 } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -25,21 +26,6 @@ const PLAN = 'POST /api/v1/clusters/home/forecast'
 const DRY_RUN = `${PLAN}?dryRun=yes`
 const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const READ = `GET /api/v1/runs/${SAMPLE_IDS.run}`
-const DISCARDED = {
-  id: SAMPLE_IDS.forecast,
-  cluster: 'home',
-  createdAt: 0,
-  createdBy: 'anna',
-  state: 'discarded',
-  does: [],
-  before: null,
-  after: null,
-  steps: 1,
-  right: 'operate',
-  isFinal: false,
-  hasSpec: true,
-  run: null,
-}
 
 describe('plan and apply', () => {
   it("`drover plan` prints each host's role and the steps of the plan", async () => {
@@ -124,7 +110,7 @@ describe('plan and apply', () => {
 
   it('`drover apply` on a terminal discards its plan and exits with 3 unless the user says yes', async () => {
     const discard = `DELETE /api/v1/forecasts/${SAMPLE_IDS.forecast}`
-    const answers = { [PLAN]: SAMPLE_PLAN, [discard]: DISCARDED }
+    const answers = { [PLAN]: SAMPLE_PLAN, [discard]: DISCARDED_PLAN }
     for (const typed of [null, '', 'n', 'yesterday'])
       expect(
         await runCliCommand(['apply', '-f', file('spec.yaml')], { answers, typed, isTerminal: true }),

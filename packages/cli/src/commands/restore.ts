@@ -50,7 +50,14 @@ export const restore: CliCommand = (program, io) => {
         },
       })
       printPlan(io, plan)
-      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
+      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
+        async (error: unknown) => {
+          // As with apply, the plan keeps waiting only if there was nobody to ask.
+          if (io.isTerminal || options.confirm !== undefined)
+            await io.client().call('forecast.discard', { params: { id: plan.id } })
+          throw error
+        },
+      )
       await approvePlan(io, plan, options.wait === true || io.isTerminal)
     })
 }

@@ -9,7 +9,13 @@ import {
   responsesInSequence,
   FAKE_CLOCK_START,
 } from '@drover/test/kit/cli/fake-io.ts'
-import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import {
+  DISCARDED_PLAN,
+  FINISHED_RUN,
+  SAMPLE_PLAN,
+  SAMPLE_IDS,
+  SAMPLE_RUN,
+} from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
@@ -176,6 +182,15 @@ describe('restore', () => {
     [APPROVE]: SAMPLE_RUN,
     [`GET /api/v1/runs/${SAMPLE_IDS.run}`]: FINISHED_RUN,
   }
+
+  it('`drover restore` discards its plan if the user types another name', async () => {
+    const discard = `DELETE /api/v1/forecasts/${SAMPLE_PLAN.id}`
+    const options = { answers: { ...answers, [discard]: DISCARDED_PLAN }, typed: 'no', isTerminal: true }
+    expect(await run(['restore', 'home', '--latest'], options)).toMatchObject({
+      code: 3,
+      sent: ['POST /api/v1/clusters/home/restoration', discard],
+    })
+  })
 
   it('`drover restore` prints the plan before prompting, and approves that plan', async () => {
     const unsure = await run(['restore', 'home', '--latest'], { answers })

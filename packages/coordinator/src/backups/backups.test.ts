@@ -86,6 +86,30 @@ describe("when uploads don't arrive", () => {
     expect((await status()).kind).toBe('well')
   })
 
+  it('a new cluster is healthy without a backup and says so, but not once its server refuses uploads', async () => {
+    const conditions = async () => (await api('GET /api/v1/clusters/home/conditions')).json
+    const backupRecent = (expected: object): unknown =>
+      expect.arrayContaining([expect.objectContaining({ type: 'BackupRecent', ...expected })])
+    await advanceSeconds(1)
+    expect(await conditions()).toMatchObject({
+      healthy: true,
+      conditions: backupRecent({
+        message: 'No backup is overdue.',
+        evidence: "there is no backup yet; the first one isn't overdue",
+      }),
+    })
+    await backUp('first')
+    server().script = ({ kind }) =>
+      kind === 'snapshot.copy' ? { code: 'order.policy', message: 'not allowed' } : null
+    await backUp('a')
+    expect(await conditions()).toMatchObject({ healthy: true })
+    await backUp('b')
+    expect(await conditions()).toMatchObject({
+      healthy: false,
+      conditions: backupRecent({ status: 'False', reason: 'BackupsRefused', evidence: 'not allowed' }),
+    })
+  })
+
   it('status offers no restore point that exists only on an unreachable server', async () => {
     failUploads('the disk is full')
     const at = await backUp('a')

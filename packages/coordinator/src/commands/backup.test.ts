@@ -9,6 +9,7 @@ import { sql } from 'kysely'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runProgram, type ProgramEnvironment } from '../program.ts'
 import { openSqlite } from '../store/sqlite/open.ts'
+import { runBackupCommand } from './backup.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'drover-backup-'))
 const at = (name: string): string => join(root, name)
@@ -96,6 +97,17 @@ it('serve and restore refuse a data directory that another coordinator uses, unt
 })
 
 describe('on a full disk', () => {
+  it.each(['SQLITE_FULL', 'ENOSPC'])(
+    'backup explains %s, and names the folder of the backup',
+    async (code) => {
+      const backup = () => Promise.reject(Object.assign(new Error('full'), { code }))
+      const open = async () => ({ backup, close: async () => undefined }) as never
+      await expect(runBackupCommand('/mnt/usb/b.db', {} as never, open)).rejects.toThrow(
+        "can't write /mnt/usb/b.db: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h /mnt/usb",
+      )
+    },
+  )
+
   it('startup on a full disk fails with an explanation and a fix instead of a stack trace', async () => {
     const { code, text } = await run(['serve'], async (_, unlock) => {
       const { db, close } = await openSqlite(at('drover.db'), { now: 0 })

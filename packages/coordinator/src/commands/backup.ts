@@ -5,8 +5,12 @@ import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { DatabaseCommandContext } from './init.ts'
 
 /** `backup FILE`: writes a verified database backup and returns the text to print. */
-export const runBackupCommand = async (file: string, target: DatabaseCommandContext): Promise<string> => {
-  const { backup, close } = await openDatabase(target.dataDir, target)
+export const runBackupCommand = async (
+  file: string,
+  target: DatabaseCommandContext,
+  open = openDatabase,
+): Promise<string> => {
+  const { backup, close } = await open(target.dataDir, target)
   try {
     await backup(file)
   } catch (error) {

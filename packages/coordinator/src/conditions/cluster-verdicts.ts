@@ -88,7 +88,18 @@ const apiVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionInpu
   return asEffectOf(failed('EndpointServerDown', { subject, hosts: [down.member.name] }), apiFaultOf(down))
 }
 
-/** A member that passes etcd's health check has no alarm, and Drover reads NOSPACE directly. */
+/** Returns the fault if a server reports etcd's CORRUPT alarm, which applies to all members. */
+const corruptionOf = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict | undefined => {
+  const alarms = servers.flatMap(({ member: { reachable, facts } }) =>
+    isTrue(reachable) && facts.etcd?.corrupt !== undefined ? [facts.etcd.corrupt] : [],
+  )
+  if (alarms.length === 0 || view.etcd === null) return undefined
+  const ids = new Set(alarms.flat())
+  const hosts = view.etcd.members.flatMap(({ id, host }) => (ids.has(id) && host !== null ? [host] : []))
+  return failed('EtcdCorrupt', { subject: hosts.length === 0 ? 'a member' : formatNameList(hosts), hosts })
+}
+
+/** A member that passes etcd's health check has no alarm. Drover reads NOSPACE and CORRUPT directly. */
 const etcdVerdict = (
   servers: readonly EvaluatedMember[],
   { view }: ConditionInput,
@@ -113,24 +124,35 @@ const addonsVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionI
 const snapshotVerdict = ({ view, hasRestorePoint, isFirstSnapshotOverdue }: ConditionInput): Verdict => {
   if (view.spec?.snapshots === false) return NOT_APPLICABLE
   const verdict = verdictOfFindings(view.findings, 'SnapshotRecent')
-  if (hasRestorePoint || !isFirstSnapshotOverdue) return verdict
+  if (hasRestorePoint) return verdict
+  if (!isFirstSnapshotOverdue)
+    return isTrue(verdict)
+      ? { ...PASSED, evidence: "there is no snapshot yet; the first one isn't overdue" }
+      : verdict
   const advice = 'check with `drover get snapshots {cluster}` why the scheduled ones are missing or unusable'
   return failed('NoRestorePoint', verdict.reason === 'SnapshotFailed' ? { fix: { advice } } : {})
 }
 
-const backupVerdict = ({ view }: ConditionInput): Verdict => {
+const backupVerdict = (input: ConditionInput, snapshot: Verdict): Verdict => {
+  const { view, hasBackup, hasRestorePoint, uploadRefusal: refusal } = input
   const verdict = verdictOfFindings(view.findings, 'BackupRecent')
-  return isTrue(verdict) && view.spec?.snapshots === false ? NOT_APPLICABLE : verdict
+  if (!isTrue(verdict)) return verdict
+  if (view.spec?.snapshots === false) return NOT_APPLICABLE
+  if (refusal !== null) return failed('BackupsRefused', { hosts: refusal.hosts, evidence: refusal.message })
+  if (hasBackup) return PASSED
+  if (!hasRestorePoint && isFalse(snapshot)) return asEffectOf(failed('NoBackup'), snapshot)
+  return { ...PASSED, evidence: "there is no backup yet; the first one isn't overdue" }
 }
 
 /** Judges the cluster. What only sums up the hosts is True here, and is filled in by {@link sumUpHosts}. */
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
   const { findings } = input.view
+  const [corruption, snapshot] = [corruptionOf(servers, input), snapshotVerdict(input)]
   return {
     HostsHealthy: PASSED,
-    EtcdQuorum: quorumVerdict(servers, input),
-    EtcdAlarmsClear: etcdVerdict(servers, input, 'EtcdAlarmsClear'),
+    EtcdQuorum: asEffectOf(quorumVerdict(servers, input), corruption),
+    EtcdAlarmsClear: corruption ?? etcdVerdict(servers, input, 'EtcdAlarmsClear'),
     EtcdSpaceAvailable: etcdVerdict(servers, input, 'EtcdSpaceAvailable'),
     APIAvailable: apiVerdict(servers, input),
     APIAcceptsWrites: combineServers(servers, 'writes'),
@@ -143,8 +165,8 @@ export const judgeCluster = (hosts: readonly EvaluatedMember[], input: Condition
     ),
     DNSAvailable: PASSED,
     AddonsAvailable: addonsVerdict(servers, input),
-    SnapshotRecent: snapshotVerdict(input),
-    BackupRecent: backupVerdict(input),
+    SnapshotRecent: snapshot,
+    BackupRecent: backupVerdict(input, snapshot),
   }
 }
 

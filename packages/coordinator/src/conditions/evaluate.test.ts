@@ -138,6 +138,19 @@ describe('a cluster with three servers and an agent', () => {
     ])
   })
 
+  it("etcd's CORRUPT alarm is the one root cause of the members that it makes unhealthy", async () => {
+    for (const name of ['node-1', 'node-3', 'node-4']) Object.assign(host(name).facts, { etcd: 'unhealthy' })
+    await pass()
+    const { context, clock } = fixture.coordinator
+    const etcdOf = (id: HostId) => context.state.hosts.get(id)?.facts?.value.facts.etcd
+    Object.assign(etcdOf(host('node-1').id) ?? {}, { corrupt: [etcdOf(host('node-3').id)?.id] })
+    clock.advance(1_000)
+    expect([await rootCauses(), await headline()]).toEqual([
+      'EtcdCorrupt node-3',
+      expect.stringMatching(/CORRUPT alarm.*the data of node-3 differs/),
+    ])
+  })
+
   it("one server's list of Nodes doesn't overrule the others", async () => {
     const { nodes } = fixture.site
     await connectHost(fixture.coordinator, host('node-3'), {})
@@ -199,6 +212,22 @@ describe('a cluster with one server on SQLite and an agent', () => {
     const { live } = fixture.coordinator.context.state
     live.set(host('node-1').id, { online: true, onlineAt: 0, clockOffsetMs: -3_456_000_000 })
     expect(await headline()).toMatch(/^The clock of node-1 is 40 days behind the coordinator's\./)
+  })
+
+  it('a clock and certificates that a host has not reported are Unknown', async () => {
+    const { context, clock } = fixture.coordinator
+    const { id } = host('node-2')
+    Object.assign(context.state.live.get(id) ?? {}, { clockOffsetMs: null })
+    Object.assign(context.state.hosts.get(id)?.inventory.sections.state ?? {}, { certificates: undefined })
+    clock.advance(1_000)
+    const { healthy, hosts } = await list()
+    expect([healthy, hosts[1]?.conditions.filter(({ status }) => status !== 'True')]).toMatchObject([
+      false,
+      [
+        { type: 'ClockSynchronized', status: 'Unknown' },
+        { type: 'CertificatesValid', status: 'Unknown', reason: 'CertificatesNotReported' },
+      ],
+    ])
   })
 
   it('a damaged datastore gets a restore only if there is a snapshot', async () => {

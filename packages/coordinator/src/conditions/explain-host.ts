@@ -86,7 +86,8 @@ const explainInstallation = (host: HostVerdicts): HostVerdicts => {
     StartsAtBoot: asEffectOf(boot, firstFault(k3s)),
     CertificatesValid: asEffectOf(
       certificates,
-      others.find(({ reason }) => ABOUT_CERTIFICATES.test(reason)),
+      others.find(({ reason }) => ABOUT_CERTIFICATES.test(reason)) ??
+        (isFalse(certificates) ? undefined : ifK3sDown(k3s)),
     ),
   }
 }

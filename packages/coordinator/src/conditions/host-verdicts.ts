@@ -39,10 +39,18 @@ export const verdictOfCheck = ({ canCheck, facts }: MemberInput, check: HealthCh
 }
 
 const clockVerdict = ({ clockOffsetMs }: MemberInput): Verdict => {
+  if (clockOffsetMs === null) return CHECKING
   const offset = Math.abs(clockOffsetMs)
   if (offset < MAX_CLOCK_OFFSET_MS) return PASSED
   const size = offset < 2 * DAY_MS ? formatDuration(offset) : pluralize(Math.round(offset / DAY_MS), 'day')
   return failed('ClockSkew', { subject: `${size} ${clockOffsetMs < 0 ? 'behind' : 'ahead of'}` })
+}
+
+/** Without a finding, the certificates count as valid only if the host has reported some. */
+const certificatesReported = (member: MemberInput, { isChanging }: ConditionInput): Verdict => {
+  if (member.hasCertificates) return PASSED
+  if (!member.canCheck) return AGENT_TOO_OLD
+  return isChanging || member.isChanging ? RUN_IN_PROGRESS : unknown('CertificatesNotReported')
 }
 
 /** The unit's state is known sooner than the diagnosis, and is all that an old Drover agent reports. */
@@ -145,7 +153,10 @@ export const createHostJudge = (input: ConditionInput): ((member: MemberInput) =
       InodesAvailable: check('inodes'),
       MemoryAvailable: check('memory'),
       ClockSynchronized: clockVerdict(member),
-      CertificatesValid: verdictOfFindings(findings, 'CertificatesValid'),
+      CertificatesValid: worstOf(
+        verdictOfFindings(findings, 'CertificatesValid'),
+        certificatesReported(member, input),
+      ),
       K3sRunning: k3sVerdict(member),
       APIServerAvailable: apiVerdict(member),
       EtcdMemberHealthy: etcdVerdict(member, view),

@@ -1,4 +1,5 @@
 import type { Action, ClusterResponse, HostId, ReportedFacts, Role } from '@drover/protocol'
+import type { UploadRefusal } from '../health/backups.ts'
 import type { StoredClusterObservation } from '../store/hosts.ts'
 import type { HostVerdicts, Verdict } from './verdict.ts'
 
@@ -13,7 +14,9 @@ export type MemberInput = {
   readonly facts: ReportedFacts
   /** What a server sees through its own API server. Always null for an agent. */
   readonly observation: StoredClusterObservation | null
-  readonly clockOffsetMs: number
+  readonly clockOffsetMs: number | null
+  /** Its inventory has the expiry of at least one k3s certificate. */
+  readonly hasCertificates: boolean
   /** The steps that it needs to match the spec, or null before the planner's first round. */
   readonly steps: readonly Action[] | null
   /** A run is starting, stopping or restarting its k3s, or has just done so. */
@@ -26,6 +29,9 @@ export type ConditionInput = {
   readonly members: readonly MemberInput[]
   readonly hasRestorePoint: boolean
   readonly isFirstSnapshotOverdue: boolean
+  readonly hasBackup: boolean
+  /** Why no recent backup exists or will arrive, if that is because every server refuses to upload. */
+  readonly uploadRefusal: UploadRefusal | null
   /** The last run may still continue. */
   readonly isRunOpen: boolean
   /** A run is working on the cluster, or has only just ended. */

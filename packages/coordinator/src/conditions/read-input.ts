@@ -15,6 +15,8 @@ import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { RunRow } from '../store/runs.ts'
+import { blockingUploadRefusal } from '../health/backups.ts'
+import { newestBackupAt } from '../state/backups.ts'
 import { firstSnapshotDueAt } from '../health/overdue-snapshot.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import { CHECKING, failed, PASSED, unknown, type Verdict } from './verdict.ts'
@@ -85,6 +87,9 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
 const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
   listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
 
+const hasCertificates = ({ inventory }: HostRow): boolean =>
+  Object.keys(inventory.sections.state?.certificates?.leaves ?? {}).length > 0
+
 const reportOf = (
   { facts }: HostRow,
   role: MemberInput['role'],
@@ -115,7 +120,8 @@ export const readConditionInput = (
       ...report,
       reachable: reachabilityOf(state, host, now),
       canCheck: host.capability >= Capability.healthChecks,
-      clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? 0,
+      clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
+      hasCertificates: hasCertificates(host),
       steps: steps === undefined ? null : (steps.get(id) ?? []),
       isChanging: (run.isOpen && isJoiningOrLeaving) || run.recentChangeOf(host) !== undefined,
     }
@@ -125,6 +131,8 @@ export const readConditionInput = (
     members: hosts.map(memberOf),
     hasRestorePoint: hasRestorePoint(context, cluster),
     isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
+    hasBackup: newestBackupAt(state, cluster, now) !== null,
+    uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
     isChanging: run.isChanging,
     isChangingAllHosts:

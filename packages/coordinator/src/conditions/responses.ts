@@ -60,7 +60,7 @@ const capitalize = (message: string): string =>
 
 const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): CauseText => {
   const { reason, subject, fix, finding, hosts = [] } = verdict
-  if (verdict === PASSED) return { message: describePassedCondition(type), remedy: null, command: null }
+  if (reason === PASSED.reason) return { message: describePassedCondition(type), remedy: null, command: null }
   const text = describeCause(reason, {
     cluster,
     host: member?.name ?? hosts[0],

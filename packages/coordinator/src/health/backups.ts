@@ -1,4 +1,4 @@
-import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
+import { type Finding, type HostId, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { isSnapshotFutureDated } from '../core/backups/misdated.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -96,3 +96,23 @@ export const findRefusedBackupUploads = (state: FleetState, { settled: { roles }
     const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
     return [{ level: 'note', said: message, on: [id] }]
   })
+
+/** The servers that refuse to upload snapshots, and the reason that the first one gave. */
+export type UploadRefusal = { readonly hosts: readonly string[]; readonly message: string }
+
+/** Returns the refusal if every server refuses uploads and the newest backup is missing or overdue. */
+export const blockingUploadRefusal = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): UploadRefusal | null => {
+  const { roles } = cluster.settled
+  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+  const refusals = servers.flatMap((id) => state.backupRefusals.get(id) ?? [])
+  const [first] = refusals
+  if (first === undefined || refusals.length < servers.length) return null
+  const newest = newestBackupAt(state, cluster, now)
+  if (newest !== null && now - (nextSnapshotAfter(cluster.spec, newest) ?? Infinity) < UPLOAD_GRACE_MS)
+    return null
+  return { hosts: servers.map((id) => hostNameOf(state, id)), message: first.message }
+}

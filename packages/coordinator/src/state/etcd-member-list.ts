@@ -19,6 +19,15 @@ const canonical = (text: string): string => {
   return address === null ? text : `${String(address.family)}/${String(address.value)}`
 }
 
+const addressOfPeer = (peer: string): string => {
+  const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
+  return canonical(ipv6 ?? ipv4 ?? '')
+}
+
+/** Whether an etcd member's peer URL points to this node address. */
+export const isPeerAt = (peer: string, ip: string | undefined): boolean =>
+  ip !== undefined && addressOfPeer(peer) === canonical(ip)
+
 type MemberListReport = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
 
 /** Returns the etcd member list that a host reports, if it is a connected voter. */
@@ -58,10 +67,10 @@ export const etcdMemberListOf = (
   )
   const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
   if (newest === undefined) return null
-  const entries: MemberEntries = newest.members.map(({ peer, learner }) => {
-    const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
-    return [canonical(ipv6 ?? ipv4 ?? ''), learner ? 'learner' : 'voter']
-  })
+  const entries: MemberEntries = newest.members.map(({ peer, learner }) => [
+    addressOfPeer(peer),
+    learner ? 'learner' : 'voter',
+  ])
   return new Map([...entries, ...promotedSince(state, resolved, newest.seenAt)])
 }
 

@@ -19,21 +19,23 @@ type MemberReport = {
   readonly peers: readonly string[] | null
   readonly online: boolean
   readonly leader?: null
+  readonly isStopped?: true
 }
 
 /** Builds the view of three etcd members, each of whose hosts either reports or is unreachable. */
 const viewOf = (reports: readonly MemberReport[]) => {
   const state = emptyFleetState()
-  for (const [index, { peers, online, leader = '1' }] of reports.entries()) {
+  for (const [index, { peers, online, leader = '1', isStopped }] of reports.entries()) {
     const id = IDS[index] as HostId
     const own = { id: String(index + 1), member: 'voter', healthy: leader !== null, leader } as const
-    const etcd: EtcdFact = { ...own, raftIndex: 7, members: MEMBERS }
+    const etcd: EtcdFact | null = isStopped ? null : { ...own, raftIndex: 7, members: MEMBERS }
     const facts = { value: { facts: { ...DEFAULT_REPORTED_FACTS, etcd, peers }, cluster: null }, seenAt: 5 }
     state.hosts.set(id, { id, name: MEMBERS[index]?.name, facts } as never)
     state.live.set(id, { online, onlineAt: 0, clockOffsetMs: null })
   }
   const resolved = {
     roles: Object.fromEntries(IDS.map((id) => [id, 'server'])),
+    node: Object.fromEntries(IDS.map((id, index) => [id, { ip: `10.0.0.${String(11 + index)}` }])),
     seed: IDS[0],
     etcd: { heartbeatMs: 100, electionMs: 1000 },
   }
@@ -82,4 +84,10 @@ it("etcdView lists a member's disconnected peers only when its host is online an
     ['three', null],
     ['two', null],
   ])
+})
+
+it("a stopped server's member keeps its host, and doesn't count as healthy", () => {
+  const running = { peers: ['1', '2'], online: true }
+  const { members, healthy } = viewOf([running, running, { peers: null, online: true, isStopped: true }])
+  expect([healthy, members.find(({ id }) => id === '3')]).toMatchObject([2, { host: 'three', healthy: null }])
 })

@@ -2,6 +2,7 @@ import {
   compareNames,
   type EtcdFact,
   type EtcdResponse,
+  type HostId,
   quorumOf,
   isVotingByOwnReport,
   toleratedFailures,
@@ -14,7 +15,9 @@ import {
   type EtcdReport,
   etcdReportsOf,
 } from '../state/etcd-reports.ts'
+import { isPeerAt } from '../state/etcd-member-list.ts'
 import type { FleetState } from '../state/fleet-state.ts'
+import { hostNameOf } from '../state/host-name.ts'
 
 type ListedMember = NonNullable<EtcdFact['members']>[number]
 
@@ -69,20 +72,35 @@ const selfReportOf = (own: EtcdReport | undefined): SelfReport => {
   }
 }
 
+/** A stopped member reports nothing about itself, so its server is found by the address in its peer URL. */
+const serverAtPeer = (
+  state: FleetState,
+  { settled: { roles, node } }: ClusterRow,
+  peer: string,
+): string | null => {
+  const id = (Object.keys(roles) as HostId[]).find(
+    (one) => roles[one] === 'server' && isPeerAt(peer, node[one]?.ip),
+  )
+  return id === undefined ? null : hostNameOf(state, id)
+}
+
 const etcdMemberView = (
   listed: ListedMember,
   reports: readonly EtcdReport[],
-  leader: string | null,
+  { leader, server }: { readonly leader: string | null; readonly server: string | null },
 ): EtcdResponse['members'][number] => {
   const own = selfReportOf(reports.find(({ etcd }) => etcd.id === listed.id))
+  // A server that reports another member ID has joined again, and this member is no longer its own.
+  const host = own.host ?? (reports.some((one) => one.host.name === server) ? null : server)
   return {
     id: listed.id,
     name: listed.name,
     member: listed.learner ? 'learner' : 'voter',
     leader: listed.id === leader,
-    etcdIsVoter: etcdIsVoterCondition(reports, own.host),
+    etcdIsVoter: etcdIsVoterCondition(reports, host),
     peer: listed.peer === '' ? null : listed.peer,
     ...own,
+    host,
     healthy: own.healthy ?? isReachableByEtcdPeers(reports, listed.id),
   }
 }
@@ -101,7 +119,9 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
   const reports = etcdReportsOf(state, cluster, now)
   const leader = reports.find(({ etcd, isFresh }) => isFresh && etcd.leader !== null)?.etcd.leader ?? null
   const list = memberListOf(reports)
-  const members = list.map((listed) => etcdMemberView(listed, reports, leader))
+  const members = list.map((listed) =>
+    etcdMemberView(listed, reports, { leader, server: serverAtPeer(state, cluster, listed.peer) }),
+  )
   const voting = members.filter(({ member }) => member === 'voter')
   const voters = voting.length
   const quorum = quorumOf(voters)

@@ -23,6 +23,14 @@ const EtcdFactSchema = z.lazy(() =>
       .readonly()
       .nullable()
       .describe('as this member sees them; null: it does not say, as a learner never does'),
+    corrupt: z
+      .array(EtcdIdSchema)
+      .max(MAX_ETCD_MEMBERS)
+      .readonly()
+      .optional()
+      .describe(
+        "the members that etcd's CORRUPT alarm names, which may be none; absent: there is no such alarm",
+      ),
     space: z
       .strictObject({
         usedMb: z.int().min(0).describe('what its data take'),

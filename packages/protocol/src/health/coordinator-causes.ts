@@ -66,6 +66,21 @@ export const COORDINATOR_CAUSES = {
     message: 'The etcd member on {host} fails its health check, because of an alarm or a stalled disk',
     advice: READ_LOG,
   },
+  EtcdCorrupt: {
+    message:
+      'etcd in {cluster} has a CORRUPT alarm and refuses requests: the data of {subject} differs from the rest',
+    advice: 'restore a snapshot from before the alarm; `drover get snapshots {cluster}` lists them',
+  },
+  BackupsRefused: {
+    message: '{cluster} has no recent backup, because the policy of each server refuses to upload snapshots',
+    advice:
+      'allow uploads in the policy on {host}, or, if you back up the snapshots yourself, run `drover mute {cluster} BackupRecent --reason "backed up elsewhere"`',
+  },
+  NoBackup: { message: '{cluster} has no backup, because it has no snapshot to copy' },
+  CertificatesNotReported: {
+    message: "{host} hasn't reported the certificates of its k3s",
+    advice: 'wait up to ten minutes for its next inventory, then check `drover get certificates`',
+  },
   QuorumLost: { message: "{cluster} can't accept writes: {subject}" },
   QuorumAtRisk: { message: 'If one more server fails, {cluster} stops accepting writes' },
   VoterMissing: { message: '{cluster} has no etcd vote from {subject}' },

@@ -17,10 +17,16 @@ const describeRemainingTolerance = (spare: number): string =>
     ? 'but one more server failure would stop them'
     : `and the cluster would tolerate ${pluralize(spare, 'more failure')}`
 
+/** A server is known to have no member only if etcd listed its members and each one has a host. */
+const describeUnlistedServer = ({ members }: EtcdResponse): string =>
+  members.length > 0 && members.every(({ host, peer }) => host !== null && peer !== null)
+    ? 'it has no etcd member, so no data would be lost'
+    : "it reports no etcd member now, but may still hold a copy of the cluster's data"
+
 const describeQuorumImpact = (etcd: EtcdResponse, host: string): string => {
   const { voters, healthy, quorum } = etcd
   const own = etcd.members.find((member) => member.host === host)
-  if (own === undefined) return 'it has no etcd member, so no data would be lost'
+  if (own === undefined) return describeUnlistedServer(etcd)
   if (own.member === 'learner') return "its etcd member isn't a voter yet: only that copy would be lost"
   const left = own.healthy === true ? healthy - 1 : healthy
   const sum = `${String(left)} of ${String(voters)} voters would be left, and ${String(quorum)} must agree`

@@ -65,7 +65,7 @@ it.each([
   expect(HOST_FACTS.etcd.view(fact)).toBe('unhealthy')
 })
 
-it('reports an etcd member as full when NOSPACE is its only alarm', async () => {
+it('reports an etcd member as full when NOSPACE is its only alarm, and names the members of a CORRUPT alarm', async () => {
   const root = await fresh('etcd.promote')
   const full = (errors: readonly string[]): string =>
     JSON.stringify({ header: { member_id: OWN }, leader: OWN, dbSizeInUse: '1610612736', errors })
@@ -77,10 +77,11 @@ it('reports an etcd member as full when NOSPACE is its only alarm', async () => 
     const fact = await readEtcdMemberFact(
       fakeHostAt(root, ({ url }) => Object.entries(answers).find(([end]) => url.endsWith(end))?.[1]),
     )
-    return [fact?.space?.usedMb, HOST_FACTS.etcd.view(fact)]
+    return [fact?.space?.usedMb, HOST_FACTS.etcd.view(fact), fact?.corrupt]
   }
-  expect(await seen([`memberID:${OWN} alarm:NOSPACE `])).toEqual([1536, 'full'])
-  expect(await seen([`memberID:${OWN} alarm:CORRUPT `])).toEqual([1536, 'unhealthy'])
+  expect(await seen([`memberID:${OWN} alarm:NOSPACE `])).toEqual([1536, 'full', undefined])
+  expect(await seen([`memberID:${OWN} alarm:CORRUPT `])).toEqual([1536, 'unhealthy', [OWN]])
+  expect(await seen(['alarm:CORRUPT '])).toEqual([1536, 'unhealthy', []])
 })
 
 it("no etcd member is reported when etcd doesn't respond or sends its IDs as JSON numbers", async () => {

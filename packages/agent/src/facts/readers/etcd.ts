@@ -22,7 +22,7 @@ export const readEtcdMemberFact: FactReader<'etcd'> = async (host) => {
     host.etcd.members(),
   ])
   if (status === null) return null
-  const { id, learner, leader, raftIndex, space } = status
+  const { id, learner, leader, raftIndex, space, corrupt } = status
   return {
     id,
     member: learner ? 'learner' : 'voter',
@@ -31,5 +31,6 @@ export const readEtcdMemberFact: FactReader<'etcd'> = async (host) => {
     raftIndex,
     members: learner ? null : members,
     space: spaceOf(space),
+    ...(corrupt === undefined ? {} : { corrupt }),
   }
 }

@@ -25,7 +25,7 @@ const memberListing = (now: number): ResourceListing<Member> => ({
     ['HEALTHY', healthOf],
     ['CONNECTED', connectedText],
     ['PEER', (member) => member.peer ?? '-'],
-    ['SEEN', (member) => formatAge(now, member.seenAt)],
+    ['SEEN', ({ host, seenAt }) => (host !== null && seenAt === null ? '-' : formatAge(now, seenAt))],
   ],
   wide: [
     ['ETCDISVOTER', (member) => (member.etcdIsVoter === null ? '-' : member.etcdIsVoter ? 'True' : 'False')],

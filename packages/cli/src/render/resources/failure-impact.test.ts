@@ -60,18 +60,27 @@ it('with one of three voters down, losing another stops the API', () => {
 })
 
 it("losing a learner or a server without an etcd member doesn't affect quorum", () => {
-  const [, second, third] = lines(
-    clusterOf([{}, { member: 'learner' }, { host: null }], {
-      voters: 1,
-      healthy: 1,
-      quorum: 1,
-      tolerates: 0,
-    }),
-  )
+  const cluster = clusterOf([{}, { member: 'learner' }, {}], {
+    voters: 1,
+    healthy: 1,
+    quorum: 1,
+    tolerates: 0,
+  })
+  const etcd = cluster.etcd && { ...cluster.etcd, members: cluster.etcd.members.slice(0, 2) }
+  const [, second, third] = lines({ ...cluster, etcd })
   expect([second, third]).toEqual([
     "node-2 | server | its etcd member isn't a voter yet: only that copy would be lost",
     'node-3 | server | it has no etcd member, so no data would be lost',
   ])
+})
+
+it("a server isn't said to hold no data while a member has no host or no member reports", () => {
+  const counts = { voters: 3, healthy: 0, quorum: 2, tolerates: 0 }
+  for (const cluster of [
+    clusterOf([{}, {}, { host: null }], counts),
+    clusterOf([{}, {}, {}], { ...counts, members: [] }),
+  ])
+    expect(lines(cluster)[2]).toContain("may still hold a copy of the cluster's data")
 })
 
 it('losing the only server of a SQLite cluster stops the API', () => {

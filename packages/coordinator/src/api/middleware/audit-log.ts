@@ -34,6 +34,15 @@ const targetOf = ({ params, body }: FastifyRequest): string =>
     (stringFieldOf(body, 'name') ?? '')
   ).slice(0, MAX_FIELD_CHARS)
 
+/** Returns the host and the reason of a mute or unmute, which aren't part of its path. */
+const muteDetailsOf = ({ routeOptions: { config }, body, query }: FastifyRequest): string => {
+  if (config.name !== 'condition.mute' && config.name !== 'condition.unmute') return ''
+  const source = config.name === 'condition.mute' ? body : query
+  const [host = '', reason = ''] = ['host', 'reason'].map((field) => stringFieldOf(source, field) ?? '')
+  const details = [host && ` on ${host}`, reason && ` because ${JSON.stringify(reason)}`]
+  return details.join('').slice(0, MAX_FIELD_CHARS)
+}
+
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
   const [{ id = '' }, subject] = [params as { readonly id?: string }, routeOptions.config.route?.about]
   if (subject === 'run') return (await readRun(db, id))?.forecast ?? null
@@ -52,7 +61,7 @@ const auditedActionOf = async (context: Deps, request: FastifyRequest): Promise<
     via: session === undefined ? 'api' : 'page',
     from: unmapIpv4(request.ip),
     what,
-    on: targetOf(request),
+    on: `${targetOf(request)}${muteDetailsOf(request)}`,
     cluster: await targetClusterOf(context, request),
     plan,
     hash: plan === null ? null : await readPlanHash(context.db, plan),

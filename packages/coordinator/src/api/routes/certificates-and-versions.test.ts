@@ -8,19 +8,21 @@ const site = useSite()
 
 /** Makes the server report its certificates. The other host's Drover agent is too old to report any. */
 const reportCertificates = async (expiresAt: number): Promise<void> => {
-  const [host] = site.site.hosts
-  const { state } = scriptedInventoryOf(host)
-  if (state === undefined) throw new Error('the host has no state')
   const certificates = {
     leaves: { 'agent/client-kubelet.crt': expiresAt },
     authorities: { 'server/tls/server-ca.crt': expiresAt + 3000 * DAY },
     served: expiresAt + DAY,
   }
-  await site.coordinator.handlers.inventory(
-    site.coordinator.hub.connect(host.id),
-    { ageMs: { state: 0 }, sections: { state: { ...state, certificates } } },
-    { id: 'i', waitedMs: 0 },
-  )
+  for (const [index, host] of site.site.hosts.entries()) {
+    const { state } = scriptedInventoryOf(host)
+    if (state === undefined) throw new Error('the host has no state')
+    const { certificates: _default, ...old } = state
+    await site.coordinator.handlers.inventory(
+      site.coordinator.hub.connect(host.id),
+      { ageMs: { state: 0 }, sections: { state: index === 0 ? { ...old, certificates } : old } },
+      { id: 'i', waitedMs: 0 },
+    )
+  }
 }
 
 it("the API reports a cluster's certificate expiry dates and running versions", async () => {

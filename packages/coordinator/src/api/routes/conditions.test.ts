@@ -25,7 +25,9 @@ it('a mute silences one host until it ends, survives a restart, and leaves the c
   ])
   const until = fixture.coordinator.clock.now() + 600_000
   await api(`PUT ${PATH}/StartsAtBoot/mute`, { host: 'node-2', reason: 'a test rig', until })
-  expect((await api('GET /api/v1/audit')).text).toContain('home/StartsAtBoot')
+  expect((await api('GET /api/v1/audit')).text).toContain(
+    JSON.stringify('home/StartsAtBoot on node-2 because "a test rig"'),
+  )
   const { root, clock, stop } = fixture.coordinator
   await stop()
   fixture.coordinator = await startTestCoordinator({ root, clock })

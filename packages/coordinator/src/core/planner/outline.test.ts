@@ -49,3 +49,14 @@ it.each([
 ])("a plan's summary describes a %s request with params %j", (kind, params, expected) =>
   expect(summaryOf(ONE, ONE, [{ kind, params }])).toBe(expected),
 )
+
+it('an operator may approve a rotation, but not a restore or a request that is no longer stored', () => {
+  const plan = { ...planOf(ONE), requests: ['q-1'] }
+  const rightFor = (...requests: readonly object[]): string =>
+    outlinePlan({ plan, found: plan, requests: requests as Request[], nameOf: String }).right
+  expect([
+    rightFor({ kind: 'rotate', params: { what: 'certificates' } }),
+    rightFor({ kind: 'restore', params: { snapshot: 'a' } }),
+    rightFor(),
+  ]).toEqual(['operate', 'admin', 'admin'])
+})

@@ -11,6 +11,7 @@ import {
   toleratedFailures,
 } from '@drover/protocol'
 import { pluralize, formatList } from '@drover/protocol/summary'
+import { adminOnlyActionOf } from './admin-only-action.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
 import { describeRoleChanges } from './membership/describe-role-changes.ts'
@@ -135,7 +136,7 @@ export const outlinePlan = (input: OutlineInput): PlanChange => {
     before: found === null ? null : shapeOf(found, nameOf),
     after: isRequested('delete-cluster') ? null : shapeOf(plan, nameOf),
     steps,
-    right: plan.requests.length > 0 ? 'admin' : 'operate',
+    right: adminOnlyActionOf(plan, requests) === null ? 'operate' : 'admin',
     isFinal: isRequested('delete-cluster') || isRequested('restore'),
     isFatal: plan.findings.some(({ level }) => level === 'fatal'),
   }

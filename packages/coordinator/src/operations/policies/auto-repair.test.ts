@@ -1,4 +1,4 @@
-import { formatMessage } from '@drover/protocol'
+import { createMessage, formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
   enrolThreeServersAndWorker,
@@ -18,8 +18,13 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
 import { isFastReporting } from '../../orders/fast-reporting.ts'
+import { patchState } from '../../state/patch-state.ts'
 import { REPAIR_TASK } from '../../tasks/policies.ts'
 import { runTask } from '../../tasks/runner.ts'
+import { planView } from '../../views/plan.ts'
+import { discardPlan } from '../plans/approve-plan.ts'
+import { planHostReplacement } from '../replace-host.ts'
+import { planAndAutoApprove } from './auto-approve.ts'
 
 const SPEC = `${SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')}repair: { after: 15m }\n`
 const MINUTE_MS = 60_000
@@ -194,6 +199,37 @@ describe('automatic repair of a dead server', () => {
     await runTask(fixture.coordinator.context, REPAIR_TASK)
     expect(lastApprover()).toBe('admin-person')
     expect((await eventTexts()).at(-1)).toContain('which was cancelled')
+  })
+
+  it("a replacement omits the dead server, isn't announced unless approved, and repeats no rolled-back change", async () => {
+    await fixture.approve(await fixture.forecast(SPEC))
+    await fixture.until('done')
+    const { context } = fixture.coordinator
+    const [, , third] = servers()
+    await lose(third)
+    await advanceMinutes(16)
+    const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
+    const dead = third && context.state.hosts.get(third.id)
+    if (!cluster || !run || !dead) throw new Error('no cluster')
+
+    const planned = await planHostReplacement(context, dead, { by: 'anna', unasked: true })
+    if (typeof planned === 'string') throw new Error(planned)
+    const { roles } = planView(context.state, planned.row, { content: planned.forecast, run: null })
+    expect(roles.map(({ host }) => host)).toEqual(['node-1', 'node-3', 'node-5', 'node-2'])
+
+    await discardPlan(context, planned.row, 'anna')
+    const startedMessage = createMessage('repair.begun', { host: dead.name, minutes: 16, cluster: 'home' })
+    const change = { task: 'repair', by: 'repair', startedMessage, plan: async () => planned } as const
+    await expect(planAndAutoApprove(context, cluster, change)).rejects.toThrow('discarded')
+    expect(await eventTexts()).not.toContain(formatMessage(startedMessage))
+
+    const said = createMessage('order.failed', { kind: 'k3s.start', host: 'node-2', message: 'rolled back' })
+    patchState(context.state, { runs: [{ ...run, state: { kind: 'failed', said } }] })
+    await runTask(context, REPAIR_TASK)
+    expect([lastApprover(), (await eventTexts()).at(-1)]).toEqual([
+      'admin-person',
+      expect.stringContaining(`that would repeat the change of run ${run.id}`),
+    ])
   })
 
   it("doesn't replace a flapping server until it has been offline for an hour", async () => {

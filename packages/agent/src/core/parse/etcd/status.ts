@@ -1,3 +1,4 @@
+import { MAX_ETCD_MEMBERS } from '@drover/protocol'
 import * as z from 'zod'
 import { EtcdIdSchema, EtcdNumberSchema } from './gateway.ts'
 import { parseJsonAs } from '../json.ts'
@@ -16,7 +17,8 @@ export type EtcdDatabaseSpace = {
 
 /**
  * An etcd member's status. IDs are decimal strings, `leader` is null if the member knows no leader, and
- * `revision` is that of its data.
+ * `revision` is that of its data. `corrupt` is present during a CORRUPT alarm, and lists the members that it
+ * names.
  */
 export type EtcdStatus = {
   readonly id: string
@@ -25,6 +27,7 @@ export type EtcdStatus = {
   readonly raftIndex: number
   readonly revision: number
   readonly space: EtcdDatabaseSpace
+  readonly corrupt?: readonly string[]
 }
 
 /**
@@ -48,6 +51,13 @@ const StatusSchema = z.lazy(() =>
 const noSpaceAlarmMember = (error: string): readonly string[] =>
   [/^memberID:([0-9]{1,20}) alarm:NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
 
+/** etcd leaves out the member ID if it can't tell which member has the wrong data. */
+const corruptionOf = (errors: readonly string[]): Pick<EtcdStatus, 'corrupt'> => {
+  const alarms = errors.filter((error) => /\balarm:CORRUPT\b/.test(error))
+  const ids = alarms.flatMap((alarm) => /^memberID:([1-9][0-9]{0,19}) /.exec(alarm)?.[1] ?? [])
+  return alarms.length === 0 ? {} : { corrupt: ids.slice(0, MAX_ETCD_MEMBERS) }
+}
+
 /** Parses a /v3/maintenance/status response. Returns null if it is invalid or has a non-string ID. */
 export const parseEtcdStatus = (text: string): EtcdStatus | null => {
   const read = parseJsonAs(StatusSchema, text)
@@ -60,6 +70,7 @@ export const parseEtcdStatus = (text: string): EtcdStatus | null => {
     leader: leader === '0' ? null : leader,
     raftIndex,
     revision: header.revision,
+    ...corruptionOf(errors),
     space: {
       used: dbSizeInUse,
       disk: dbSize,
