@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { K3S_LAYOUT, type StepKind, type TypedOrder } from '@drover/protocol'
 import { copyFakeHost, executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -20,6 +20,8 @@ import { readK3sBinaryFact } from '../facts/readers/binary.ts'
 import { readK3sFact } from '../facts/readers/k3s.ts'
 import type { HostWriter } from '../host/host.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
+import { DATASTORE_PATHS } from '../host/read/datastore.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 
 const fresh = createPreparedHostFactory()
 const { version: VERSION } = STEP_TEST_PARAMS['binary.install']
@@ -158,6 +160,14 @@ it.each<[string, (root: string) => Promise<void>]>([
     'a token, CA or encryption key has changed',
     (root) => configure(root, BAD_OPTION, { 'agent-token': 'another-agent-token' }),
   ],
+  [
+    'the datastore has moved to etcd',
+    async (root) => {
+      await configure(root, BAD_OPTION)
+      mkdirSync(`${root}${DATASTORE_PATHS.wal}`, { recursive: true })
+      rmSync(`${root}${DATASTORE_PATHS.sqlite}`)
+    },
+  ],
 ])('nothing is rolled back if %s', async (why, change) => {
   const root = await fresh('kubeconfig.read')
   await change(root)
@@ -166,6 +176,31 @@ it.each<[string, (root: string) => Promise<void>]>([
     message: expect.stringContaining(`Drover didn't roll back, because ${why}`) as string,
   })
   expect(isBad(root)).toBe(true)
+})
+
+it('nothing is rolled back after a restore', async () => {
+  const root = await fresh('kubeconfig.read')
+  await configure(root, BAD_OPTION)
+  const claim = { ...(JSON.parse(textOf(root, HOST_PATHS.claim)) as object), incarnation: 2 }
+  writeFileSync(`${root}${HOST_PATHS.claim}`, JSON.stringify(claim))
+  const order = orderOf('k3s.start', { incarnation: 2 })
+  expect(await executeStepOnFakeHost({ root, order, host: fussyHost(root) })).toMatchObject({
+    code: 'k3s.no-rollback',
+    message: expect.stringContaining("Drover didn't roll back, because a snapshot was restored") as string,
+  })
+  expect(isBad(root)).toBe(true)
+})
+
+it('nothing is rolled back after a failed join, and a server that may already vote is left running', async () => {
+  const root = await fresh('k3s.start')
+  await configure(root, { ...BAD_OPTION, server: 'https://10.0.0.12:6443' })
+  const order = orderOf('k3s.start', { initialises: false, datastore: 'etcd' })
+  expect(await executeStepOnFakeHost({ root, order, host: fussyHost(root) })).toMatchObject({
+    code: 'k3s.start',
+    message: expect.stringMatching(/rejects the option --bad.*k3s is left running/) as string,
+  })
+  expect(isBad(root)).toBe(true)
+  expect(readK3sEventLog(root)).not.toContain('stop')
 })
 
 it('a k3s that fails with its old settings too is reported as still down', async () => {

@@ -158,7 +158,7 @@ const performRollback = async (
   context: Context,
   { before, rollback: { settings, binary }, signal }: Progress,
 ): Promise<UndoReport> => {
-  const next = `Other hosts keep the new files for their next restart, so correct the spec or return to the previous one soon, with \`drover apply -f SPEC\`. To try the same change again, run \`${retryCommand(context)}\`.`
+  const next = `Correct the spec or return to the previous one, with \`drover apply -f SPEC\`. To try the same change again, run \`${retryCommand(context)}\`.`
   const rolledBack = 'Drover rolled this host back to its last working settings and k3s version'
   context.reportProgress('rolling back to the last working settings and k3s version')
   try {

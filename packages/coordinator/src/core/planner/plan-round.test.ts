@@ -185,8 +185,8 @@ describe('a spec change', () => {
   const spec = buildSpec({ options: { debug: true } })
   const changed = { ...ready, spec }
 
-  it('writes the config on all hosts before restarting any', () => {
-    expect(actionsOf(changed)).toEqual(['k3s.config one', 'k3s.config two'])
+  it('writes the config only on the host that restarts next', () => {
+    expect(actionsOf(changed)).toEqual(['k3s.config one'])
   })
 
   it('restarts the server before the agents, with the same action as its first start', () => {

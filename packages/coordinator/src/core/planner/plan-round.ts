@@ -41,6 +41,7 @@ import { startFirstServer } from './membership/start-first-server.ts'
 import { takeSnapshots } from './snapshots/take-snapshots.ts'
 import { uncordonUpgraded } from './upgrade/uncordon-upgraded.ts'
 import { updateFirewallMembers } from './firewall/update-firewall-members.ts'
+import { planWithDeferredConfig } from './host-setup/defer-config.ts'
 import { writeConfig } from './host-setup/write-config.ts'
 import { isAwaitingAdoptedTokens, membersToAdopt } from './cluster-state/adoption-state.ts'
 import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
@@ -126,7 +127,11 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  */
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
-  const { actions, waits } = awaitLateReports(input, applyPlannerRules(input, rulesFor(input)))
+  const rules = rulesFor(input)
+  const draft = rules.includes(writeConfig)
+    ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
+    : applyPlannerRules(input, rules)
+  const { actions, waits } = awaitLateReports(input, draft)
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),

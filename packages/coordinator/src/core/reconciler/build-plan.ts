@@ -103,7 +103,7 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * number for the cluster.
  */
 export const maxRoundsOf = ({ settled: { roles, roleChanges = {} } }: PlannerInput): number =>
-  4 * Object.keys(roles).length + 20 * Object.keys(roleChanges).length + 50
+  5 * Object.keys(roles).length + 20 * Object.keys(roleChanges).length + 50
 
 /** The results of resolving the config that a plan displays besides its steps. */
 export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }

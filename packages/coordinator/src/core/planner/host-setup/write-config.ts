@@ -93,7 +93,8 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
 
 /**
  * Writes every host's k3s config, token files, systemd unit and cluster membership record. It starts nothing,
- * and runs after the binary install so that a bad download leaves the host unchanged.
+ * and runs after the binary install so that a bad download leaves the host unchanged. For a running k3s,
+ * defer-config.ts holds changed settings back until its restart is due.
  */
 export const writeConfig: Rule = {
   independent: true,
