@@ -54,11 +54,11 @@ const isExternalFact = (name: string): boolean => EXTERNAL_FACT_NAMES.some((one)
 /** Splits a host's facts into those that it reports itself and those that come from other sources. */
 export const splitFactsBySource = (
   facts: Partial<HostFacts>,
-): { readonly own: Partial<SelfReportedFacts>; readonly heard: Partial<ExternalFacts> } => {
+): { readonly own: Partial<SelfReportedFacts>; readonly external: Partial<ExternalFacts> } => {
   const all = Object.entries(facts)
   return {
     own: Object.fromEntries(all.filter(([name]) => !isExternalFact(name))),
-    heard: Object.fromEntries(all.filter(([name]) => isExternalFact(name))),
+    external: Object.fromEntries(all.filter(([name]) => isExternalFact(name))),
   }
 }
 
@@ -116,7 +116,7 @@ export type HostView = {
   readonly own: SelfReportedFacts
   readonly seenAt: Time | null
   /** Facts about the host from other sources. A key is omitted if no source reports it. */
-  readonly heard: Partial<ExternalFacts>
+  readonly external: Partial<ExternalFacts>
 }
 
 /** The observed state of a cluster as planner rules see it, with a timestamp for every fact. */

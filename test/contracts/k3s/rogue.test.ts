@@ -39,7 +39,7 @@ const startRogue = async () => {
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {
-    heard: received,
+    received,
     server,
     url: `https://127.0.0.1:${String((server.address() as AddressInfo).port)}`,
   }
@@ -69,7 +69,7 @@ const joinRogue = async (ca?: string): Promise<readonly string[]> => {
   })
   expect(await once(k3s, 'exit')).toEqual([1, null])
   rogue.server.close()
-  return rogue.heard
+  return rogue.received
 }
 
 it('a joining server sends no token to an impostor of the first server', async () => {

@@ -44,7 +44,7 @@ const viewOf = ({ facts }: Observed): View => {
     mayBe: 'any' as const,
     own: facts,
     seenAt: 0,
-    heard: {},
+    external: {},
   }
   return { cluster: 'home', hosts: { [STEP_TEST_HOST_ID]: host }, facts: {} } as View
 }

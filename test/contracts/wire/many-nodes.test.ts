@@ -196,7 +196,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     })
     return Object.values(hosts)
       .filter((host) => host.name !== 'main')
-      .map((host) => host.heard.node)
+      .map((host) => host.external.node)
   }
   const counts = (): Record<string, number> =>
     Object.fromEntries(

@@ -74,7 +74,7 @@ export const buildHost = (patch: TestHostSpec): HostView => {
     state,
     clone,
   } = patch
-  const { own, heard } = splitFactsBySource({ ...BARE_HOST_FACTS, ...patch.facts })
+  const { own, external } = splitFactsBySource({ ...BARE_HOST_FACTS, ...patch.facts })
   const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
   return {
     name,
@@ -89,6 +89,6 @@ export const buildHost = (patch: TestHostSpec): HostView => {
     measured: { value: { ...DEFAULT_HOST_MEASUREMENTS, addresses, ...patch.measured }, seenAt: now },
     own: { ...OWN, ...own },
     seenAt: now,
-    heard,
+    external,
   }
 }

@@ -116,14 +116,14 @@ export const withFacts = (
 ): PlannerInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => {
-      const { own, heard } = splitFactsBySource(facts[key as HostId] ?? {})
+      const { own, external } = splitFactsBySource(facts[key as HostId] ?? {})
       const isChanged = facts[key as HostId] !== undefined
       return [
         key,
         {
           ...host,
           own: { ...host.own, ...own },
-          heard: { ...host.heard, ...heard },
+          external: { ...host.external, ...external },
           seenAt: isChanged ? input.now : host.seenAt,
         },
       ]

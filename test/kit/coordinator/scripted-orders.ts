@@ -26,7 +26,7 @@ const viewOf = (host: ScriptedHost): View =>
         cluster: null,
         own: host.facts,
         seenAt: 0,
-        heard: {},
+        external: {},
       },
     },
     facts: {},

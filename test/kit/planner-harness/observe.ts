@@ -12,13 +12,13 @@ import { approvedRequests } from '../../../packages/coordinator/src/core/planner
 import type { PlannerHarness, HarnessCluster, HarnessHost } from './harness.ts'
 
 /** Returns what other hosts report about a host, without its Node labels if the Node doesn't exist. */
-const peerReportsOf = (heard: HostView['heard']): HostView['heard'] => {
-  const { given: _, ...others } = heard
-  return heard.node === 'absent' ? others : heard
+const peerReportsOf = (external: HostView['external']): HostView['external'] => {
+  const { given: _, ...others } = external
+  return external.node === 'absent' ? others : external
 }
 
 /** Builds the coordinator's view of a host, as of its last report. */
-const viewOf = (host: HarnessHost, reported: HostView['heard']): HostView => ({
+const viewOf = (host: HarnessHost, reported: HostView['external']): HostView => ({
   name: host.name,
   online: { value: host.online, seenAt: host.seenAt },
   labels: host.labels,
@@ -30,7 +30,7 @@ const viewOf = (host: HarnessHost, reported: HostView['heard']): HostView => ({
   measured: { value: host.measured, seenAt: host.seenAt },
   own: splitFactsBySource(host.seen).own as HostView['own'],
   seenAt: host.seenAt,
-  heard: peerReportsOf({ ...splitFactsBySource(host.seen).heard, ...reported }),
+  external: peerReportsOf({ ...splitFactsBySource(host.seen).external, ...reported }),
 })
 
 const reported = ({ facts, unread }: HarnessHost): HostFacts => {
@@ -79,7 +79,7 @@ const reportedByVoters = (
   harness: PlannerHarness,
   { settled: resolved }: HarnessCluster,
   { id, facts }: HarnessHost,
-): HostView['heard'] => {
+): HostView['external'] => {
   const { listed, node, kubelet, drained, given } = facts
   const isReported =
     resolved?.roles[id] !== undefined &&

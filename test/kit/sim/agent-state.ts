@@ -44,7 +44,7 @@ export type SimAgentProcess = {
   readonly outbox: ReportOutbox
   readonly acks: Map<number, { readonly resolve: () => void; readonly reject: (error: Error) => void }>
   link: SimLink | null
-  heardCoordinator: boolean
+  hasReachedCoordinator: boolean
   everyMs: number
   until: number
   lastRead: { readonly hostState: string; readonly reading: HostPollResult } | null

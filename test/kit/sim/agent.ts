@@ -154,7 +154,7 @@ const executorOf = (agent: SimAgent, work: SimTask): Executor => {
     hostId: machine.id,
     coordinatorKey: () => agent.coordinatorKey,
     serverNow: () =>
-      agent.resident?.work === work && agent.resident.heardCoordinator
+      agent.resident?.work === work && agent.resident.hasReachedCoordinator
         ? sim.timeline.now() + sim.clock.served
         : null,
     launcher: {
@@ -201,7 +201,7 @@ export const startSimAgentProcess = (agent: SimAgent): void => {
     outbox,
     acks: new Map(),
     link: null,
-    heardCoordinator: false,
+    hasReachedCoordinator: false,
     everyMs: 0,
     until: 0,
     sent: 0,
@@ -254,7 +254,7 @@ const open = async (agent: SimAgent, resident: SimAgentProcess): Promise<boolean
     resident.link = null
     return false
   }
-  Object.assign(resident, { heardCoordinator: true })
+  Object.assign(resident, { hasReachedCoordinator: true })
   startHeartbeat(sim, link, 'agent')
   startHeartbeat(sim, link, 'coordinator')
   resident.outbox.resend()

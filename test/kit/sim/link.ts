@@ -6,7 +6,7 @@ export type SimFrame = { readonly t: string; readonly body: unknown }
 /** One end of a simulated session, with its frame handler and close handler. */
 export type LinkEndpoint = {
   isOpen: boolean
-  heardAt: number
+  receivedAt: number
   lastAt: number
   readonly take: (frame: SimFrame) => Promise<void>
   readonly closed: () => Promise<void>
@@ -30,7 +30,7 @@ export const createLinkEndpoint = (
   handlers: Pick<LinkEndpoint, 'take' | 'closed'>,
 ): LinkEndpoint => ({
   isOpen: true,
-  heardAt: sim.timeline.now(),
+  receivedAt: sim.timeline.now(),
   lastAt: 0,
   ...handlers,
 })
@@ -52,7 +52,7 @@ const deliver = (
     const end = options.link.ends[options.to]
     if (!end.isOpen) return
     if (!isPathOpen(sim, options.link, options.to)) return deliver(sim, options, RETRANSMIT_MS)
-    end.heardAt = sim.timeline.now()
+    end.receivedAt = sim.timeline.now()
     await options.what(end)
   })
 }
@@ -104,7 +104,7 @@ export const startHeartbeat = (sim: Simulation, link: SimLink, side: LinkSide): 
   sim.timeline.after(HEARTBEAT_MS, async () => {
     const end = link.ends[side]
     if (!end.isOpen) return
-    if (sim.timeline.now() - end.heardAt > IDLE_TIMEOUT_MS) return closeEndpoint(end)
+    if (sim.timeline.now() - end.receivedAt > IDLE_TIMEOUT_MS) return closeEndpoint(end)
     sendFrame(sim, link, {
       to: side === 'agent' ? 'coordinator' : 'agent',
       frame: { t: 'heartbeat', body: null },

@@ -50,7 +50,7 @@ export const startWatchedCoordinator = async (
         waiting.delete(check)
         reject(
           new Error(
-            `not heard within a minute: ${matches.toString()}\nheard: ${received
+            `not received within a minute: ${matches.toString()}\nreceived: ${received
               .slice(from)
               .map((one) => one.t)
               .join(' ')}`,

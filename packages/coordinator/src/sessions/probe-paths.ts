@@ -65,7 +65,7 @@ const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number):
  */
 const probeFrom = async (
   context: Deps,
-  { spec, key, withinMs, heard: listeners }: Probe & { readonly heard: ListeningByHost },
+  { spec, key, withinMs, listeners }: Probe & { readonly listeners: ListeningByHost },
   { from, peers }: { readonly from: ProbeEndpoint; readonly peers: readonly ProbeEndpoint[] },
 ): Promise<(stillListening: ListeningByHost) => readonly ProbedPath[]> => {
   const targets = peers.flatMap((to) => {
@@ -118,7 +118,7 @@ export const probeNetworkPaths = async (
     ends.map((from, at) =>
       probeFrom(
         context,
-        { ...probe, heard: listeners },
+        { ...probe, listeners },
         { from, peers: probePeersOf(ends, at).filter((to) => options.isWanted(from, to)) },
       ),
     ),

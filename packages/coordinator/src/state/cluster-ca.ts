@@ -80,7 +80,7 @@ export const clusterCaOf = (
 export const hostCaPinStatus = (
   { hash }: Pick<ClusterCa, 'hash'>,
   { facts }: HostRow,
-): Pick<HostView['heard'], 'pinned'> => {
+): Pick<HostView['external'], 'pinned'> => {
   const trust = facts?.value.facts.trust ?? null
   return hash === null || trust === null ? {} : { pinned: trust.pinned === hash }
 }

@@ -12,7 +12,7 @@ import type { ObservedCluster } from './planner-view.ts'
 const KUBERNETES_NOTICES_MS = 90_000
 
 /** Returns the state of a member's Node, or undefined if that isn't known. */
-export type NodeLookup = (host: HostRow) => HostView['heard']['node']
+export type NodeLookup = (host: HostRow) => HostView['external']['node']
 
 /** Returns when an online server of the cluster last reported, or null if none is online. */
 export const newestServerReportAt = (

@@ -78,5 +78,5 @@ export const etcdMemberListOf = (
 export const etcdMembershipAt = (
   memberList: EtcdMemberList,
   ip: string | undefined,
-): Pick<HostView['heard'], 'listed'> =>
+): Pick<HostView['external'], 'listed'> =>
   memberList === null || ip === undefined ? {} : { listed: memberList.get(canonical(ip)) ?? 'none' }

@@ -36,7 +36,7 @@ const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
     state.live.set(id as HostId, { online, onlineAt: 0, clockOffsetMs: 0 })
   }
   const view = buildPlannerView(state, { cluster: 'home', hosts: 'members', now: 100_000 })
-  return { api: view.facts.api, node: view.hosts[ONE as HostId]?.heard.node }
+  return { api: view.facts.api, node: view.hosts[ONE as HostId]?.external.node }
 }
 
 const ready = { ready: true, nodes: { one: NODE } }

@@ -189,7 +189,7 @@ type HostViewInput = {
   readonly state: FleetState
   readonly host: HostRow
   readonly observation: ClusterObservation
-  readonly others: Pick<HostView['heard'], 'listed' | 'pinned'>
+  readonly others: Pick<HostView['external'], 'listed' | 'pinned'>
   readonly now: Time
   readonly doubts: boolean
 }
@@ -211,7 +211,7 @@ const hostView = (options: HostViewInput): HostView => {
     ...(measured === null ? {} : { measured }),
     ...(options.doubts ? doubtOf(state, host) : {}),
     ...plannerFactsOf(host),
-    heard: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
+    external: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
   }
 }
 
@@ -231,7 +231,7 @@ const doubtOf = ({ trials }: FleetState, { id }: HostRow): Pick<HostView, 'doubt
 const confirmedRulesOf = (
   { trials }: FleetState,
   { id, facts }: HostRow,
-): Pick<HostView['heard'], 'witnessed'> => {
+): Pick<HostView['external'], 'witnessed'> => {
   if (facts === null) return {}
   const trial = trials.get(id)
   const isWitnessed = trial?.witnessed === true && facts.value.facts.firewall.staged?.rules === trial.rules
@@ -274,7 +274,7 @@ const cachedMeasurements = (
  */
 export type ObservedCluster = Pick<View['facts'], 'api'> & {
   readonly nodes: Readonly<Record<string, ObservedNode>>
-  readonly nodeOf: (host: HostRow) => HostView['heard']['node']
+  readonly nodeOf: (host: HostRow) => HostView['external']['node']
 }
 
 /**
@@ -294,7 +294,7 @@ export const observedClusterOf = (state: FleetState, { settled: resolved }: Clus
 const nodeOf = (
   { name }: HostRow,
   observation: ClusterObservation,
-): Pick<HostView['heard'], 'node' | 'kubelet' | 'drained' | 'given'> => {
+): Pick<HostView['external'], 'node' | 'kubelet' | 'drained' | 'given'> => {
   if (observation === null || observation.nodes === null) return {}
   const node = nodeIn(observation.nodes, name)
   const given = nodeIn(observation.labelled, name)?.given

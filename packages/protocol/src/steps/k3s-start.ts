@@ -40,8 +40,8 @@ const predictRepairs = (host: HostView | undefined): Partial<SelfReportedFacts> 
   ...(host?.own.nodePassword ? { nodePassword: null } : {}),
 })
 
-const labelsAfterStart = (heard: Partial<Pick<HostFacts, 'node' | 'given'>> = {}): HostFacts['given'] =>
-  heard.node === 'absent' ? [] : (heard.given ?? [])
+const labelsAfterStart = (external: Partial<Pick<HostFacts, 'node' | 'given'>> = {}): HostFacts['given'] =>
+  external.node === 'absent' ? [] : (external.given ?? [])
 
 /** Starts the k3s unit, or restarts it if its settings are outdated, and waits until it is up. */
 export const k3sStartStep = defineStep({
@@ -103,7 +103,7 @@ export const k3sStartStep = defineStep({
           k3s: runningK3s(params, view.hosts[host]?.own),
           // A new Node gets its labels and taints from the k3s config, but they aren't marked as
           // Drover-managed yet, so predict an empty list.
-          given: labelsAfterStart(view.hosts[host]?.heard),
+          given: labelsAfterStart(view.hosts[host]?.external),
           ...(isMember ? { etcd: 'voter' as const, listed: 'voter' as const } : {}),
         },
       },

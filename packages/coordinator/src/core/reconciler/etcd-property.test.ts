@@ -215,7 +215,7 @@ const anyShrink = (random: Random): PlannerInput => {
 }
 
 const listedIn = (view: View): readonly string[] =>
-  Object.entries(view.hosts).flatMap(([id, { heard }]) => (heard.listed === 'voter' ? [id] : []))
+  Object.entries(view.hosts).flatMap(([id, { external }]) => (external.listed === 'voter' ? [id] : []))
 
 describe('plans for removing random members', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
@@ -248,8 +248,13 @@ describe('plans for removing random members', () => {
         )
       }
       for (const id of input.settled.leaving ?? []) {
-        const { own, heard } = view.hosts[id] ?? {}
-        expect([own?.k3s, own?.claim, heard?.node, heard?.listed]).toEqual([null, null, 'absent', 'none'])
+        const { own, external } = view.hosts[id] ?? {}
+        expect([own?.k3s, own?.claim, external?.node, external?.listed]).toEqual([
+          null,
+          null,
+          'absent',
+          'none',
+        ])
       }
       const stay = (Object.keys(input.settled.roles) as HostId[]).filter(
         (id) => input.settled.roles[id] === 'server' && input.settled.leaving?.includes(id) !== true,

@@ -52,7 +52,7 @@ export const unsealReportedTokens = async (
   )
   const read = opened.ok ? parseJsonBytesAs(TokensSchema, opened.secret) : null
   if (read?.ok === true) return read.value
-  log.error({ order: order.id, host: order.host }, 'the tokens that a host has told are unreadable')
+  log.error({ order: order.id, host: order.host }, 'the tokens that a host reported are unreadable')
   return null
 }
 

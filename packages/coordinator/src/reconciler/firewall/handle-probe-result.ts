@@ -31,7 +31,7 @@ export const handleFirewallProbeResult = async (
       )
     const updated: FirewallTrial = {
       ...trial,
-      asked: new Map([...trial.asked, [prober, withResult(probe, { host, told: report })]]),
+      asked: new Map([...trial.asked, [prober, withResult(probe, { host, report })]]),
     }
     context.state.trials.set(host, updated)
     context.wake(trial.cluster)
@@ -46,9 +46,9 @@ export const handleFirewallProbeResult = async (
  */
 const withResult = (
   probe: FirewallTrialProbe,
-  source: { readonly host: HostId; readonly told: ProbeReport },
+  source: { readonly host: HostId; readonly report: ProbeReport },
 ): FirewallTrialProbe => {
-  const results = source.told.results.filter(
+  const results = source.report.results.filter(
     (result) => result.host === source.host && result.ip === probe.ip && isReached(result),
   )
   const reached = probe.ports.filter((port) => results.some((result) => result.port === port))

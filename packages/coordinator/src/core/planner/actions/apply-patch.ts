@@ -18,15 +18,15 @@ type Hosts = Record<HostId, HostView>
  * Facts that other hosts report about it don't.
  */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
-  const { own, heard } = splitFactsBySource(facts)
-  if (Object.keys(own).length === 0) return { ...host, heard: { ...host.heard, ...heard } }
+  const { own, external } = splitFactsBySource(facts)
+  if (Object.keys(own).length === 0) return { ...host, external: { ...host.external, ...external } }
   return {
     ...host,
     ...(host.clone === true ? { clone: false } : {}),
     online: host.online.value ? host.online : { value: true, seenAt: now },
     own: { ...host.own, ...own },
     seenAt: now,
-    heard: { ...host.heard, ...heard },
+    external: { ...host.external, ...external },
   }
 }
 

@@ -28,7 +28,7 @@ const reportedVolumes = ({ view, previous }: ResolveInput): Groups =>
  * uncordoned Node is drained.
  */
 const isDrained = (input: ResolveInput, id: HostId): boolean =>
-  !isDeclaredLost(input, id) && input.view.hosts[id]?.heard.node === 'ready'
+  !isDeclaredLost(input, id) && input.view.hosts[id]?.external.node === 'ready'
 
 /** Reports the Longhorn volumes whose healthy replicas are all on leaving hosts. */
 export const checkLastLonghornReplicas = (

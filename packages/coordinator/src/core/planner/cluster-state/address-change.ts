@@ -1,8 +1,8 @@
 import { type HostId, type HostView, nodeIpFromConfig, type PlannerInput } from '@drover/protocol'
 import { isDropInChanged } from './drift.ts'
 
-const isMember = ({ own, heard }: HostView): boolean =>
-  own.k3s?.datastore === 'etcd' || (heard.listed ?? 'none') !== 'none'
+const isMember = ({ own, external }: HostView): boolean =>
+  own.k3s?.datastore === 'etcd' || (external.listed ?? 'none') !== 'none'
 
 /**
  * Returns a server's old address if etcd or its data still uses it while the resolved config has a new one.

@@ -72,8 +72,12 @@ const reportsOwnVote = (observation: MembershipObservation, host: HostView): boo
  * True if another member lists a new server as a voter. The new server's own etcd may take a dozen seconds
  * longer to respond.
  */
-const isListedAsVoter = ({ online, own: { k3s, etcd }, heard }: HostView): boolean =>
-  online.value && k3s?.state === 'starting' && !k3s.wasActive && etcd === 'none' && heard.listed === 'voter'
+const isListedAsVoter = ({ online, own: { k3s, etcd }, external }: HostView): boolean =>
+  online.value &&
+  k3s?.state === 'starting' &&
+  !k3s.wasActive &&
+  etcd === 'none' &&
+  external.listed === 'voter'
 
 /** True for a joining server that will never finish: it has been offline too long, or no longer has k3s. */
 const isStuckLearner = (observation: MembershipObservation, host: HostView): boolean =>
@@ -85,7 +89,7 @@ const isStuckLearner = (observation: MembershipObservation, host: HostView): boo
  * member.
  */
 const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostView): boolean =>
-  host.heard.listed === undefined ||
+  host.external.listed === undefined ||
   (host.online.value && open.some((order) => order.host === id && order.kind === 'k3s.start'))
 
 /**
@@ -93,10 +97,10 @@ const isBeingStarted = ({ open }: MembershipObservation, id: HostId, host: HostV
  * restored.
  */
 const newServerMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {
-  const { own, heard } = host
-  if (heard.listed === 'learner' && own.etcd !== 'unhealthy')
+  const { own, external } = host
+  if (external.listed === 'learner' && own.etcd !== 'unhealthy')
     return isStuckLearner(observation, host) ? 'lost' : 'joining'
-  const isMember = own.etcd === 'unhealthy' || heard.listed === 'voter'
+  const isMember = own.etcd === 'unhealthy' || external.listed === 'voter'
   if (isMember && own.k3s !== null) return isRunning(host) ? 'silent' : 'joining'
   return isRunning(host) && isBeingStarted(observation, id, host) ? 'joining' : 'none'
 }
@@ -106,22 +110,24 @@ const newServerMembership = (observation: MembershipObservation, id: HostId, hos
  * If it reports no etcd status, the other members' reports decide.
  */
 const existingServerMembership = (host: HostView): Membership => {
-  const { own, heard } = host
+  const { own, external } = host
   if (!isRunning(host)) return 'stopped'
-  return own.etcd === 'learner' || (own.etcd === 'none' && heard.listed === 'learner') ? 'joining' : 'silent'
+  return own.etcd === 'learner' || (own.etcd === 'none' && external.listed === 'learner')
+    ? 'joining'
+    : 'silent'
 }
 
 /** True for a leaving server that etcd has removed. Its k3s may still run, but its vote isn't awaited. */
 const isRemovedFromEtcd = (
   { settled: { leaving = [] } }: MembershipObservation,
   id: HostId,
-  { heard }: HostView,
-): boolean => heard.listed === 'none' && leaving.includes(id)
+  { external }: HostView,
+): boolean => external.listed === 'none' && leaving.includes(id)
 
 const nonVoterMembership = (observation: MembershipObservation, id: HostId, host: HostView): Membership => {
   // A wiped server counts towards quorum until its old member is removed. Then it joins like a new one.
   if (hasLostData(observation, host) && !isRunning(host))
-    return host.heard.listed === 'none' ? 'none' : 'stopped'
+    return host.external.listed === 'none' ? 'none' : 'stopped'
   const { k3s } = host.own
   if (k3s !== null && k3s.incarnation !== observation.settled.incarnation) return 'none'
   return k3s?.wasActive === true ? existingServerMembership(host) : newServerMembership(observation, id, host)

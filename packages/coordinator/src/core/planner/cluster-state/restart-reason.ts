@@ -9,15 +9,15 @@ import type { Member } from './members.ts'
 export type RepairableFault = RestartReason | 'MemberRemoved'
 
 /** k3s removes a server's etcd member when its Node is deleted, and joins again only when it restarts. */
-const isRemovedMember = (input: PlannerInput, { role, own, heard }: Member): boolean =>
+const isRemovedMember = (input: PlannerInput, { role, own, external }: Member): boolean =>
   role === 'server' &&
   isOnEtcd(input) &&
-  heard.listed === 'none' &&
+  external.listed === 'none' &&
   (own.etcd === 'none' || own.etcd === 'unhealthy')
 
 /** A kubelet registers its Node only when it starts. */
-const isNodeDeleted = (input: PlannerInput, { own, heard }: Member): boolean =>
-  own.k3s?.state === 'active' && heard.node === 'absent' && isApiUp(input)
+const isNodeDeleted = (input: PlannerInput, { own, external }: Member): boolean =>
+  own.k3s?.state === 'active' && external.node === 'absent' && isApiUp(input)
 
 /** True if the servers reject the host's node password, and the host has no other one to restore. */
 export const isNodePasswordUnknown = ({ own }: Member): boolean =>

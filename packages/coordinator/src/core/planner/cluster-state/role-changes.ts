@@ -28,5 +28,5 @@ export const isBeingChanged = ({ open }: Pick<PlannerInput, 'open'>, id: HostId)
   open.some(({ change }) => change === id)
 
 /** True for a server that has run, but is no longer an etcd member. */
-export const isOutOfEtcd = ({ own, heard }: HostView): boolean =>
-  own.k3s?.datastore === 'etcd' && heard.listed === 'none'
+export const isOutOfEtcd = ({ own, external }: HostView): boolean =>
+  own.k3s?.datastore === 'etcd' && external.listed === 'none'

@@ -22,7 +22,7 @@ const isJoinOver = (
   const membership = membershipOf(input, server)
   const isRestart = kind === 'k3s.start' && host.own.k3s?.wasActive === true
   if (membership === 'voter') return !isRestart && kind !== 'etcd.remove' && kind !== 'node.delete'
-  return membership === 'none' && host.heard.listed === 'none' && isOfflinePastGrace(input, host)
+  return membership === 'none' && host.external.listed === 'none' && isOfflinePastGrace(input, host)
 }
 
 /**

@@ -11,7 +11,7 @@ const HOLDS_DATA: readonly Membership[] = ['voter', 'late', 'silent', 'stopped']
 /** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
 export const quorumMembersOf = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter(
-    ({ membership, heard }) => HOLDS_DATA.includes(membership) || heard.listed === 'voter',
+    ({ membership, external }) => HOLDS_DATA.includes(membership) || external.listed === 'voter',
   )
 
 /** The cluster tolerates as many failures as it has voters beyond quorum. A single server tolerates none. */

@@ -8,7 +8,7 @@ import { nextRoleOf } from './role-changes.ts'
  * no cluster files or Drover firewall left. A host that changes its role stays a member.
  */
 const hasLeft = (input: PlannerInput, member: Member): boolean => {
-  const { node, listed = 'none' } = member.heard
+  const { node, listed = 'none' } = member.external
   const isOut = node === 'absent' && listed === 'none'
   return (
     isLeaving(input, member.id) &&

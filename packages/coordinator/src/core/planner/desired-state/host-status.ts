@@ -53,7 +53,7 @@ export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =
  */
 export const isTokenPinnedToCa = (
   input: PlannerInput,
-  { id, own: { k3s }, heard: { pinned } }: Member,
+  { id, own: { k3s }, external: { pinned } }: Member,
 ): boolean => pinned !== false || k3s?.wasActive !== true || joinUrl(input, id) === null
 
 /**

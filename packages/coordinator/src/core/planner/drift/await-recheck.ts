@@ -5,7 +5,7 @@ import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 /** A plan assumes that the fault stays, so that it lists the restart. */
-const waitForRecheck = ({ id, own, heard }: Member, reason: RepairableFault): Wait => ({
+const waitForRecheck = ({ id, own, external }: Member, reason: RepairableFault): Wait => ({
   kind: 'recheck',
   key: `recheck@${id}`,
   reason: createMessage('wait.recheck', { reason }),
@@ -14,7 +14,10 @@ const waitForRecheck = ({ id, own, heard }: Member, reason: RepairableFault): Wa
   limit: WAIT_LIMITS_MS.node,
   assume: {
     hosts: {
-      [id]: { drift: { ...own.drift, start: 'old' }, ...(heard.node === 'absent' ? { node: 'absent' } : {}) },
+      [id]: {
+        drift: { ...own.drift, start: 'old' },
+        ...(external.node === 'absent' ? { node: 'absent' } : {}),
+      },
     },
   },
 })

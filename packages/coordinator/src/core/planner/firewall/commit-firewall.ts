@@ -9,7 +9,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null || !isFirewallOnTrial(input, member)) return null
   if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
-  if (member.heard.witnessed !== wanted.rules) return { wait: waitFirewallProbe(input, member, wanted) }
+  if (member.external.witnessed !== wanted.rules) return { wait: waitFirewallProbe(input, member, wanted) }
   return {
     action: makeAction(
       ['firewall.commit', member.id],

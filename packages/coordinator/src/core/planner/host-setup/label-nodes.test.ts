@@ -21,8 +21,8 @@ const having = (id: typeof W1, facts: Partial<HostFacts>, input = converged): Pl
 const withUnreportedLabels = (input: PlannerInput): PlannerInput => {
   const host = input.view.hosts[W1]
   if (host === undefined) throw new Error('no host')
-  const { given: _, ...heard } = host.heard
-  return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [W1]: { ...host, heard } } } }
+  const { given: _, ...external } = host.external
+  return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [W1]: { ...host, external } } } }
 }
 const labels = (input: PlannerInput): readonly unknown[] =>
   planRound(input).actions.flatMap(({ kind, params }) => (kind === 'node.label' ? [params] : []))

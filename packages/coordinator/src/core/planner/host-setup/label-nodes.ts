@@ -39,7 +39,7 @@ const keyOf = (entry: string): string => entry.replace(/=[^:]*/, '')
  */
 const labelChangesOf = (
   input: PlannerInput,
-  { id, own, heard: { given } }: Member,
+  { id, own, external: { given } }: Member,
 ): { readonly wanted: LabelsAndTaints; readonly gone: LabelsAndTaints } | null => {
   const { labels, taints } = desiredLabelsAndTaints(input, id)
   const wanted = [...labels, ...taints.toSorted()]
@@ -54,7 +54,7 @@ const labelChangesOf = (
 }
 
 const labelAction = (input: PlannerInput, by: Member, member: Member): Action | null => {
-  if (member.heard.node === 'absent' && member.own.k3s?.wasActive !== true) return null
+  if (member.external.node === 'absent' && member.own.k3s?.wasActive !== true) return null
   const changes = labelChangesOf(input, member)
   if (changes === null) return null
   const params = {
@@ -85,7 +85,7 @@ const labellingServerOf = (input: PlannerInput): Member | undefined => {
 
 /** True if the kubelet is up and its Node is about to register. */
 const isRegistering = (input: PlannerInput, member: Member): boolean =>
-  member.heard.given === undefined &&
+  member.external.given === undefined &&
   member.own.k3s?.state === 'active' &&
   isReachable(input, member) &&
   desiredLabelsAndTaints(input, member.id).labels.length +

@@ -75,7 +75,7 @@ const votersNeeded = (voters: number): number => Math.min(quorumOf(voters), vote
 const isAlreadyRemoved = (input: PlannerInput, { kind, host }: Action): boolean =>
   kind === 'k3s.uninstall' &&
   input.settled.leaving?.includes(host) === true &&
-  input.view.hosts[host]?.heard.listed === 'none'
+  input.view.hosts[host]?.external.listed === 'none'
 
 /** No action may stop a member whose vote is needed for quorum, except in an approved deletion or restore. */
 const checkQuorumKept = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {

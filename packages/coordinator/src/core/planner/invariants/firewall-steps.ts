@@ -14,8 +14,8 @@ const checkCommitsProbed = (input: PlannerInput, actions: readonly Action[]): re
   actions.flatMap(({ kind, host, params }) => {
     if (kind !== 'firewall.commit') return []
     const { rules } = params
-    const { own, heard } = input.view.hosts[host] ?? {}
-    const isProbed = heard?.witnessed === rules && own?.firewall.staged?.rules === rules
+    const { own, external } = input.view.hosts[host] ?? {}
+    const isProbed = external?.witnessed === rules && own?.firewall.staged?.rules === rules
     return isProbed
       ? []
       : [finding('fatal', createMessage('finding.unwitnessed', { host: hostNameOf(input, host) }), [host])]

@@ -20,7 +20,7 @@ const isHarmless = (input: PlannerInput, { kind, change, class: stepClass }: InF
   const host = change === null ? undefined : input.view.hosts[change]
   if (stepClass !== 'membership' || change === null || host === undefined) return false
   const membership = membershipOf(input, change)
-  if (membership === 'none') return host.heard.listed === 'none' && isOfflinePastGrace(input, host)
+  if (membership === 'none') return host.external.listed === 'none' && isOfflinePastGrace(input, host)
   return membership === 'voter' && !takesVoteAway(kind, host.own.k3s?.wasActive === true)
 }
 

@@ -57,7 +57,7 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
     )
       return []
     if (isStaleNode(input, action) || isOfWipedServer(input, action)) return []
-    if (isLearnerOnly(action) && input.view.hosts[removed]?.heard.listed === 'learner') return []
+    if (isLearnerOnly(action) && input.view.hosts[removed]?.external.listed === 'learner') return []
     return [
       finding('fatal', createMessage('finding.unasked-removal', { host: hostNameOf(input, removed) }), [
         removed,
@@ -74,7 +74,8 @@ const checkQuorumAfterRemoval = (input: PlannerInput, actions: readonly Action[]
       (action.kind === 'node.delete' && removed !== null && input.settled.roles[removed] === 'server')
     if (removed === null || !removesMember) return []
     const others = membersOf(input, 'server').filter(
-      ({ id, heard, membership }) => id !== removed && (heard.listed === 'voter' || membership === 'voter'),
+      ({ id, external, membership }) =>
+        id !== removed && (external.listed === 'voter' || membership === 'voter'),
     )
     const left = others.filter(({ membership }) => membership === 'voter').length
     const quorum = quorumOf(others.length)

@@ -7,7 +7,7 @@ import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role
 import { isListedInEtcd } from './clean-up-removed-host.ts'
 
 /** A cluster that has never run has no API to report that a Node is absent. */
-const isNodeGone = (input: PlannerInput, { heard: { node } }: Member): boolean =>
+const isNodeGone = (input: PlannerInput, { external: { node } }: Member): boolean =>
   node === 'absent' ||
   (node === undefined && membersOf(input).every(({ own }) => own.k3s?.wasActive !== true))
 

@@ -24,7 +24,7 @@ const lostQuorumWait = (input: PlannerInput): Wait | null => {
     endsWhen: createMessage('wait.lost-quorum.ends', { cluster }),
     limit: WAIT_LIMITS_MS.lostQuorum,
     assume: {
-      hosts: Object.fromEntries(unreachable.map(({ id, own, heard }) => [id, { ...own, ...heard }])),
+      hosts: Object.fromEntries(unreachable.map(({ id, own, external }) => [id, { ...own, ...external }])),
     },
   }
 }

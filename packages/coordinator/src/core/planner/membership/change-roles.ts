@@ -26,7 +26,7 @@ import { decideRemoval } from './remove-members.ts'
 const priorityOf = (input: PlannerInput, member: Member): number => {
   if (!hasClusterFiles(member, input.spec.cluster) || isOutOfEtcd(member)) return 0
   if (!isLeaving(input, member.id)) return 5
-  return (member.role === 'agent' ? 2 : 4) - Number(member.heard.node === 'cordoned')
+  return (member.role === 'agent' ? 2 : 4) - Number(member.external.node === 'cordoned')
 }
 
 const pendingChanges = (input: PlannerInput): readonly Member[] =>
@@ -34,7 +34,7 @@ const pendingChanges = (input: PlannerInput): readonly Member[] =>
     .filter(({ id }) => nextRoleOf(input.settled, id) !== undefined)
     .toSorted((a, b) => priorityOf(input, a) - priorityOf(input, b) || byJoinOrder(input)(a, b))
 
-const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
+const isUp = ({ own: { k3s }, external: { node } }: Member): boolean =>
   k3s?.state === 'active' && (node === 'ready' || node === 'cordoned')
 
 /** A plan assumes nothing for this wait, because other rules bring the other host up. */

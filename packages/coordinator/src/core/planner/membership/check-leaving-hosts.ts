@@ -86,7 +86,8 @@ const checkFirstServerChange = (
   ]
 }
 
-const isCordoned = ({ view }: ResolveInput, id: HostId): boolean => view.hosts[id]?.heard.node === 'cordoned'
+const isCordoned = ({ view }: ResolveInput, id: HostId): boolean =>
+  view.hosts[id]?.external.node === 'cordoned'
 
 /** Reports the hosts that leave the cluster, and anything that prevents their removal. */
 export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {

@@ -9,7 +9,7 @@ import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /** True while the voting servers list this host as an etcd member. */
-export const isListedInEtcd = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
+export const isListedInEtcd = ({ external: { listed = 'none' } }: Member): boolean => listed !== 'none'
 
 /** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
 export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
@@ -39,9 +39,9 @@ export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wa
  */
 export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
   const { input, leaver: leavingMember } = removal
-  const { name, heard } = leavingMember
-  if (heard.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
-  if (heard.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
+  const { name, external } = leavingMember
+  if (external.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
+  if (external.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
   if (isListedInEtcd(leavingMember))
     return whenServerAvailable(removal, {
       action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),

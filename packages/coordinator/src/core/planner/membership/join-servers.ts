@@ -111,8 +111,8 @@ const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): r
 const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult => {
   const result = decideForEachMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
   const learners = servers.filter(
-    ({ membership, own, heard }) =>
-      membership === 'joining' && (own.etcd === 'learner' || heard.listed === 'learner'),
+    ({ membership, own, external }) =>
+      membership === 'joining' && (own.etcd === 'learner' || external.listed === 'learner'),
   )
   return ruleResult(
     learners.flatMap((learner) => promote(input, learner)),
@@ -147,7 +147,7 @@ const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
 }
 
 /** Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while. */
-const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
+const isUp = ({ own: { k3s }, external: { node } }: Member): boolean =>
   k3s?.state !== 'starting' && (node === 'ready' || node === 'cordoned')
 
 /**

@@ -147,9 +147,9 @@ describe('removing a server', () => {
 })
 
 describe('removal while the API is down', () => {
-  const unseenHost = ({ heard: { node: _node, ...heard }, ...host }: HostView): HostView => ({
+  const unseenHost = ({ external: { node: _node, ...external }, ...host }: HostView): HostView => ({
     ...host,
-    heard,
+    external,
   })
   const unseen = (of: PlannerInput): PlannerInput => {
     const cut = Object.entries(of.view.hosts).map(([id, host]) => [id, unseenHost(host)] as const)

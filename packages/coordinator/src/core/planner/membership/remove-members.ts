@@ -31,7 +31,7 @@ import { nextRoleOf } from '../cluster-state/role-changes.ts'
 /** Counts the voting members, including the leaving one. */
 const countVoters = (input: PlannerInput): number =>
   membersOf(input, 'server').filter(
-    ({ membership, heard }) => heard.listed === 'voter' || membership === 'voter',
+    ({ membership, external }) => external.listed === 'voter' || membership === 'voter',
   ).length
 
 /**
@@ -48,7 +48,7 @@ const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean
  * True if the Node is Ready or its drain is still running. A drain cordons the Node at once, so being
  * cordoned doesn't mean it is done, and the kubelet must keep running until it is.
  */
-const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): boolean =>
+const needsDrain = ({ open }: PlannerInput, { id, external: { node } }: Member): boolean =>
   node === 'ready' ||
   open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === id && endedAt === null)
 
@@ -56,8 +56,8 @@ const needsDrain = ({ open }: PlannerInput, { id, heard: { node } }: Member): bo
  * Returns the other servers that must vote again before this member is removed. Empty if it isn't an etcd
  * member.
  */
-const missingVotes = (input: PlannerInput, { id, role, heard }: Member): readonly Member[] =>
-  role === 'server' && isOnEtcd(input) && heard.listed !== 'none' ? otherNonVoters(input, id) : []
+const missingVotes = (input: PlannerInput, { id, role, external }: Member): readonly Member[] =>
+  role === 'server' && isOnEtcd(input) && external.listed !== 'none' ? otherNonVoters(input, id) : []
 
 /** Decides the next removal step while k3s is still installed on the host. */
 const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
@@ -67,7 +67,7 @@ const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
   const nonVoters = missingVotes(input, leavingMember)
   if (nonVoters.length > 0)
     return { wait: waitForOtherVoters(input, leavingMember, { nonVoters, code: 'wait.quorum.leave' }) }
-  if (leavingMember.heard.node === undefined && leavingMember.own.k3s?.wasActive === true)
+  if (leavingMember.external.node === undefined && leavingMember.own.k3s?.wasActive === true)
     return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
   if (needsDrain(input, leavingMember)) return whenServerAvailable(removal, { action: drainAction(removal) })
   if (!mustLeaveEtcdFirst(input, leavingMember)) return { action: uninstallAction(removal) }
@@ -104,7 +104,7 @@ const nextAgentBatch = (input: PlannerInput): readonly Member[] => {
 
 const progressOf = (input: PlannerInput, leavingMember: Member): number => {
   if (!hasClusterFiles(leavingMember, input.spec.cluster)) return 0
-  if (leavingMember.heard.node === 'cordoned' || !isListedInEtcd(leavingMember)) return 1
+  if (leavingMember.external.node === 'cordoned' || !isListedInEtcd(leavingMember)) return 1
   return leavingMember.online.value ? 2 : 3
 }
 

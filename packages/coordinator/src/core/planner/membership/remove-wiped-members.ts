@@ -18,7 +18,7 @@ const nextWipedServer = (input: PlannerInput): Member | undefined => {
     (server) =>
       hasLostData(input, server) &&
       !hasStartOrder(input, server.id) &&
-      (mustDiscard(server) || server.heard.listed !== 'none' || server.heard.node !== 'absent'),
+      (mustDiscard(server) || server.external.listed !== 'none' || server.external.node !== 'absent'),
   )
   return wiped.find(({ membership }) => membership !== 'voter') ?? wiped[0]
 }
@@ -31,7 +31,7 @@ const removeWiped = (input: PlannerInput, wiped: Member, by: Member): RuleResult
     return ruleResult([makeAction(['etcd.discard', wiped.id], params, why)], [])
   }
   return decideForEachMember(input, [by], () => {
-    if (wiped.heard.listed !== 'none') return { action: removeEtcdMemberAction(removal, 'any', why) }
+    if (wiped.external.listed !== 'none') return { action: removeEtcdMemberAction(removal, 'any', why) }
     return isApiUp(input) ? { action: { ...deleteNodeAction(removal), why } } : { wait: waitForApi(by) }
   })
 }

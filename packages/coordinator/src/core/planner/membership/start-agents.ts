@@ -21,11 +21,11 @@ import {
 const isUp = (member: Member): boolean =>
   isRunningCurrentConfig(member) &&
   member.own.k3s?.state === 'active' &&
-  (member.heard.node === 'ready' || member.heard.node === 'cordoned')
+  (member.external.node === 'ready' || member.external.node === 'cordoned')
 
 /** True for an agent that has a Node and has been offline long enough to be skipped. */
 const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
-  (agent.heard.node ?? 'absent') !== 'absent' && isSkippableOfflineAgent(input, agent)
+  (agent.external.node ?? 'absent') !== 'absent' && isSkippableOfflineAgent(input, agent)
 
 const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
   if (isUp(agent) || restartPhaseOf(input, agent) === 'rolling') return null

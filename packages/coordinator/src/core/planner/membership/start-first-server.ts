@@ -34,7 +34,7 @@ const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =
 const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
   if (!isApiUp(input)) return [waitForApi(firstServer)]
   if (isOnEtcd(input)) return firstServer.membership === 'voter' ? [] : [waitEtcdVote(firstServer)]
-  return firstServer.heard.node === 'ready' || firstServer.heard.node === 'cordoned'
+  return firstServer.external.node === 'ready' || firstServer.external.node === 'cordoned'
     ? []
     : [waitNodeReady(firstServer)]
 }

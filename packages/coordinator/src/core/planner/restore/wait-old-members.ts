@@ -13,13 +13,13 @@ export const waitForPreRestoreMembers = ({
   couldFormQuorum,
 }: UnreachableOldMembers): readonly Wait[] =>
   couldFormQuorum
-    ? away.map(({ id, name, own, heard }) => ({
+    ? away.map(({ id, name, own, external }) => ({
         kind: 'old-member',
         key: `absent@${id}`,
         reason: createMessage('wait.absent', { host: name, away: away.length, members, quorum }),
         on: [id],
         endsWhen: createMessage('wait.absent.ends'),
         limit: WAIT_LIMITS_MS.offline,
-        assume: { hosts: { [id]: { ...own, ...heard } } },
+        assume: { hosts: { [id]: { ...own, ...external } } },
       }))
     : []

@@ -13,14 +13,14 @@ export const runsSpecVersion = ({ spec }: PlannerInput, { own: { k3s } }: Member
  * True once the host's Node shows the version that was started. After a restart it shows the old status for a
  * while.
  */
-const nodeShowsVersion = ({ own: { k3s }, heard: { kubelet = null } }: Member): boolean =>
+const nodeShowsVersion = ({ own: { k3s }, external: { kubelet = null } }: Member): boolean =>
   kubelet === null || kubelet === k3s?.runs
 
 /** True if the host's k3s is running, and its Node is healthy and shows the running version. */
 export const isUpAndCurrent = (member: Member): boolean =>
-  member.own.k3s?.state === 'active' && member.heard.node !== 'notReady' && nodeShowsVersion(member)
+  member.own.k3s?.state === 'active' && member.external.node !== 'notReady' && nodeShowsVersion(member)
 
-const waitUpgraded = ({ spec: { k3s } }: PlannerInput, { id, own, heard }: Member): Wait => ({
+const waitUpgraded = ({ spec: { k3s } }: PlannerInput, { id, own, external }: Member): Wait => ({
   kind: 'upgraded',
   key: `upgraded@${id}`,
   reason: createMessage('wait.upgraded', { version: k3s.version }),
@@ -31,7 +31,7 @@ const waitUpgraded = ({ spec: { k3s } }: PlannerInput, { id, own, heard }: Membe
     hosts: {
       [id]: {
         ...(own.k3s === null ? {} : { k3s: { ...own.k3s, state: 'active' } }),
-        node: heard.node === 'cordoned' ? 'cordoned' : 'ready',
+        node: external.node === 'cordoned' ? 'cordoned' : 'ready',
         kubelet: k3s.version,
       },
     },
@@ -92,7 +92,7 @@ export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readon
     (member) => runsSpecVersion(input, member) && !hasStartOrder(input, member.id),
   )
   const isLate = (member: Member): boolean =>
-    isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.heard.drained === true
+    isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.external.drained === true
   const offline = ignorableOfflineAgents(input, upgraded)
   const late = upgraded.filter((member) => isLate(member) && !offline.includes(member))
   const firstServer = firstServerOf(input)

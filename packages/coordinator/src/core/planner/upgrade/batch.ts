@@ -31,6 +31,6 @@ export const agentRestartBatchOf = (input: PlannerInput, agents: readonly Member
   const inProgress = all.filter(({ id }) => hasStartOrder(input, id) || drainOrderOf(input, id) !== undefined)
   const next = agents
     .filter((agent) => !inProgress.includes(agent))
-    .toSorted((a, b) => Number(b.heard.drained === true) - Number(a.heard.drained === true))
+    .toSorted((a, b) => Number(b.external.drained === true) - Number(a.external.drained === true))
   return [...inProgress, ...next.slice(0, Math.max(0, size - inProgress.length))]
 }

@@ -54,11 +54,11 @@ const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean)
  * Returns a version that a server has run outside Drover and can't go back from to the spec's: that of a
  * binary that was put there by hand, or the one on its Node.
  */
-const newerVersionRunByHand = (input: PlannerInput, { role, own, heard }: Member): string | undefined => {
+const newerVersionRunByHand = (input: PlannerInput, { role, own, external }: Member): string | undefined => {
   const want = input.spec.k3s.version
   if (role === 'agent' || own.drift.binary === undefined || restoreRequestOf(input) !== undefined)
     return undefined
-  return [own.drift.binary.hasRun ? own.binary?.version : undefined, heard.kubelet]
+  return [own.drift.binary.hasRun ? own.binary?.version : undefined, external.kubelet]
     .flatMap((version) => version ?? [])
     .find(
       (from) =>

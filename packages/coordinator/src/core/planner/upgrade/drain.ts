@@ -29,14 +29,14 @@ const nodeParamsOf = ({ spec, settled: resolved }: PlannerInput, { id, name }: M
 
 /** Evicted pods need another Node that is Ready and not cordoned. */
 const hasOtherReadyNode = (input: PlannerInput, { id }: Member): boolean =>
-  remainingMembersOf(input).some((other) => other.id !== id && other.heard.node === 'ready')
+  remainingMembersOf(input).some((other) => other.id !== id && other.external.node === 'ready')
 
 /** A cordoned Node is skipped, because it is already drained or a user has dealt with it. */
 const needsDrain = (input: PlannerInput, member: Member): boolean =>
   input.spec.upgrade?.drain === true &&
   hasPendingVersionChange(member) &&
   member.own.k3s?.state === 'active' &&
-  member.heard.node === 'ready' &&
+  member.external.node === 'ready' &&
   hasOtherReadyNode(input, member)
 
 /**

@@ -62,7 +62,7 @@ const isRenewal = (input: PlannerInput, member: Member): boolean =>
  */
 const mayWait = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
-  member.heard.drained !== true &&
+  member.external.drained !== true &&
   (isNewer(member) || isRenewal(input, member))
 
 /** Returns the members whose restart must wait for the maintenance window. Empty while it is open. */

@@ -10,7 +10,7 @@ import { ruleResult } from '../actions/rule-result.ts'
 
 /** True for a host that Drover drained, once it is upgraded or no plan is being executed any more. */
 const shouldUncordon = (input: PlannerInput, member: Member): boolean => {
-  if (member.heard.drained !== true || drainOrderOf(input, member.id) !== undefined) return false
+  if (member.external.drained !== true || drainOrderOf(input, member.id) !== undefined) return false
   if (input.isIdle === true) return true
   return !hasStartOrder(input, member.id) && !needsRestart(input, member) && isUpAndCurrent(member)
 }

@@ -9,14 +9,14 @@ export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped
  * Builds the non-blocking wait for an offline agent. The agent gets its changes when it is back, and the
  * operator isn't asked meanwhile.
  */
-export const skippedAgentWait = ({ id, name, own, heard }: Member): Wait => ({
+export const skippedAgentWait = ({ id, name, own, external }: Member): Wait => ({
   kind: 'skipped-agent',
   key: `away@${id}`,
   reason: createMessage('wait.away', { host: name }),
   on: [id],
   endsWhen: createMessage('wait.offline.ends'),
   limit: 0,
-  assume: { hosts: { [id]: { ...own, ...heard } } },
+  assume: { hosts: { [id]: { ...own, ...external } } },
 })
 
 /** True for the waits that only mean that a host isn't responding. */

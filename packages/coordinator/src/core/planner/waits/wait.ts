@@ -43,25 +43,25 @@ export const WAIT_LIMITS_MS = {
 const assumeHost = (id: HostId, facts: Partial<HostFacts>): ClusterViewPatch => ({ hosts: { [id]: facts } })
 
 /** Waits for an offline Drover agent. A plan preview continues with the host as it was last seen. */
-export const waitForOfflineHost = ({ id, name, own, heard }: Member): Wait => ({
+export const waitForOfflineHost = ({ id, name, own, external }: Member): Wait => ({
   kind: 'offline',
   key: `offline@${id}`,
   reason: createMessage('wait.offline', { host: name }),
   on: [id],
   endsWhen: createMessage('wait.offline.ends'),
   limit: WAIT_LIMITS_MS.offline,
-  assume: assumeHost(id, { ...own, ...heard }),
+  assume: assumeHost(id, { ...own, ...external }),
 })
 
 /** Waits until the operator has decided which of two machines with the same key is the real host. */
-export const waitForCloneResolution = ({ id, name, own, heard }: Member): Wait => ({
+export const waitForCloneResolution = ({ id, name, own, external }: Member): Wait => ({
   kind: 'clone',
   key: `clone@${id}`,
   reason: createMessage('wait.clone'),
   on: [id],
   endsWhen: createMessage('wait.clone.ends', { host: name }),
   limit: WAIT_LIMITS_MS.clone,
-  assume: assumeHost(id, { ...own, ...heard }),
+  assume: assumeHost(id, { ...own, ...external }),
 })
 
 /**
@@ -93,7 +93,7 @@ export const asHostRemovalWait = (wait: Wait): Wait =>
     : wait
 
 /** Waits for fresh facts from an online host. */
-export const waitForFreshFacts = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
+export const waitForFreshFacts = ({ id, name, online, own, seenAt, external }: Member, now: Time): Wait => ({
   kind: 'stale-facts',
   key: `stale@${id}`,
   reason: createMessage('wait.stale', {
@@ -103,7 +103,7 @@ export const waitForFreshFacts = ({ id, name, online, own, seenAt, heard }: Memb
   on: [id],
   endsWhen: createMessage('wait.stale.ends'),
   limit: WAIT_LIMITS_MS.stale,
-  assume: assumeHost(id, { ...own, ...heard }),
+  assume: assumeHost(id, { ...own, ...external }),
 })
 
 /**

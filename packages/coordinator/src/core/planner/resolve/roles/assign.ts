@@ -299,7 +299,10 @@ const surplusServers = (
 const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean =>
   input.previous?.roleChanges?.[id] !== undefined &&
   input.previous.leaving?.includes(id) === true &&
-  (host.heard.node === 'cordoned' || host.own.k3s === null || isOutOfEtcd(host) || isBeingChanged(input, id))
+  (host.external.node === 'cordoned' ||
+    host.own.k3s === null ||
+    isOutOfEtcd(host) ||
+    isBeingChanged(input, id))
 
 const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
   one !== undefined &&
@@ -308,7 +311,7 @@ const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Ro
   isStillInSpec(input, one, role)
 
 const isKnownToCluster = (host: HostView | undefined): boolean => {
-  const { node = 'absent', listed = 'none' } = host?.heard ?? {}
+  const { node = 'absent', listed = 'none' } = host?.external ?? {}
   return node !== 'absent' || listed !== 'none'
 }
 
