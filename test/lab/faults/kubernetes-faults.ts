@@ -20,6 +20,14 @@ const DEAD_WEBHOOK = {
   ],
 }
 
+const DEAD_DEPLOYMENT_WEBHOOK = {
+  ...DEAD_WEBHOOK,
+  webhooks: DEAD_WEBHOOK.webhooks.map((webhook) => ({
+    ...webhook,
+    rules: [{ apiGroups: ['apps'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['deployments'] }],
+  })),
+}
+
 const LEASE_POLICY = {
   apiVersion: ADMISSION,
   kind: 'ValidatingAdmissionPolicy',
@@ -96,6 +104,30 @@ export const KUBERNETES_FAULTS: readonly Fault[] = [
     cause: /DNS/,
     reasons: ['DNSNotAnswering'],
     manual: selectDnsPods('kube-dns'),
+  },
+  {
+    name: 'deployment-webhook-dead',
+    ...THROUGH_KUBECTL,
+    inject: apply(DEAD_DEPLOYMENT_WEBHOOK),
+    cause: /dead\.example\.com.*Deployments/,
+    reasons: ['WebhookBlocksObjects'],
+    manual: 'kubectl delete validatingwebhookconfiguration dead',
+  },
+  {
+    name: 'all-nodes-cordoned',
+    ...THROUGH_KUBECTL,
+    inject: 'kubectl cordon node-1 node-2',
+    cause: /cordoned/,
+    reasons: ['AllNodesCordoned'],
+    manual: 'kubectl uncordon node-1 node-2',
+  },
+  {
+    name: 'scheduler-disabled',
+    ...THROUGH_KUBECTL,
+    inject: "echo 'disable-scheduler: true' >$own_config; restart",
+    cause: /disable-scheduler/,
+    reasons: ['ControllerDisabled'],
+    manual: 'rm $own_config; restart',
   },
   {
     name: 'leases-denied',

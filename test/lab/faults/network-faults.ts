@@ -1,6 +1,16 @@
-import { ON_AGENT, ON_SERVER, type Fault } from './fault.ts'
+import { ON_AGENT, ON_SERVER, type Fault, type FaultAction } from './fault.ts'
 
 const CNI_CONFIG = '$data/agent/etc/cni/net.d/10-flannel.conflist'
+
+/** Only a host that has run a pod has the bridge, and the pods may be on either. */
+const onPodBridges =
+  (state: 'up' | 'down'): FaultAction =>
+  (_host, { lab }) =>
+    Promise.all(
+      [ON_SERVER, ON_AGENT].map(({ host }) =>
+        lab.host(host).must(`[ ! -e /sys/class/net/cni0 ] || ip link set cni0 ${state}`),
+      ),
+    )
 
 /** Faults in a host's network namespace. */
 export const NETWORK_FAULTS: readonly Fault[] = [
@@ -61,6 +71,24 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     cause: /CNI|network plugin/i,
     reasons: ['NodeNotReady', 'NetworkPluginNotReady'],
     manual: 'restart',
+    needsRealK3s: true,
+  },
+  {
+    name: 'cni-plugin-deleted',
+    ...ON_AGENT,
+    inject: 'rm $data/data/cni/bridge',
+    cause: /CNI plugins.*bridge/,
+    reasons: ['CNIPluginMissing'],
+    manual: 'ln -s ../current/bin/cni $data/data/cni/bridge',
+    needsRealK3s: true,
+  },
+  {
+    name: 'pod-bridge-down',
+    ...ON_SERVER,
+    inject: onPodBridges('down'),
+    cause: /cni0/,
+    reasons: ['PodBridgeDown'],
+    manual: onPodBridges('up'),
     needsRealK3s: true,
   },
   {

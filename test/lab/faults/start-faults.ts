@@ -1,5 +1,7 @@
 import { ON_AGENT, ON_SERVER, type Fault } from './fault.ts'
 
+const UNIT_DROP_INS = '/etc/systemd/system/$unit.service.d'
+
 const CA = '$data/server/tls/client-ca.crt'
 const CONTAINERD_CONFIG = '$data/agent/etc/containerd/config-v3.toml.d/90-mine.toml'
 const SERVING_CERT = '$data/server/tls/serving-kube-apiserver.crt'
@@ -48,6 +50,14 @@ export const START_FAULTS: readonly Fault[] = [
     inject: 'stop',
     cause: /stopped/,
     reasons: ['K3sStopped'],
+  },
+  {
+    name: 'unit-drop-in-fails',
+    ...ON_SERVER,
+    inject: `mkdir -p ${UNIT_DROP_INS}; printf '[Service]\\nExecStartPre=/bin/false\\n' >${UNIT_DROP_INS}/mine.conf; systemctl daemon-reload; restart`,
+    cause: /command of its systemd unit/,
+    reasons: ['UnitCommandFailing'],
+    manual: `rm ${UNIT_DROP_INS}/mine.conf; systemctl daemon-reload`,
   },
   {
     name: 'kubelet-flag-unknown',

@@ -11,7 +11,7 @@ import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { withTimeout } from '../resident/shared/with-timeout.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import { type CheckResult, type HostContext, type K3sCheck, type K3sContext, unknown } from './check.ts'
-import { ADMISSION_TIMEOUT_MS, checkAdmission } from './checks/admission.ts'
+import { ADMISSION_TIMEOUT_MS, createAdmissionCheck } from './checks/admission.ts'
 import { checkApi, createEndpointCheck } from './checks/api.ts'
 import { checkBoot } from './checks/boot.ts'
 import { createComponentsCheck } from './checks/components.ts'
@@ -45,7 +45,7 @@ const createK3sChecks = (): readonly (readonly [HealthCheck, K3sCheck])[] => [
   ['api', checkApi],
   ['endpoint', createEndpointCheck()],
   ['writes', createWritesCheck()],
-  ['admission', checkAdmission],
+  ['admission', createAdmissionCheck()],
   ['components', createComponentsCheck()],
   ['node', checkNode],
   ['podNetwork', createPodNetworkCheck()],

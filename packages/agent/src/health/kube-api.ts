@@ -4,6 +4,7 @@ import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader } from '../host/host.ts'
 import type { LoopbackRequest, LoopbackResponse } from '../host/loopback.ts'
 import { absolutePath } from '../host/path.ts'
+import { type KubeNode, NodeSchema } from './kube-objects.ts'
 import type { HealthProbes } from './probes.ts'
 
 /** The folder with the files of k3s's agent part, which servers have too. */
@@ -37,6 +38,8 @@ export type KubeApi = {
   readonly send: (path: string, options?: Partial<LoopbackRequest>) => Promise<LoopbackResponse | null>
   /** Reads an object or a list. Returns null if it doesn't exist, and otherwise throws ApiUnavailableError. */
   readonly get: <T>(path: string, schema: z.ZodType<T>) => Promise<T | null>
+  /** Like `get`, but the checks of one round share the request. */
+  readonly getNode: (name: string) => Promise<KubeNode | null>
 }
 
 /** An agent uses k3s's local load balancer, unless `disable-apiserver-lb` is set. */
@@ -63,7 +66,13 @@ export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: 
     if (value === null) throw new ApiUnavailableError(`GET ${path}: ${describeResponse(response)}`)
     return value
   }
-  return { url, send, get }
+  const nodes = new Map<string, Promise<KubeNode | null>>()
+  const getNode: KubeApi['getNode'] = (name) => {
+    const node = nodes.get(name) ?? get(`/api/v1/nodes/${name}`, NodeSchema)
+    nodes.set(name, node)
+    return node
+  }
+  return { url, send, get, getNode }
 }
 
 export const describeResponse = (response: LoopbackResponse | null): string =>

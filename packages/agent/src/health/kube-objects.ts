@@ -28,8 +28,14 @@ const listOf = <T extends z.ZodType>(item: T) =>
 
 export const NodeSchema = z.lazy(() =>
   z.object({
-    metadata: z.object({ name: z.string(), annotations: strings() }),
-    spec: z.object({ podCIDRs: z.array(z.string()).default([]) }).prefault({}),
+    metadata: z.object({ name: z.string(), annotations: strings(), labels: strings() }),
+    spec: z
+      .object({
+        podCIDRs: z.array(z.string()).default([]),
+        unschedulable: z.boolean().default(false),
+        taints: z.array(z.object({ key: z.string(), effect: z.string() })).default([]),
+      })
+      .prefault({}),
     status: z
       .object({
         conditions: conditions(),

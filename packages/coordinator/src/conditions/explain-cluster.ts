@@ -48,7 +48,8 @@ const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
   'ComponentMissing',
 ])
 const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
-const NO_SERVICE_RULES = 'ServiceRulesMissing'
+/** The DNS check finds these, but they are faults of the host's own network. */
+const NO_SERVICES: ReadonlySet<string> = new Set(['ServiceRulesMissing', 'ServiceRouteMissing'])
 
 const hostFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
   outageOf(verdicts) ?? [verdicts.NodeReady].find(isFalse)
@@ -72,7 +73,7 @@ const networkCauseOf = (
 ): Verdict | undefined => {
   const faults = hosts
     .flatMap(({ verdicts: { PodNetworkReachable: network, DNSReachable: dns } }) =>
-      dns.reason === NO_SERVICE_RULES ? [network, dns] : [network],
+      NO_SERVICES.has(dns.reason) ? [network, dns] : [network],
     )
     .filter((verdict) => isRootFault(verdict) && downPeerOf(verdict, down) === undefined)
   const byPeer = [...Map.groupBy(faults, ({ subject }) => subject).values()]
@@ -134,7 +135,7 @@ const CAUSES_ELSEWHERE: Partial<Readonly<Record<HostConditionType, CauseLookup>>
     return downPeerOf(verdict, down) ?? api ?? (network === verdict ? undefined : network)
   },
   DNSReachable: ({ reason }, { api, pods, network, dns }) =>
-    api ?? (reason === NO_SERVICE_RULES ? undefined : (dns ?? pods ?? network)),
+    api ?? (NO_SERVICES.has(reason) ? undefined : (dns ?? pods ?? network)),
   MatchesSpec: ({ reason }, { api, host }) => (reason === 'SpecNotApplied' ? (api ?? host) : undefined),
 }
 

@@ -2,6 +2,8 @@ import { APPLY_COMMAND, type Causes } from './cause.ts'
 
 const READ_LOG = 'read the log with `drover logs {host} --unit {unit}`'
 const RESTART = 'run `sudo systemctl restart {unit}` on {host}'
+const REPAIR_WEBHOOK =
+  'repair its Service, or delete its configuration, which `kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations` lists'
 const CHECK_AGAIN = 'read the log with `drover logs {host} --unit drover-agent`'
 
 /** Why a Drover agent's health check fails, other than k3s being down. */
@@ -70,8 +72,19 @@ export const CHECK_CAUSES = {
   },
   WebhookFailing: {
     message: "{cluster} refuses new pods, because the admission webhook {subject} doesn't answer",
-    advice:
-      'repair its Service, or delete its configuration, which `kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations` lists',
+    advice: REPAIR_WEBHOOK,
+  },
+  WebhookBlocksObjects: {
+    message: "{cluster} refuses new objects, because the admission webhook {subject} doesn't answer",
+    advice: REPAIR_WEBHOOK,
+  },
+  AllNodesCordoned: {
+    message: "{cluster} can't schedule new pods, because every Node is cordoned",
+    advice: 'run `kubectl uncordon {subject}`, and the same for the other Nodes',
+  },
+  AllNodesTainted: {
+    message: "{cluster} can't schedule new pods, because every Node has the taint {subject} or is cordoned",
+    advice: 'run `kubectl taint nodes --all {subject}-`, or add the taint to the spec if you want it',
   },
   AdmissionFailing: { message: 'the Kubernetes API on {host} fails to admit new pods', advice: READ_LOG },
   ServiceAccountMissing: {
@@ -99,6 +112,10 @@ export const CHECK_CAUSES = {
   LeaderMissing: {
     message: 'no {subject} is working in {cluster}: its Lease is not renewed',
     advice: 'force a new election with `kubectl -n kube-system delete lease {subject}`',
+  },
+  ControllerDisabled: {
+    message: "{cluster} can't start new pods, because {subject} is set on {host}, outside the spec",
+    advice: `remove that option from your own config files there, then ${RESTART}`,
   },
   APIServiceUnavailable: {
     message: "the aggregated API {subject} doesn't answer, which blocks the deletion of namespaces",
@@ -141,6 +158,20 @@ export const CHECK_CAUSES = {
     message: 'the pod network on {host} is broken, because {subject} is missing or down',
     command: APPLY_COMMAND,
   },
+  PodBridgeDown: {
+    message: 'pods on {host} are cut off from the network, because the bridge cni0 is down',
+    advice: 'run `sudo ip link set cni0 up` on {host}',
+  },
+  PodBridgeMissing: {
+    message: 'pods on {host} are cut off from the network, because the bridge cni0 was deleted',
+    advice: 'run `sudo /usr/local/bin/k3s-killall.sh` on {host}, which stops k3s and its pods',
+    command: APPLY_COMMAND,
+  },
+  CNIPluginMissing: {
+    message: "{host} can't start new pods, because CNI plugins are missing ({subject})",
+    advice:
+      "run `sudo sh -c 'cd /var/lib/rancher/k3s/data && mkdir -p cni && for p in {subject}; do ln -s ../current/bin/cni cni/$p; done'` on {host}",
+  },
   PodNetworkBlocked: {
     message: 'the pod network carries no traffic between {host} and {subject}',
     advice: 'allow that port in both directions, in the firewalls on the two hosts and between them',
@@ -152,6 +183,16 @@ export const CHECK_CAUSES = {
   ServiceRulesMissing: {
     message: "Services don't work on {host}, because kube-proxy's rules are missing",
     command: APPLY_COMMAND,
+  },
+  ServiceRouteMissing: {
+    message: "Services don't work on {host}, because it has no default route, nor another one to {subject}",
+    advice: 'restore the default route of {host}',
+  },
+  DNSBlockedByPolicy: {
+    message:
+      'CoreDNS is ready but no longer answers {host}, probably because of a NetworkPolicy in kube-system',
+    advice:
+      'allow port 53 in the policies that `kubectl -n kube-system get networkpolicies` lists, or delete them',
   },
   DNSNotAnswering: {
     message: "cluster DNS at {subject} doesn't answer {host}",

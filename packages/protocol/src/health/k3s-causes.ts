@@ -28,6 +28,12 @@ export const K3S_CAUSES = {
     message: 'systemd no longer restarts k3s on {host}, because it started too often',
     command: APPLY_COMMAND,
   },
+  UnitCommandFailing: {
+    message: "k3s can't start on {host}: a command of its systemd unit fails or can't be run",
+    advice:
+      'correct or remove the drop-in that `systemctl cat {unit}` shows on {host}, and run `sudo systemctl daemon-reload`',
+    command: APPLY_COMMAND,
+  },
   OutOfMemory: {
     message: 'k3s on {host} was killed because it ran out of memory',
     advice: 'free or add memory on {host}, and remove any MemoryMax that `systemctl cat {unit}` shows there',
@@ -146,6 +152,16 @@ export const K3S_CAUSES = {
   DatastoreDamaged: {
     message: "k3s can't start on {host}: its datastore is damaged",
     command: 'drover restore {cluster} --latest',
+  },
+  DatastoreLocked: {
+    message: "k3s can't start on {host}: another program has locked its SQLite datastore",
+    advice: 'stop that program (`sudo fuser -v /var/lib/rancher/k3s/server/db/state.db` on {host} shows it)',
+    command: APPLY_COMMAND,
+  },
+  DatastoreUnreachable: {
+    message: "k3s can't start on {host}: the database that datastore-endpoint names doesn't answer",
+    advice:
+      'remove that option from your own config files on {host}, and run `sudo systemctl restart {unit}` there',
   },
   EtcdDataDamaged: {
     message: "k3s can't start on {host}: the data of its etcd member is damaged",

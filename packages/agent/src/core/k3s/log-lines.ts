@@ -13,7 +13,7 @@ const EXIT =
   /level=fatal|level=error msg="Shutdown request received: |^(?:panic: |Error: |Incorrect Usage|F\d{4} )|"level":"(?:fatal|panic)"|Failed to (?:start ContainerManager|start cAdvisor|listen and serve)|This node has been removed from the cluster|"msg":"server error","error":"the member has been permanently removed/
 /** systemd logs that the process has ended or couldn't be run. */
 const UNIT_FAILURE =
-  /^k3s(?:-agent)?\.service: (?:Main process exited|Failed|Scheduled restart job|Start request repeated)/
+  /^k3s(?:-agent)?\.service: (?:(?:Main|Control) process exited|Failed|Scheduled restart job|Start request repeated)/
 /** k3s logs an error and tries again. */
 const RETRY =
   /server is not ready: |Failed to (?:validate connection to cluster|ping database|test etcd connection)|Waiting for (?:file|other members) /

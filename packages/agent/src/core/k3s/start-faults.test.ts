@@ -299,6 +299,28 @@ describe('the cause of a k3s that is down', () => {
   })
 })
 
+it.each([
+  ['UnitCommandFailing', 'k3s.service: Control process exited, code=exited, status=1/FAILURE'],
+  ['UnitCommandFailing', 'k3s.service: Main process exited, code=exited, status=217/USER'],
+  ['CrashLoop', 'k3s.service: Main process exited, code=exited, status=255/EXCEPTION'],
+  [
+    'DatastoreLocked',
+    line('fatal', 'Error: preparing server: creating storage endpoint: database is locked'),
+  ],
+])('three starts give %s if each ends with %s', (reason, last) => {
+  const start = ['Starting k3s.service - Lightweight Kubernetes...', last]
+  expect(findK3sStartFault(start)).toBeNull()
+  expect(findK3sStartFault([...start, ...start, ...start])?.reason).toBe(reason)
+})
+
+it("an external database that doesn't answer is named while k3s retries", () => {
+  const retry = line(
+    'error',
+    'Failed to ping database connection: dial tcp 127.0.0.1:3306: connection refused',
+  )
+  expect(findK3sStartFault([...NOISE, retry, retry, retry])?.reason).toBe('DatastoreUnreachable')
+})
+
 describe('lastLogMessage', () => {
   it('returns the last log message, truncated to 200 characters', () => {
     expect(lastLogMessage([...NOISE, 'I1121 without a message'])).toBe(

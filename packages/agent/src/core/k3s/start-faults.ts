@@ -95,6 +95,12 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
     pattern:
       /database disk image is malformed|file is not a database|failed to open database|invalid database|crc mismatch|\bwal: |walpb: |failed to (?:open|read) WAL|failed to recover v3 backend|freepages: |page \d+ already freed|Page expected to be|invalid (?:freelist )?page|data inconsistency with peers/,
   },
+  { reason: 'DatastoreLocked', pattern: /database is locked/, min: 3 },
+  {
+    reason: 'DatastoreUnreachable',
+    code: null,
+    pattern: /Failed to ping database.*(?:dial |failed to connect)/,
+  },
   { reason: 'CAMismatch', code: 'k3s.token', pattern: /token CA hash does not match/, min: 1 },
   {
     reason: 'TokenRejected',
@@ -166,6 +172,12 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
     subject: (name) => `the option --${name}`,
   },
   { reason: 'ContainerdFailing', pattern: /containerd exited|failed to start container runtime/, min: 2 },
+  // systemd exits with 200 to 245 if it can't set up a command.
+  {
+    reason: 'UnitCommandFailing',
+    pattern: /Control process exited|Main process exited, code=exited, status=2[0-4]\d\/[A-Z]/,
+    min: 3,
+  },
 
   // An unknown cause is described by k3s's last error, or else by systemd's.
   { reason: 'CrashLoop', pattern: /^(Shutdown request received: .*)/, min: 2 },

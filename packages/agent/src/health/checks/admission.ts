@@ -1,16 +1,20 @@
 import { parseJsonAs } from '../../core/parse/json.ts'
-import { failed, type K3sCheck, PASSED } from '../check.ts'
+import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError, describeResponse } from '../kube-api.ts'
 import { StatusSchema } from '../kube-objects.ts'
+import { checkSchedulable } from './schedulable.ts'
 
 /** A webhook may take 30 s, and the API server gives up after 34 s. */
 export const ADMISSION_TIMEOUT_MS = 36_000
 
+const METADATA = { name: 'drover-health-check' }
+const LABELS = { app: METADATA.name }
+
 /** It meets the restricted Pod Security Standard, so that it gets as far as the validating webhooks. */
-const POD = JSON.stringify({
+const POD = {
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name: 'drover-health-check' },
+  metadata: METADATA,
   spec: {
     securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [
@@ -22,7 +26,31 @@ const POD = JSON.stringify({
       },
     ],
   },
-})
+}
+
+const DEPLOYMENT_SPEC = {
+  selector: { matchLabels: LABELS },
+  template: { metadata: { labels: LABELS }, spec: POD.spec },
+}
+
+/** What most workloads need besides pods. */
+const OTHER_OBJECTS = [
+  { apiVersion: 'apps/v1', kind: 'Deployment', spec: DEPLOYMENT_SPEC },
+  { apiVersion: 'v1', kind: 'ConfigMap' },
+  { apiVersion: 'v1', kind: 'Service', spec: { clusterIP: 'None' } },
+  { apiVersion: 'v1', kind: 'Secret' },
+] as const
+
+const dryRun = ({ api }: K3sContext, object: { readonly apiVersion: string; readonly kind: string }) => {
+  const { apiVersion, kind } = object
+  const group = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`
+  return api.send(`${group}/namespaces/default/${kind.toLowerCase()}s?dryRun=All`, {
+    body: JSON.stringify({ ...object, metadata: METADATA }),
+    timeoutMs: ADMISSION_TIMEOUT_MS,
+  })
+}
+
+const FAILED_WEBHOOK = /failed calling webhook "([^"]+)"/
 
 /** A webhook chooses the status code of its refusal. */
 const REFUSAL = /^admission webhook "[^"]+" (?:denied the request|does not support dry run)/
@@ -30,15 +58,12 @@ const REFUSAL = /^admission webhook "[^"]+" (?:denied the request|does not suppo
 const isAnswer = (status: number): boolean => status < 500 && status !== 401 && status !== 429
 
 /** Checks that the API decides on a new pod, with a dry run. A policy's denial is a decision too. */
-export const checkAdmission: K3sCheck = async ({ api }) => {
-  const response = await api.send('/api/v1/namespaces/default/pods?dryRun=All', {
-    body: POD,
-    timeoutMs: ADMISSION_TIMEOUT_MS,
-  })
+const checkPod: K3sCheck = async (context) => {
+  const response = await dryRun(context, POD)
   if (response === null) throw new ApiUnavailableError('a dry-run pod got no response')
   const evidence = parseJsonAs(StatusSchema, response.body)?.message ?? describeResponse(response)
   if (REFUSAL.test(evidence)) return PASSED
-  const webhook = /failed calling webhook "([^"]+)"/.exec(evidence)?.[1]
+  const webhook = FAILED_WEBHOOK.exec(evidence)?.[1]
   if (webhook !== undefined) return failed('WebhookFailing', { subject: webhook, evidence })
   // The controller manager creates it some seconds after the first start.
   if (evidence.includes('serviceaccount "default" not found'))
@@ -46,4 +71,31 @@ export const checkAdmission: K3sCheck = async ({ api }) => {
   if (isAnswer(response.status)) return PASSED
   if ([500, 504].includes(response.status)) return failed('AdmissionFailing', { evidence })
   throw new ApiUnavailableError(`a dry-run pod got ${describeResponse(response)}`)
+}
+
+/** Only a webhook that can't be called is a fault here. */
+const checkWebhooks = async (context: K3sContext, index: number): Promise<CheckResult> => {
+  const object = OTHER_OBJECTS[index % OTHER_OBJECTS.length] ?? OTHER_OBJECTS[0]
+  const evidence = parseJsonAs(StatusSchema, (await dryRun(context, object))?.body ?? '')?.message ?? ''
+  const webhook = REFUSAL.test(evidence) ? undefined : FAILED_WEBHOOK.exec(evidence)?.[1]
+  return webhook === undefined
+    ? PASSED
+    : failed('WebhookBlocksObjects', { subject: `${webhook} (for ${object.kind}s)`, evidence })
+}
+
+/**
+ * Checks that a new workload can be created and has a Node to run on. Each round tries a pod and one other
+ * kind of object, and stays with a kind for as long as it fails.
+ */
+export const createAdmissionCheck = (): K3sCheck => {
+  let next = 0
+  return async (context) => {
+    const pod = await checkPod(context)
+    if (pod.status !== 'passed') return pod
+    const other = await checkWebhooks(context, next)
+    if (other.status !== 'passed') return other
+    next += 1
+    // The checks of the API and the Node report why a Node can't be read.
+    return checkSchedulable(context).catch(() => PASSED)
+  }
 }

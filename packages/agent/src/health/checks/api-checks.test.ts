@@ -1,8 +1,8 @@
-import { K3S_LAYOUT } from '@drover/protocol'
+import { DRAINED_LABEL, K3S_LAYOUT } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { createHealthHost } from '../../../../../test/kit/resident/health-host.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
-import { checkAdmission } from './admission.ts'
+import { createAdmissionCheck } from './admission.ts'
 import { checkApi, createEndpointCheck } from './api.ts'
 import { createComponentsCheck } from './components.ts'
 import { createWritesCheck } from './writes.ts'
@@ -75,7 +75,47 @@ it.each([
 ])('a dry-run pod that gets %d "%s" gives %s', async (status, message, reason) => {
   const { serve, context } = createHealthHost()
   serve('https://127.0.0.1:6443/api/v1/namespaces/default/pods?dryRun=All', { message }, status)
-  expect((await checkAdmission(await context())).reason).toBe(reason)
+  expect((await createAdmissionCheck()(await context())).reason).toBe(reason)
+})
+
+it('a dead webhook for another kind than pods is found within four rounds, and stays reported', async () => {
+  const { serve, context } = createHealthHost()
+  const check = createAdmissionCheck()
+  const round = async () => (await check(await context())).subject
+  const SECRETS = '/api/v1/namespaces/default/secrets'
+  serve(
+    '/apis/apps/v1/namespaces/default/deployments',
+    { message: 'admission webhook "a" denied the request' },
+    500,
+  )
+  serve(SECRETS, { message: 'failed calling webhook "dead.example": refused' }, 500)
+  expect([await round(), await round(), await round()]).toEqual([undefined, undefined, undefined])
+  expect([await round(), await round()]).toEqual(['dead.example (for Secrets)', 'dead.example (for Secrets)'])
+  serve(SECRETS, {}, 201)
+  expect(await round()).toBeUndefined()
+})
+
+describe('schedulable Nodes', () => {
+  const node = (spec: object, labels = {}) => ({ metadata: { name: 'node-1', labels }, spec })
+  const tainted = (key: string, effect = 'NoSchedule') => node({ taints: [{ key, effect }] })
+  const cordoned = node({ unschedulable: true })
+
+  it.each([
+    ['all are cordoned', [cordoned, cordoned], 'AllNodesCordoned'],
+    ['all are tainted by hand or cordoned', [tainted('mine'), tainted('mine'), cordoned], 'AllNodesTainted'],
+    ['one is open', [cordoned, node({})], undefined],
+    ['Drover drains the only one', [node({ unschedulable: true }, { [DRAINED_LABEL]: '' })], undefined],
+    ['the taint is from the spec', [tainted('spec')], undefined],
+    ['the taint is from Kubernetes', [tainted('node.kubernetes.io/not-ready')], undefined],
+    ['the taint is a preference', [tainted('mine', 'PreferNoSchedule')], undefined],
+    ['the list may be incomplete', Array.from({ length: 7 }, () => cordoned), undefined],
+  ])('when %s', async (_title, items, reason) => {
+    const { serve, context } = createHealthHost()
+    serve('/api/v1/nodes/node-1', items[0])
+    serve('/api/v1/nodes', { items })
+    const settings = { 'node-taint': ['spec=x:NoSchedule'] }
+    expect((await createAdmissionCheck()(await context({ settings }))).reason).toBe(reason)
+  })
 })
 
 describe('components', () => {
@@ -129,6 +169,19 @@ describe('components', () => {
     expect([await at(0), await at(60_000)]).toEqual([undefined, undefined])
     write(`${DATASTORE_PATHS.member}/snap`, '')
     expect([await at(60_000), await at(120_000)]).toEqual([undefined, 'kube-scheduler'])
+  })
+
+  it('a disabled scheduler fails unless its Lease is renewed or the spec disables it', async () => {
+    const { write, serve, context } = createHealthHost()
+    const check = createComponentsCheck()
+    const disabled = { ...settings, 'disable-scheduler': ['true'] }
+    const at = async (now: number) => (await check(await context({ settings: disabled, now }))).reason
+    serve(COREDNS, { status: { availableReplicas: 1 } })
+    expect([await at(0), await at(60_000)]).toEqual([undefined, 'ControllerDisabled'])
+    serve(`${LEASES}/kube-system/leases/kube-scheduler`, { spec: { renewTime: 'new' } })
+    expect(await at(75_000)).toBeUndefined()
+    write(K3S_LAYOUT.dropIn, 'disable-scheduler: true\n')
+    expect(await at(200_000)).toBeUndefined()
   })
 
   it('an unavailable aggregated API is named', async () => {

@@ -1,5 +1,6 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { podNotReadyReason } from '../../core/parse/kubernetes/pod-reason.ts'
+import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
 import { absolutePath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { type ChangeWatch, createChangeWatch } from '../change-watch.ts'
@@ -107,17 +108,29 @@ const checkComponent = async (context: K3sContext, component: Component): Promis
     : explainUnavailable(context, component.name, workload)
 }
 
+const readLease = ({ api }: K3sContext, name: string) =>
+  api.get(`/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`, LeaseSchema)
+
+const disableOptionOf = (name: string): string => `disable-${name.replace('kube-', '')}`
+
+/** Disabling it is fine if the spec does so, or if another server or a replacement renews its Lease. */
+const checkDisabled = async (context: K3sContext, name: string, watch: ChangeWatch): Promise<CheckResult> => {
+  const option = disableOptionOf(name)
+  for (const file of [K3S_LAYOUT.dropIn, K3S_LAYOUT.adopted])
+    if (yamlTopKeys((await context.host.files.text(absolutePath(file))) ?? '').includes(option)) return PASSED
+  const lease = await readLease(context, name)
+  return watch(lease?.spec.renewTime ?? '', context).unchangedMs < POD_START_MS
+    ? PASSED
+    : failed('ControllerDisabled', { subject: option, evidence: `no ${name} renews its Lease` })
+}
+
 /** Only a cluster on etcd elects leaders. */
 const checkLeader = async (context: K3sContext, name: string, watch: ChangeWatch): Promise<CheckResult> => {
-  const { host, api, settings } = context
-  const isOff =
-    settings[`disable-${name.replace('kube-', '')}`]?.[0] === 'true' ||
-    settings[`${name}-arg`]?.some((arg) => arg.startsWith('leader-elect')) === true
-  if (isOff || !(await host.files.has(DATASTORE_PATHS.member))) return PASSED
-  const lease = await api.get(
-    `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}`,
-    LeaseSchema,
-  )
+  const { host, settings } = context
+  if (settings[`${name}-arg`]?.some((arg) => arg.startsWith('leader-elect')) === true) return PASSED
+  if (settings[disableOptionOf(name)]?.[0] === 'true') return checkDisabled(context, name, watch)
+  if (!(await host.files.has(DATASTORE_PATHS.member))) return PASSED
+  const lease = await readLease(context, name)
   if (lease === null || watch(lease.spec.renewTime, context).unchangedMs < POD_START_MS) return PASSED
   const evidence = `its Lease is held by "${lease.spec.holderIdentity}", and isn't renewed`
   return failed('LeaderMissing', { subject: name, evidence })

@@ -1,3 +1,5 @@
+import { parseCidr } from '@drover/protocol'
+import { parseProcRoute } from '../../core/parse/linux/proc-route.ts'
 import { absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, notApplicable, PASSED } from '../check.ts'
 import { AGENT_FOLDER } from '../kube-api.ts'
@@ -47,6 +49,24 @@ const readDnsPods = async (context: K3sContext): Promise<readonly string[] | nul
 const notAnswering = ({ server }: Query, evidence: string): CheckResult =>
   failed('DNSNotAnswering', { subject: server, evidence, graceMs: RESTART_MS })
 
+/** The kernel looks for a route before kube-proxy's rules rewrite a Service's address. */
+const lacksRoute = async ({ host }: K3sContext, { server }: Query): Promise<boolean> => {
+  const address = parseCidr(`${server}/32`)
+  if (address?.family !== 4) return false
+  const routes = parseProcRoute((await host.files.text(absolutePath('/proc/net/route'))) ?? '')
+  return !routes.some(({ base, mask }) => (address.base & BigInt(mask)) === BigInt(base))
+}
+
+const explainServiceAddress = async (context: K3sContext, query: Query): Promise<CheckResult> => {
+  // The pod may have become ready only after the first query.
+  if ((await context.probes.resolve(query.server, query.name)) === 'resolved') return PASSED
+  const evidence = `CoreDNS answers at its pod's address, but not at ${query.server}`
+  // Another CNI may replace kube-proxy, and then a restart of k3s doesn't help.
+  if ((await readPodNetworks(context.host)) === null) return notAnswering(query, evidence)
+  const reason = (await lacksRoute(context, query)) ? 'ServiceRouteMissing' : 'ServiceRulesMissing'
+  return failed(reason, { subject: query.server, evidence, graceMs: 15_000 })
+}
+
 /** Asks the pods directly, to tell a broken Service address from a CoreDNS that doesn't answer. */
 const explainNoAnswer = async (
   context: K3sContext,
@@ -57,19 +77,13 @@ const explainNoAnswer = async (
   if (pods.length === 0) return notAnswering(query, 'the Service kube-dns has no ready pod')
   const outcomes = await Promise.all(pods.map((pod) => context.probes.resolve(pod, query.name)))
   const unanswered = pods.find((_, index) => outcomes[index] === 'noAnswer')
-  if (unanswered === undefined) {
-    // The pod may have become ready only after the first query.
-    if ((await context.probes.resolve(query.server, query.name)) === 'resolved') return PASSED
-    const evidence = `CoreDNS answers at its pod's address, but not at ${query.server}`
-    // Another CNI may replace kube-proxy, and then a restart of k3s doesn't help.
-    return (await readPodNetworks(context.host)) === null
-      ? notAnswering(query, evidence)
-      : failed('ServiceRulesMissing', { subject: query.server, evidence, graceMs: 15_000 })
-  }
-  const policies = hasAnswered ? null : await context.api.get(POLICIES_PATH, ObjectListSchema)
-  return policies !== null && policies.items.length > 0
-    ? notApplicable('kube-system has network policies, which may keep hosts from querying CoreDNS')
-    : notAnswering(query, `the ready pod at ${unanswered} doesn't answer either`)
+  if (unanswered === undefined) return explainServiceAddress(context, query)
+  const evidence = `the ready pod at ${unanswered} doesn't answer either`
+  const policies = await context.api.get(POLICIES_PATH, ObjectListSchema)
+  if (policies === null || policies.items.length === 0) return notAnswering(query, evidence)
+  return hasAnswered
+    ? failed('DNSBlockedByPolicy', { evidence, graceMs: RESTART_MS })
+    : notApplicable('kube-system has network policies, which may keep hosts from querying CoreDNS')
 }
 
 /** Returns a result if there is no cluster DNS to query. Only a server knows whether there should be one. */

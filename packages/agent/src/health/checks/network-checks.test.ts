@@ -37,6 +37,29 @@ describe('podNetwork', () => {
     expect((await check()).reason).toBe(reason)
   })
 
+  it.each([
+    ['PodBridgeDown', '0x1002\n'],
+    ['PodBridgeMissing', null],
+  ])('%s is reported only while the host has pods', async (reason, flags) => {
+    const { write, check } = createFlannelHost()
+    if (flags !== null) write('/sys/class/net/cni0/flags', flags)
+    write('/var/lib/cni/networks/cbr0/10.42.1.2', '')
+    expect((await check()).status).toBe('passed')
+    write('/run/netns/cni-1', '')
+    expect((await check()).reason).toBe(reason)
+    write('/sys/class/net/cni0/flags', '0x1003\n')
+    expect((await check()).status).toBe('passed')
+  })
+
+  it("missing CNI plugins are named if containerd uses k3s's folder", async () => {
+    const { write, check } = createFlannelHost()
+    const folder = '/var/lib/rancher/k3s/data/cni'
+    for (const name of ['bandwidth', 'host-local', 'loopback', 'portmap']) write(`${folder}/${name}`, '')
+    expect((await check()).status).toBe('passed')
+    write(`${AGENT_FOLDER}/etc/containerd/config.toml`, `bin_dirs = ["${folder}"]\n`)
+    expect(await check()).toMatchObject({ reason: 'CNIPluginMissing', subject: 'bridge flannel' })
+  })
+
   it('a peer that answers only outside the tunnel is named with the port', async () => {
     const { state, check } = createFlannelHost()
     state.ports.delete('10.42.2.0:9')
@@ -92,6 +115,7 @@ describe('dns', () => {
       `${AGENT_FOLDER}/etc/kubelet.conf.d/00-k3s-defaults.conf`,
       'cgroupDriver: systemd\nclusterDNS:\n- 10.43.0.10\nclusterDomain: home.example\n',
     )
+    fixture.write('/proc/net/route', 'eth0 00000000 0100000A 0003 0 0 0 00000000 0 0 0\n')
     fixture.serve(SLICES, { items: [{ endpoints: [{ addresses: ['10.42.0.5'], conditions: { ready } }] }] })
     return fixture
   }
@@ -106,6 +130,13 @@ describe('dns', () => {
     const { state, context } = createDnsHost(ready)
     state.dns.set('10.43.0.10', service).set('10.42.0.5', pod)
     expect((await createDnsCheck()(await context())).reason).toBe(reason)
+  })
+
+  it("a host without a route to the Service's address isn't said to lack kube-proxy's rules", async () => {
+    const { write, state, context } = createDnsHost()
+    write('/proc/net/route', 'flannel.1 00002A0A 00002A0A 0003 0 0 0 00FFFFFF 0 0 0\n')
+    state.dns.set('10.42.0.5', 'resolved')
+    expect((await createDnsCheck()(await context())).reason).toBe('ServiceRouteMissing')
   })
 
   it('a missing Service fails only on a server that enables coredns', async () => {
@@ -138,6 +169,6 @@ describe('dns', () => {
     state.dns.set('10.43.0.10', 'resolved')
     await check(await context())
     state.dns.clear()
-    expect((await check(await context())).reason).toBe('DNSNotAnswering')
+    expect((await check(await context())).reason).toBe('DNSBlockedByPolicy')
   })
 })

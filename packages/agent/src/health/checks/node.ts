@@ -1,6 +1,6 @@
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../kube-api.ts'
-import { type KubeNode, NodeSchema } from '../kube-objects.ts'
+import type { KubeNode } from '../kube-objects.ts'
 
 const PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure']
 
@@ -13,7 +13,7 @@ const STARTUP_MS = 20_000
 /** Returns this host's Node, or null if there is none. */
 export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNode | null> => {
   if (nodeName === null) throw new ApiUnavailableError('the kubelet has no client certificate')
-  return api.get(`/api/v1/nodes/${nodeName}`, NodeSchema)
+  return api.getNode(nodeName)
 }
 
 export const isNodeReady = ({ status }: KubeNode): boolean =>

@@ -9,6 +9,7 @@ import {
   worstOf,
 } from '../check.ts'
 import { type KubeNode, NodeListSchema } from '../kube-objects.ts'
+import { checkCni } from './cni.ts'
 import {
   checkFlannelOnHost,
   flannelPartMissing,
@@ -98,7 +99,7 @@ export const createPodNetworkCheck = (): K3sCheck => {
   return async (context) => {
     const networks = await readPodNetworks(context.host)
     if (networks === null) return notApplicable('k3s runs without flannel')
-    const local = await checkFlannelOnHost(context.host, networks)
+    const local = (await checkFlannelOnHost(context.host, networks)) ?? (await checkCni(context.host))
     if (local !== null) return local
     const listed =
       cached !== null && context.now - cached.at < PEERS_CACHE_MS
