@@ -45,6 +45,7 @@ export const createHealthHost = () => {
     dns: new Map<string, DnsOutcome>(),
     capacity: { bytes: { total: 16 * GIB, free: 8 * GIB }, inodes: { total: 1e6, free: 1e5 } },
     isKubeletHealthy: true,
+    isContainerdResponding: true,
     binaryVersion: 'v1.36.2+k3s1',
   }
   const request: LoopbackClient = async ({ url }) => {
@@ -58,6 +59,7 @@ export const createHealthHost = () => {
       outcome: state.ports.get(`${ip}:${String(port)}`) ?? 'timeout',
       connectUs: null,
     }),
+    pingGrpc: async () => state.isContainerdResponding,
     resolve: async (server) => state.dns.get(server) ?? 'noAnswer',
     capacity: async () => state.capacity,
   }

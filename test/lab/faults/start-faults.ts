@@ -109,7 +109,7 @@ export const START_FAULTS: readonly Fault[] = [
     ...ON_AGENT,
     inject: `echo 'flannel-iface: eth9' >$own_config; restart`,
     cause: /interface/,
-    reasons: ['NodeAddressMissing'],
+    reasons: ['InterfaceMissing'],
     manual: 'rm $own_config',
     needsRealK3s: true,
   },
@@ -125,8 +125,8 @@ export const START_FAULTS: readonly Fault[] = [
     name: 'data-noexec',
     ...ON_AGENT,
     inject: 'stop; mount --bind $data/data $data/data; mount -o remount,bind,noexec $data/data; restart',
-    cause: /noexec|isn't executable/,
-    reasons: ['BinaryNotExecutable'],
+    cause: /noexec/,
+    reasons: ['DataNotExecutable'],
     manual: 'umount -l $data/data',
     needsRealK3s: true,
   },
@@ -143,7 +143,8 @@ export const START_FAULTS: readonly Fault[] = [
     name: 'certificate-expired',
     ...ON_SERVER,
     inject: `save ${SERVING_CERT}
-      openssl x509 -in $saved${SERVING_CERT} -days -1 -out ${SERVING_CERT} \\
+      openssl x509 -x509toreq -copy_extensions copy -in $saved${SERVING_CERT} -key ${SERVING_CERT.replace('.crt', '.key')} |
+      openssl x509 -req -copy_extensions copy -days -1 -out ${SERVING_CERT} \\
         -CA $data/server/tls/server-ca.crt -CAkey $data/server/tls/server-ca.key`,
     cause: /certificate.*expired|expired.*certificate/,
     reasons: ['CertificateExpired'],

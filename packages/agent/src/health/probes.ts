@@ -15,6 +15,8 @@ export type HealthProbes = {
   /** Like `request`, but each round opens a new connection, as a new client would. */
   readonly requestAsNewClient: LoopbackClient
   readonly dial: Dial
+  /** True if a gRPC server responds at a Unix socket. The kernel accepts connections even for a frozen one. */
+  readonly pingGrpc: (socket: AbsolutePath) => Promise<boolean>
   /** Looks up a name at one DNS server, which is an IP address with an optional port. */
   readonly resolve: (server: string, name: string) => Promise<DnsOutcome>
   readonly capacity: (path: AbsolutePath) => Promise<{ readonly bytes: Capacity; readonly inodes: Capacity }>

@@ -1,5 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { createServer } from 'node:http2'
+import { tmpdir } from 'node:os'
 import { expect, it, onTestFinished } from 'vitest'
 import { absolutePath } from '../host/path.ts'
 import { createRealProbes } from './real-probes.ts'
@@ -35,4 +37,14 @@ it('the capacity of a real file system is in bytes', async () => {
   const { bytes } = await createRealProbes().capacity(absolutePath(import.meta.dirname))
   expect(bytes.total).toBeGreaterThan(2 ** 28)
   expect(bytes.free).toBeLessThan(bytes.total)
+})
+
+it('a gRPC ping succeeds while an HTTP/2 server listens at the socket, and fails afterwards', async () => {
+  const path = absolutePath(`${tmpdir()}/drover-grpc-${String(process.pid)}.sock`)
+  const server = createServer().listen(path)
+  await once(server, 'listening')
+  const { pingGrpc } = createRealProbes()
+  const whileListening = await pingGrpc(path)
+  await new Promise((resolve) => server.close(resolve))
+  expect([whileListening, await pingGrpc(path)]).toEqual([true, false])
 })

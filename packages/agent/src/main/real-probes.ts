@@ -1,5 +1,6 @@
 import { Resolver } from 'node:dns'
 import { statfs } from 'node:fs'
+import { connect } from 'node:net'
 import { promisify } from 'node:util'
 import { createTcpDialer } from '@drover/protocol/node'
 import { createHttpClient } from '../host/real/loopback.ts'
@@ -23,6 +24,21 @@ const resolve: HealthProbes['resolve'] = (server, name) =>
     )
   })
 
+/** The HTTP/2 client preface and an empty SETTINGS frame. A server responds with its own settings. */
+const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0'
+
+const pingGrpc: HealthProbes['pingGrpc'] = (path) =>
+  new Promise((done) => {
+    const socket = connect({ path, timeout: 5_000 })
+    const end = (hasResponded: boolean): void => {
+      done(hasResponded)
+      socket.destroy()
+    }
+    socket.once('data', () => end(true))
+    for (const event of ['timeout', 'error', 'close']) socket.on(event, () => end(false))
+    socket.write(HTTP2_PREFACE)
+  })
+
 const capacity: HealthProbes['capacity'] = async (path) => {
   const { bsize, blocks, bavail, files, ffree } = await promisify(statfs)(path)
   return { bytes: { total: blocks * bsize, free: bavail * bsize }, inodes: { total: files, free: ffree } }
@@ -33,6 +49,7 @@ export const createRealProbes = (): HealthProbes => ({
   request: createHttpClient(40_000),
   requestAsNewClient: createHttpClient(1_000),
   dial: createTcpDialer({ from: null, withinMs: 2_500 }),
+  pingGrpc,
   resolve,
   capacity,
 })

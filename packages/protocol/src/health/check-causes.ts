@@ -130,7 +130,7 @@ export const CHECK_CAUSES = {
   },
   KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
   ContainerRuntimeDown: {
-    message: "the Node {host} isn't Ready, because containerd doesn't respond",
+    message: "{host} can't start or stop pods, because containerd doesn't respond",
     command: APPLY_COMMAND,
   },
   DiskPressure: {

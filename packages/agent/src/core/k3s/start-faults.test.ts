@@ -209,6 +209,7 @@ describe('the cause of a k3s that is down', () => {
       'DataNotExecutable',
       fatalLine('exec /var/lib/rancher/k3s/data/e5/bin/k3s-agent failed: permission denied'),
     ],
+    ['DataNotExecutable', fatalLine('Error: exec: \\"k3s-agent\\": executable file not found in $PATH')],
     [
       'BinaryDamaged /usr/local/bin/k3s',
       'k3s.service: Failed to execute /usr/local/bin/k3s: Exec format error',

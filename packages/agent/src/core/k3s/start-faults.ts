@@ -58,7 +58,11 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
     pattern: /read-only file system|attempt to write a readonly database/,
     subject: dataFolder,
   },
-  { reason: 'DataNotExecutable', pattern: /exec \S+\/k3s\/data\/.*permission denied/ },
+  {
+    reason: 'DataNotExecutable',
+    pattern:
+      /exec \S+\/k3s\/data\/.*permission denied|exec: \S+k3s-(?:server|agent)\S+ executable file not found/,
+  },
   { reason: 'BinaryNotExecutable', pattern: /\.service: Failed.*k3s: Permission denied/, subject: binary },
   { reason: 'BinaryDamaged', pattern: /\.service: Failed.*k3s: Exec format error/, subject: binary },
   {

@@ -91,6 +91,17 @@ it.each([
   expect((await checkNode(await context())).reason).toBe(reason)
 })
 
+it('a frozen containerd is a fault while the Node is still Ready, unless k3s uses another runtime', async () => {
+  const { state, write, serve, context } = createHealthHost()
+  serve('/api/v1/nodes/node-1', buildKubeNode(1))
+  write('/run/k3s/containerd/io.containerd.runtime.v2.task/k8s.io', '')
+  expect((await checkNode(await context())).status).toBe('passed')
+  state.isContainerdResponding = false
+  expect((await checkNode(await context())).reason).toBe('ContainerRuntimeDown')
+  const settings = { 'container-runtime-endpoint': ['/run/crio/crio.sock'] }
+  expect((await checkNode(await context({ settings }))).status).toBe('passed')
+})
+
 it('a deleted Node and a silent kubelet are named, but an API error is neither', async () => {
   const { state, serve, context } = createHealthHost()
   expect((await checkNode(await context())).reason).toBe('NodeMissing')

@@ -1,3 +1,4 @@
+import { absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../kube-api.ts'
 import type { KubeNode } from '../kube-objects.ts'
@@ -9,6 +10,18 @@ const RUNTIME_DOWN = /container runtime is down|PLEG is not healthy: pleg was la
 
 /** A kubelet that has just started needs this long to register and become Ready. */
 const STARTUP_MS = 20_000
+
+const CONTAINERD_SOCKET = absolutePath('/run/k3s/containerd/containerd.sock')
+
+/** k3s's own containerd creates this folder when it starts. */
+const CONTAINERD_TASKS = absolutePath('/run/k3s/containerd/io.containerd.runtime.v2.task')
+
+/** The kubelet takes over two minutes to report a containerd that hangs, so it is asked directly. */
+const isContainerdDown = async ({ host, probes, settings }: K3sContext): Promise<boolean> =>
+  settings['container-runtime-endpoint'] === undefined &&
+  settings['docker']?.[0] !== 'true' &&
+  (await host.files.has(CONTAINERD_TASKS)) &&
+  !(await probes.pingGrpc(CONTAINERD_SOCKET))
 
 /** Returns this host's Node, or null if there is none. */
 export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNode | null> => {
@@ -32,8 +45,13 @@ const judgeNode = (node: KubeNode): CheckResult => {
     : failed('NodeNotReady', { evidence, graceMs: STARTUP_MS })
 }
 
-/** Checks that the kubelet answers, and that its Node exists, is Ready and is under no pressure. */
+/** Checks that the kubelet and containerd answer, and that its Node exists, is Ready and is under no pressure. */
 export const checkNode: K3sCheck = async (context) => {
+  if (await isContainerdDown(context))
+    return failed('ContainerRuntimeDown', {
+      evidence: `no response at ${CONTAINERD_SOCKET}`,
+      graceMs: STARTUP_MS,
+    })
   const isHealthzMoved = context.settings['kubelet-arg']?.some((arg) => arg.startsWith('healthz-')) === true
   if (!isHealthzMoved && !(await context.host.kube.isKubeletHealthy()))
     return failed('KubeletNotResponding', {
