@@ -222,6 +222,23 @@ describe('k3s.start', () => {
     expect(readHostState(root).units['k3s']).toMatchObject({ active: 'activating', enabled: true })
   })
 
+  it("errors from before the step don't fail it once their cause is fixed and systemd is starting k3s again", async () => {
+    const root = await fresh('k3s.start')
+    writeDropIn(root, JOIN)
+    setK3sStartFailure(root, fatal('something new'))
+    await executeStepOnFakeHost({ root, order: order({ initialises: false }) })
+    const fake = fakeHostAt(root)
+    // The fake k3s comes up at the first poll after the fix, so fix it only once the step is waiting.
+    const log: typeof fake.units.log = (...args) => {
+      setK3sStartFailure(root, null)
+      return fake.units.log(...args)
+    }
+    const host = withHostOverrides(fake, { units: { log } })
+    const end = await executeStepOnFakeHost({ root, order: order({ initialises: false }, 1), host })
+    expect(end).toMatchObject({ type: 'DONE' })
+    expect(readK3sEventLog(root)).toEqual(['start server'])
+  })
+
   it('restarts a server once after its etcd member was removed, so that it rejoins', async () => {
     const root = await fresh('k3s.start')
     writeDropIn(root, JOIN)

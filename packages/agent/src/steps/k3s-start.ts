@@ -19,7 +19,7 @@ import {
 } from './k3s/first-start-recovery.ts'
 import { pinTokens } from './k3s/pin-tokens.ts'
 import { needsCertificateRenewal, renewCertificates } from './rotation/renew-certificates.ts'
-import { type K3sStartOptions, startK3sIfNeeded } from './k3s/start-k3s.ts'
+import { type K3sStartOptions, logCursorOfOrder, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 import { removeRejectedCredFiles, isCredFilesRejectedError, saveTokenList } from './k3s/token-list.ts'
 
@@ -36,10 +36,9 @@ const startOf = ({ order, params }: Context): K3sStartOptions => ({
 
 const awaitStart = async (host: HostReader, context: Context): Promise<void> => {
   const { role } = context.params
-  const started = await readK3sStartRecord(host)
   await waitUntilK3sUp(host, context, {
     role,
-    cursor: started?.cursor ?? '',
+    cursor: await logCursorOfOrder(host, role, context.order.id),
     restarts: (await host.units.state(k3sUnitOf(role))).restarts,
   })
 }

@@ -62,6 +62,15 @@ const readyBeforeUpgrade = async (
   )
 }
 
+/**
+ * Returns the cursor from which the k3s log concerns an order. If the order found k3s already starting, older
+ * errors don't count: the operator may have fixed their cause, and one that remains is logged again.
+ */
+export const logCursorOfOrder = async (host: HostReader, role: Role, order: string): Promise<string> => {
+  const started = await readK3sStartRecord(host)
+  return started?.order === order ? started.cursor : (await host.units.log(k3sUnitOf(role), '')).cursor
+}
+
 /** Moves a staged binary into place, so that k3s starts with it from now on. */
 const activateStagedBinary = async (host: HostWriter, { binary }: InstalledK3sState): Promise<void> => {
   if ((await latestBinaryPath(host)) !== HOST_PATHS.nextBinary) return

@@ -3,10 +3,10 @@ import { isExiting } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
-import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../../host/read/open-ports.ts'
 import type { StepContext } from '../shared/step.ts'
 import { k3sNotReadyReason, type ReadinessTarget } from './readiness.ts'
+import { logCursorOfOrder } from './start-k3s.ts'
 import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
 
 const POLL_INTERVAL_MS = 500
@@ -48,10 +48,10 @@ const findProblem = async (
 /** Waits up to a minute until a k3s that has reported ready really works. Throws a k3s.* error otherwise. */
 export const waitUntilK3sStable = async (
   host: HostReader,
-  context: Pick<StepContext<StepKind>, 'reportProgress' | 'signal'>,
+  context: Pick<StepContext<StepKind>, 'order' | 'reportProgress' | 'signal'>,
   target: StabilityTarget,
 ): Promise<void> => {
-  const log = openStartLog(host, target.role, (await readK3sStartRecord(host))?.cursor ?? '')
+  const log = openStartLog(host, target.role, await logCursorOfOrder(host, target.role, context.order.id))
   const report = skipRepeatedMessages(context.reportProgress)
   let good = 0
   const until = (): boolean => good >= Math.max(1, target.polls)
