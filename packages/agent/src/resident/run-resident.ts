@@ -25,7 +25,7 @@ import { runMinorGc } from './shared/minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import { type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'
-import { createNetworkWatch } from './reporting/network-watch.ts'
+import { createInventoryWatch, readCertificateTimes, readNetwork } from './reporting/inventory-watch.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { createReportOutbox } from './reporting/report-outbox.ts'
 
@@ -69,8 +69,9 @@ export type AgentDaemon = {
 }
 
 /**
- * Debounce delays for collecting the inventory again: ports and disk after a step, addresses after a network
- * change. Both events come in bursts, and each collection starts a process.
+ * Debounce delays for collecting the inventory again: ports, disk and certificates after a step or a changed
+ * certificate, addresses after a network change. These events come in bursts, and each collection starts a
+ * process.
  */
 const [STATE_DEBOUNCE_MS, NETWORK_DEBOUNCE_MS] = [10_000, 2_000]
 
@@ -130,12 +131,17 @@ const assemble = (options: AgentDaemonOptions) => {
     monotonic,
     onError,
   })
-  const watch = createNetworkWatch(debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network'])))
+  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => inventory.collect(['state']))
+  const collectNetwork = debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network']))
+  const watches = [
+    createInventoryWatch(collectNetwork, readNetwork),
+    createInventoryWatch(collectSoon, readCertificateTimes),
+  ]
   const source = options.facts(() => linkRef.link !== null && orders.open() === 0)
   const health = options.health({ monotonic, onChange: () => facts.poll(), onError })
   const facts = startFactsReporter({
     read: async (bypassCache) => {
-      watch.poll()
+      for (const watch of watches) watch.poll()
       const read = await source.read(bypassCache)
       return { ...read, facts: { ...read.facts, health: await health.read() } }
     },
@@ -145,7 +151,6 @@ const assemble = (options: AgentDaemonOptions) => {
     onError,
     onRead: runMinorGc,
   })
-  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => inventory.collect(['state']))
   const onReport = (report: OrderReport): void => {
     outbox.deliver(report)
     if (!isFinalReport(report)) return

@@ -1,14 +1,17 @@
-import { readFileSync } from 'node:fs'
+// Collecting the inventory starts a process, so it is done rarely. These cheap polls find the changes that
+// shouldn't wait for that.
+import { readFileSync, statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
+import { K3S_LAYOUT } from '@drover/protocol'
+import { CERTIFICATE_FILES } from '../../core/k3s/certificates.ts'
 
-/** Calls back when one of this host's addresses or IPv4 routes was added or removed since the last poll. */
-export type NetworkWatch = { readonly poll: () => void }
+export type InventoryWatch = { readonly poll: () => void }
 
 /**
- * A poll is cheap (two system calls and one small file), so it runs with every heartbeat. The first poll only
- * records a baseline.
+ * Calls back when `read` returns something else than at the last poll. The first poll only records a
+ * baseline.
  */
-export const createNetworkWatch = (onChange: () => void, read: () => string = readNetwork): NetworkWatch => {
+export const createInventoryWatch = (onChange: () => void, read: () => string): InventoryWatch => {
   let last: string | null = null
   return {
     poll: () => {
@@ -29,8 +32,17 @@ const orNull = (read: () => string): string | null => {
   }
 }
 
-/** Link-local addresses come and go with every container and are left out. */
-const readNetwork = (): string => {
+/** Returns the modification times of k3s's certificates. An agent has a subset of a server's. */
+export const readCertificateTimes = (data: string = K3S_LAYOUT.data): string =>
+  CERTIFICATE_FILES.server.leaves
+    .map((file) => statSync(`${data}/${file}`, { throwIfNoEntry: false })?.mtimeMs)
+    .join()
+
+/**
+ * Returns the addresses and IPv4 routes. Link-local addresses come and go with every container and are left
+ * out.
+ */
+export const readNetwork = (): string => {
   const addresses = Object.entries(networkInterfaces()).flatMap(([name, list]) =>
     (list ?? [])
       .filter((one) => !one.internal && !one.address.startsWith('fe80:'))
