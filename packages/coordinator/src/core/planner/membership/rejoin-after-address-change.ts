@@ -28,7 +28,9 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
   )
   if (!anyServerHasSnapshot(input, name))
     return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
-  if (movedServer.own.k3s?.datastore !== 'etcd')
+  // A report from the middle of `etcd.leave` can show no data, but still that k3s was active.
+  const { k3s } = movedServer.own
+  if (k3s?.datastore !== 'etcd' && k3s?.wasActive !== true)
     return decideForEachMember(input, [by], () => ({
       action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
     }))

@@ -1,0 +1,29 @@
+import type { PlannerInput } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { rejoinAfterAddressChange } from './rejoin-after-address-change.ts'
+
+const SERVERS = ['one', 'two', 'three']
+const [TWO, THREE] = [hostIdOf('two'), hostIdOf('three')]
+const hosts = SERVERS.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
+const converged = convergedPlannerInput(
+  buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: SERVERS } }) }).input,
+)
+
+it.each([
+  [true, 'etcd.leave'],
+  [false, 'etcd.remove'],
+])('a moved server without data and with wasActive %s is due for %s', (wasActive, kind) => {
+  const { k3s } = converged.view.hosts[THREE]?.own ?? {}
+  const input = withFacts(converged, {
+    [TWO]: { snapshots: { 'before-move-10-0-0-13-1': { cluster: 'home' } } },
+    [THREE]: { k3s: { ...k3s, state: 'stopped', datastore: null, wasActive } },
+  } as never)
+  const node = { ...input.settled.node, [THREE]: { ...input.settled.node[THREE], ip: '10.0.0.63' } }
+  const moved = { ...input, settled: { ...input.settled, node } } as PlannerInput
+  expect(rejoinAfterAddressChange.decide(moved)).toMatchObject({ actions: [{ kind }] })
+})
