@@ -2,6 +2,7 @@ import { type HostId, formatMessage } from '@drover/protocol'
 import { quorumOf, votersOf } from '../etcd-model/member.ts'
 import { etcdLeaderOf } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
+import { isRestoring } from './operator.ts'
 import { isNodeReady } from './outcome.ts'
 import type { SimEnvironment } from './site.ts'
 import type { SimMachine, SimDatastore, Simulation } from './simulation.ts'
@@ -50,7 +51,9 @@ const checkRunNamesLostHost = ({ state: { machines }, coordinator }: SimEnvironm
 
 /** Lists the problems on the rest of the cluster after a host is permanently lost. */
 export const findCollateralDamage = (site: SimEnvironment): readonly string[] => [
+  // A restore stops the old datastore on purpose, so only the newest one counts while it is under way.
   ...site.state.stores
+    .slice(isRestoring(site) ? -1 : 0)
     .filter((store) =>
       site.state.machines.some(({ k3s }) => k3s?.store === store || k3s?.etcd?.store === store),
     )

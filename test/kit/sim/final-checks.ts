@@ -1,6 +1,7 @@
 import { snapshotNameForRequest } from '@drover/protocol'
 import { requestSnapshot } from '../../../packages/coordinator/src/operations/snapshots/snapshot-requests.ts'
 import { isApiReady } from './k3s.ts'
+import { isRestoring, latestRunState } from './operator.ts'
 import type { SimEnvironment } from './site.ts'
 
 /** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
@@ -15,6 +16,13 @@ export const checkBackupsArrive = async ({
   coordinator,
 }: SimEnvironment): Promise<readonly string[]> => {
   if (!sim.machines.some((machine) => isApiReady(sim, machine))) return []
+  // Until a restore or an adoption has ended, no server can serve a request for a snapshot. If one waits for a
+  // lost host, `findCollateralDamage` checks that its run names that host.
+  const isAdopting =
+    coordinator()?.context.state.clusters.get('home')?.settled.adopts !== undefined &&
+    latestRunState(coordinator())?.kind !== 'done'
+  const isUnfinished = isRestoring({ coordinator }) || isAdopting
+  if (isUnfinished && sim.machines.some(({ isGone }) => isGone)) return []
   const backups = () =>
     [...(coordinator()?.context.state.backups.values() ?? [])].map(({ snapshot }) => snapshot.name)
   const requested: string[] = []

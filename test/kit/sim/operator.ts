@@ -139,3 +139,6 @@ export const startSimOperator = (site: SimEnvironment): SimOperator => {
   site.state.timeline.after(OPERATOR_POLL_MS, again)
   return operator
 }
+
+export const isRestoring = ({ coordinator }: Pick<SimEnvironment, 'coordinator'>): boolean =>
+  [...(coordinator()?.context.state.requests.values() ?? [])].some(({ kind }) => kind === 'restore')

@@ -72,6 +72,8 @@ export type SimMachine = {
   readonly units: Map<K3sUnit, SimUnit>
   readonly transient: Map<string, { readonly unit: SimUnit; readonly work: SimTask }>
   isOn: boolean
+  /** When it last lost power. */
+  poweredOffAt?: number
   /** True if the host is permanently lost. */
   isGone: boolean
   boots: number

@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT } from '@drover/protocol'
+import { DROVER_LAYOUT, STALE_AFTER_MS } from '@drover/protocol'
 import { readDiskText } from './disk.ts'
 import { type SimEvent, type SimMachine, machineByName, type Simulation } from './simulation.ts'
 
@@ -34,6 +34,13 @@ export const missingSnapshotsBeforeRestart = (
   ].filter((snapshot) => !snapshotExists(sim, snapshot))
 }
 
-/** True if a dead host's member is removed without a snapshot having been taken first. */
-export const isLossSnapshotMissing = (sim: Simulation, { machine }: SimEvent): boolean =>
-  !machineByName(sim, machine).isOn && !snapshotExists(sim, 'before-loss-')
+/**
+ * True if a dead host's member is removed without a snapshot having been taken first. A host that dies during
+ * its planned removal doesn't count while its last report is still fresh.
+ */
+export const isLossSnapshotMissing = (sim: Simulation, { machine }: SimEvent): boolean => {
+  const { isOn, poweredOffAt = 0 } = machineByName(sim, machine)
+  return (
+    !isOn && sim.timeline.now() - poweredOffAt > STALE_AFTER_MS.etcd && !snapshotExists(sim, 'before-loss-')
+  )
+}

@@ -132,6 +132,7 @@ export const runSystemctl = (
 /** Powers a machine off, which loses everything in memory. */
 export const cutPower = (sim: Simulation, machine: SimMachine): void => {
   machine.isOn = false
+  machine.poweredOffAt = sim.timeline.now()
   endK3s(sim, machine)
   for (const name of machine.transient.keys()) stopResetUnit(sim, machine, name)
   for (const unit of machine.units.values()) Object.assign(unit, POWERED_OFF_UNIT, { sub: 'dead' })
