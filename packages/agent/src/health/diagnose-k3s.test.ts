@@ -1,4 +1,4 @@
-import { type HealthResult, K3S_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
+import { DROVER_LAYOUT, type HealthResult, K3S_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -132,4 +132,21 @@ it('a starting k3s is no fault for five minutes, and for as long as it waits for
   await write(K3S_LAYOUT.dropIn, 'server: "https://10.0.0.12:6443"\n')
   const waiting = k3sLogLine('info', 'Failed to test etcd connection: context deadline exceeded')
   expect(await check(STARTING, waiting)).toEqual({ status: 'unknown', reason: 'WaitingForPeers' })
+})
+
+it('a crash loop is forgotten once a step has started k3s anew', async () => {
+  const { check, write, state } = await setUp()
+  const gone = k3sLogLine('fatal', 'listen tcp 10.0.0.13:2380: bind: cannot assign requested address')
+  await check(EXITED, START, gone)
+  expect(await check({ ...EXITED, restarts: 2 }, RESTART, START, gone)).toMatchObject({ status: 'failed' })
+  const digest = 'a'.repeat(64)
+  const record = {
+    binary: digest,
+    settings: digest,
+    before: 'a',
+    cursor: String(state.log.length),
+    order: 'ord',
+  }
+  await write(DROVER_LAYOUT.started, JSON.stringify(record))
+  expect(await check({ restarts: 2, invocation: 'b' }, START)).toEqual({ status: 'passed' })
 })

@@ -14,7 +14,7 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { isProcessFrozen } from '../host/read/is-frozen.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
-import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
 
 /**
@@ -126,7 +126,15 @@ const identityOf = (result: HealthResult): string =>
 export const createK3sDiagnosis = (now: () => number = () => performance.now()): DiagnoseK3s => {
   const outage: Outage = { restarts: Infinity, state: '', since: 0, cursor: '', lines: [] }
   let last = STARTING
+  let startCursor: string | undefined
+  /** What k3s did before a step started it anew says nothing about it now. */
+  const forgetEarlierStarts = async (host: HostReader): Promise<void> => {
+    const cursor = (await readK3sStartRecord(host))?.cursor ?? ''
+    if (cursor !== (startCursor ?? cursor)) Object.assign(outage, { restarts: Infinity, cursor, lines: [] })
+    startCursor = cursor
+  }
   const observe = async (host: HostReader, role: Role): Promise<HealthResult> => {
+    await forgetEarlierStarts(host)
     const unit = await host.units.state(k3sUnitOf(role))
     const fault = await checkProcess(host, role, unit)
     if (fault !== null) return fault
