@@ -75,6 +75,14 @@ it.each<[string, Overview]>([
   ['lost: s2 has been down since 07:04 UTC. QuorumAtRisk.', buildTestOverview(AT_RISK, servers(DOWN, 's2'))],
   ['lost: K3sStopped. QuorumAtRisk. Apply.', having(STOPPED, quorum('QuorumAtRisk', 'K3sStopped'))],
   ['lost: K3sStopped. Apply.', having(STOPPED, quorum('VoterMissing', 'K3sStopped'))],
+  [
+    'lost: EtcdFull. QuorumAtRisk.',
+    having(
+      buildFalseCondition('EtcdAlarmsClear', 'EtcdFull'),
+      buildFalseCondition('K3sRunning', 'CrashLoop', { ...on('s2'), causedBy: 'EtcdFull' }),
+      quorum('QuorumAtRisk', 'CrashLoop'),
+    ),
+  ],
   ['wait: Checking the health of home.', having(CHECKING, CHECKING)],
   [
     'work: Drover is changing home; 11 of 14 steps are done.',
