@@ -14,6 +14,8 @@ const specOf = ({ k3s }: Site, servers: readonly string[]) => ({
   options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
 })
 
+const LOAD_BALANCER_STATE = '/var/lib/rancher/k3s/agent/etc/k3s-agent-load-balancer.json'
+
 /**
  * Changes a host's IP address, as a new DHCP lease or an admin would. Resolves once `drover status` reports
  * it.
@@ -85,6 +87,11 @@ describe.skipIf(skipOrFail())('hosts whose IP address changes', () => {
     async (name, how, addresses) => {
       const spec = specOf(site, ['one', 'two', 'three'])
       await applySpec(site, spec)
+      // A k3s agent that knows only the old address of its server can't find the others.
+      await until('the worker to know three servers', async () => {
+        const state = await site.lab.host('worker').readFile(LOAD_BALANCER_STATE)
+        return (JSON.parse(state) as { ServerAddresses: string[] }).ServerAddresses.length === 3 || null
+      })
       await changeAddress(site, site.lab.host(name), how)
       await applySpec(site, spec)
       expect(await site.must(['get', 'members', 'moving'])).toMatch(/(?:voter[^]*){3}/)
