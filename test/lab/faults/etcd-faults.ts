@@ -52,7 +52,7 @@ export const ETCD_FAULTS: readonly Fault[] = [
     inject: `stop
       for file in $data/server/db/etcd/member/wal/*.wal; do scramble $file 1; done; restart`,
     cause: /damaged|corrupt/,
-    reasons: ['EtcdDataDamaged'],
+    reasons: ['DatastoreDamaged', 'EtcdDataDamaged'],
     manual: UNINSTALL,
   },
   {
