@@ -8,6 +8,15 @@ import type { SimEnvironment } from './site.ts'
 const PERIOD_MS = 60_000
 
 /**
+ * Until a restore or an adoption has ended, no server can serve a request for a snapshot. If one waits for a
+ * lost host, `findCollateralDamage` checks that its run names that host.
+ */
+const isUnfinished = ({ coordinator }: Pick<SimEnvironment, 'coordinator'>): boolean =>
+  isRestoring({ coordinator }) ||
+  (coordinator()?.context.state.clusters.get('home')?.settled.adopts !== undefined &&
+    latestRunState(coordinator())?.kind !== 'done')
+
+/**
  * Invariant: once faults have stopped, a new snapshot of a working cluster reaches the coordinator within two
  * periods.
  */
@@ -16,13 +25,7 @@ export const checkBackupsArrive = async ({
   coordinator,
 }: SimEnvironment): Promise<readonly string[]> => {
   if (!sim.machines.some((machine) => isApiReady(sim, machine))) return []
-  // Until a restore or an adoption has ended, no server can serve a request for a snapshot. If one waits for a
-  // lost host, `findCollateralDamage` checks that its run names that host.
-  const isAdopting =
-    coordinator()?.context.state.clusters.get('home')?.settled.adopts !== undefined &&
-    latestRunState(coordinator())?.kind !== 'done'
-  const isUnfinished = isRestoring({ coordinator }) || isAdopting
-  if (isUnfinished && sim.machines.some(({ isGone }) => isGone)) return []
+  if (isUnfinished({ coordinator }) && sim.machines.some(({ isGone }) => isGone)) return []
   const backups = () =>
     [...(coordinator()?.context.state.backups.values() ?? [])].map(({ snapshot }) => snapshot.name)
   const requested: string[] = []

@@ -9,6 +9,10 @@ import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
 
+/** A report from the middle of `etcd.leave` can show no data, but still that k3s was active. */
+const hasLeftEtcd = ({ own: { k3s } }: Member): boolean =>
+  k3s?.datastore !== 'etcd' && k3s?.wasActive !== true
+
 const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResult => {
   const by = pickEtcdChangeServer(input, movedServer.id)
   const [nonVoter] = otherNonVoters(input, movedServer.id).filter(
@@ -28,9 +32,7 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
   )
   if (!anyServerHasSnapshot(input, name))
     return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
-  // A report from the middle of `etcd.leave` can show no data, but still that k3s was active.
-  const { k3s } = movedServer.own
-  if (k3s?.datastore !== 'etcd' && k3s?.wasActive !== true)
+  if (hasLeftEtcd(movedServer))
     return decideForEachMember(input, [by], () => ({
       action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
     }))
