@@ -35,15 +35,19 @@ const withCurrentWording = (recorded: string): string =>
     .replaceAll('the coordinator has copied snapshot', 'the coordinator has backed up snapshot')
     .replaceAll('and checked that the copy opens', 'and verified the backup')
 
+const withRotationRight = (value: Record<string, unknown> | null): unknown =>
+  value?.['id'] === 'fc-kdosrmxcnzh7tk54' && 'right' in value ? { ...value, right: 'operate' } : value
+
 /**
- * Applies two corrections to a recorded response. An unreachable host, as every host is here, shows `unknown`
- * instead of its last state, and the plan that replaced `five` doesn't list it among the servers.
+ * Applies three corrections to a recorded response. An unreachable host, as every host is here, shows
+ * `unknown` instead of its last state, the plan that replaced `five` doesn't list it among the servers, and
+ * an operator may approve the plan that rotated the token.
  */
 const corrected = (path: string, recorded: unknown): unknown =>
   JSON.parse(JSON.stringify(recorded), (key, value: Record<string, unknown> | null) => {
     if (key === 'roles' && path.endsWith('/fc-yzmt6zxrhbkilt3c'))
       return (value as unknown as { host: string }[]).filter(({ host }) => host !== 'five')
-    if (value?.['online'] !== false) return value
+    if (value?.['online'] !== false) return withRotationRight(value)
     const { k3s } = value
     if (typeof k3s === 'string') return { ...value, k3s: 'unknown', node: 'unknown' }
     return 'fingerprint' in value

@@ -74,7 +74,7 @@ export const COORDINATOR_CAUSES = {
   BackupsRefused: {
     message: '{cluster} has no recent backup, because the policy of each server refuses to upload snapshots',
     advice:
-      'allow uploads in the policy on {host}, or, if you back up the snapshots yourself, run `drover mute {cluster} BackupRecent --reason "backed up elsewhere"`',
+      'allow uploads in the policy on {host}, or, if you back up the snapshots yourself, run `drover mute {cluster} BackupRecent --reason own-backups`',
   },
   NoBackup: { message: '{cluster} has no backup, because it has no snapshot to copy' },
   CertificatesNotReported: {
