@@ -19,11 +19,14 @@ catalog:
   '@noble/hashes': 2.4.0
   '@peculiar/x509': 2.2.0
   '@redocly/openapi-core': 1.34.25
+  '@scure/base': 2.4.0
   '@types/better-sqlite3': 9.6.0
   '@types/js-yaml': 4.0.9
   '@types/node': 24.19.2
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
+  age-encryption: 0.3.1
+  aws4fetch: 1.0.20
   axe-core: 4.14.1
   better-sqlite3: 13.2.0
   cli-truncate: 6.2.0

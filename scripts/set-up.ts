@@ -7,7 +7,7 @@ const PACKAGES = {
   'ca-certificates curl xz-utils binutils': 'packaging',
   shellcheck: 'verify',
   'systemd-container debootstrap dbus iproute2 nftables procps': 'lab hosts',
-  'openssl strace': 'tests',
+  'age openssl strace': 'tests',
   'chromium fonts-dejavu-core': 'the web page',
   'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross':
     'the arm64 bundle',

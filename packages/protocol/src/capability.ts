@@ -65,6 +65,13 @@ export const Capability = {
   driftRepair: 4,
   /** From level 4, the Drover agent keeps local volumes and images while its host changes its role. */
   roleChange: 4,
+
+  /** From level 5 (0.5.0), the Drover agent stores copies of backups and of the coordinator's release. */
+  backupCopies: 5,
+  /** From level 5, the Drover agent runs restore drills. */
+  restoreDrills: 5,
+  /** From level 5, the Drover agent follows a recovered coordinator to its new address. */
+  coordinatorMove: 5,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -24,6 +24,7 @@ import type { ScheduledJob } from '../store/scheduled-job.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
+import type { BackupLocation, LocalArchive } from './archives.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
@@ -83,6 +84,10 @@ export type FleetState = {
    * and no restore picks them automatically.
    */
   readonly earlierBackups: ReadonlyMap<string, EarlierClusterBackup>
+  /** The intact backups of the coordinator's own state that are on its disk, by id. */
+  readonly coordinatorBackups: Map<string, LocalArchive>
+  /** The hosts and targets that hold copies of backups, by `host/ID` and `target/NAME`. */
+  readonly backupLocations: Map<string, BackupLocation>
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
   /** The host that each open round-trip probe was sent to, by probe id. */
@@ -180,6 +185,8 @@ export const emptyFleetState = (): MutableFleetState => ({
   backups: new Map(),
   backupOwners: new Map(),
   earlierBackups: new Map(),
+  coordinatorBackups: new Map(),
+  backupLocations: new Map(),
   backupAttempts: new Map(),
   backupErrors: new Map(),
   backupRefusals: new Map(),

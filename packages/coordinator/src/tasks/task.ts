@@ -26,4 +26,6 @@ export type Task = (GlobalWork | PerClusterWork) & {
    * confirmed.
    */
   readonly heldAfterRestore?: true
+  /** Set for a task that writes or deletes backups, which must stop once a newer coordinator has taken over. */
+  readonly heldWhenSuperseded?: true
 }

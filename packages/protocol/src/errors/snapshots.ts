@@ -122,6 +122,18 @@ export const SNAPSHOT_ERRORS = {
     remedy:
       'If a server still has the snapshot, Drover backs it up again within a minute. Otherwise use another one: `drover get snapshots CLUSTER`.',
   },
+  'backup.key': {
+    status: 422,
+    retryable: false,
+    cause: "The backup isn't encrypted to this key.",
+    remedy: "Use the recovery key whose public half is among the `recipients` in the backup's manifest.",
+  },
+  'backup.signature': {
+    status: 422,
+    retryable: false,
+    cause: "The backup's manifest is damaged, or another coordinator signed it.",
+    remedy: 'Use another backup, or another copy of this one: `drover get backups`.',
+  },
   'schedule.unknown': {
     status: 422,
     retryable: false,

@@ -78,7 +78,7 @@ export {
   type CoordinatorHandshakeIdentity,
   type SessionOffer,
 } from './handshake-server.ts'
-export { TAR_END, tarEntry, type TarEntry } from './tar.ts'
+export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
 export { serverTokenFingerprint } from './token-fingerprint.ts'
 export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'

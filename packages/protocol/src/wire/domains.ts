@@ -17,6 +17,7 @@ export const SIGNATURE_DOMAINS = {
   rotateCoordinator: 'drover1 rotate coordinator',
   revoke: 'drover1 revoke',
   auditHead: 'drover1 audit head',
+  backupManifest: 'drover1 backup manifest',
   releaseRoot: 'drover1 release root',
   releaseTargets: 'drover1 release targets',
   catalogue: 'drover1 catalogue',

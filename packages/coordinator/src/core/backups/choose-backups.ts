@@ -6,6 +6,7 @@ import {
   type SnapshotFact,
   type Time,
 } from '@drover/protocol'
+import type { SignedManifest } from '@drover/protocol/backups'
 import { isSnapshotFutureDated } from './misdated.ts'
 
 /** How many automatic backups are kept when the spec has no snapshot schedule. */
@@ -28,6 +29,8 @@ export type CachedBackup = {
   readonly since: Time
   readonly from: HostId | null
   readonly word: BackupProvenance
+  /** Omitted for a backup in the format of Drover 0.4 and earlier. */
+  readonly archive?: SignedManifest & { readonly path: string }
   /** When the backup was last read in full. Omitted if it hasn't been since the coordinator started. */
   readonly checkedAt?: Time
   /**

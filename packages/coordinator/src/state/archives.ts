@@ -1,0 +1,53 @@
+import type { HostId, Time } from '@drover/protocol'
+import {
+  type BackupManifest,
+  backupTimeOf,
+  type RetentionPolicy,
+  type SignedManifest,
+} from '@drover/protocol/backups'
+import type { FleetState } from './fleet-state.ts'
+
+/** A backup on the coordinator's disk. `path` is that of the encrypted archive. */
+export type LocalArchive = SignedManifest & { readonly path: string }
+
+type LocationBase = {
+  /** The name of the host or target. */
+  readonly name: string
+  /** The copies that are believed to be intact, by id. Only this coordinator's own backups are listed. */
+  readonly copies: ReadonlyMap<string, SignedManifest>
+  /** When the location last confirmed its copies, or null if it hasn't since the coordinator started. */
+  readonly checkedAt: Time | null
+  /** Why the location last failed, with the next step, or null if it works. */
+  readonly error: string | null
+  /** Streams a copy's encrypted archive. The caller checks the bytes against the manifest. */
+  readonly read: (backup: BackupManifest, signal: AbortSignal) => AsyncIterable<Uint8Array>
+}
+
+/** A place other than the coordinator's disk that holds copies of backups. */
+export type BackupLocation =
+  | (LocationBase & { readonly kind: 'host'; readonly host: HostId })
+  | (LocationBase & {
+      readonly kind: 's3' | 'folder'
+      readonly retention: RetentionPolicy
+      /** Deletes a copy. Resolves with false if object lock still protects it. */
+      readonly remove: (backup: BackupManifest, signal: AbortSignal) => Promise<boolean>
+    })
+
+/** Returns the intact backups on the coordinator's disk, of all clusters and of itself, newest first. */
+export const localArchives = ({
+  backups,
+  coordinatorBackups,
+}: Pick<FleetState, 'backups' | 'coordinatorBackups'>): readonly LocalArchive[] =>
+  [
+    ...[...backups.values()].flatMap(({ archive, damage }) => (damage === undefined ? (archive ?? []) : [])),
+    ...coordinatorBackups.values(),
+  ].toSorted((a, b) => backupTimeOf(b.manifest) - backupTimeOf(a.manifest))
+
+/** Returns the locations that hold a copy of a backup, furthest first: S3, folders, then hosts. */
+export const locationsOfBackup = (
+  { backupLocations }: Pick<FleetState, 'backupLocations'>,
+  id: string,
+): readonly BackupLocation[] =>
+  (['s3', 'folder', 'host'] as const).flatMap((kind) =>
+    [...backupLocations.values()].filter((location) => location.kind === kind && location.copies.has(id)),
+  )
