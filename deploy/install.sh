@@ -602,7 +602,7 @@ is_ours() {
   case $1 in
     boot.json | claim.json | enrolment.json | fences.json | firewall | fsync-probe.json | import | join-token* | journal*) ;;
     k3s-installed.json | k3s-started.json | k3s-was-active | keys | previous | schedules*.json | snapshots) ;;
-    sysctl-before.json | undo | .*.drover-tmp) ;;
+    coordinator.json* | sysctl-before.json | undo | .*.drover-tmp) ;;
     *) return 1 ;;
   esac
 }

@@ -16,6 +16,7 @@ import { createHub, type Hub, type HubLimits } from './hub/index.ts'
 import { createMessageHandlers } from './sessions/message-handlers.ts'
 import { createConnectionHandlers } from './sessions/session-events.ts'
 import { flushHostReports } from './context/host-reports.ts'
+import { endpointsFor } from './takeover/addresses.ts'
 import { createBackgroundTasks } from './tasks/index.ts'
 import { startTasks } from './tasks/runner.ts'
 
@@ -86,8 +87,8 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     },
     monotonic: () => performance.now(),
     decide: createHostAdmission(context),
-    offer: () => ({
-      endpoints: [...context.settings.advertise],
+    offer: (hello) => ({
+      endpoints: hello === undefined ? [] : endpointsFor(context, hello),
       epoch: context.epoch,
       serverTime: context.now(),
     }),

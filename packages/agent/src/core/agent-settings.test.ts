@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { parseAgentSettings, parseCoordinatorEndpoints, DEFAULT_RELEASE_URL } from './agent-settings.ts'
+import {
+  parseAgentSettings,
+  parseCoordinatorEndpoints,
+  parseLastCoordinatorUrl,
+  DEFAULT_RELEASE_URL,
+} from './agent-settings.ts'
 
 describe('parseAgentSettings', () => {
   it('parses the coordinator URLs, TLS pin and release URL', () => {
@@ -35,4 +40,9 @@ describe('parseCoordinatorEndpoints', () => {
     ])
     expect(parseCoordinatorEndpoints('')).toEqual([])
   })
+})
+
+it("reads the coordinator's last address, if the file has one", () => {
+  const texts = ['{"url":"https://10.0.0.2:8443","fallbacks":[]}', '{"fallbacks":[]}', '']
+  expect(texts.map(parseLastCoordinatorUrl)).toEqual([['https://10.0.0.2:8443'], [], []])
 })

@@ -47,6 +47,14 @@ export const parseCoordinatorEndpoints = (text: string): readonly string[] => {
   return read.success ? read.data.endpoints : []
 }
 
+const LastUrlSchema = z.looseObject({ url: httpUrl })
+
+/** Parses the URL at which the agent last reached the coordinator. Returns an empty list if there is none. */
+export const parseLastCoordinatorUrl = (text: string): readonly string[] => {
+  const read = LastUrlSchema.safeParse(parseJson(text))
+  return read.success ? [read.data.url] : []
+}
+
 const RotatedPinSchema = z.looseObject({ pin: z.string().startsWith('sha256//') })
 
 /**

@@ -1,6 +1,8 @@
-import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
+import { presentEpochStatement } from '@drover/protocol/node'
+import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { BACKOFF, backoffMs, refusalBackoffMs } from '../core/backoff.ts'
 import { attemptConnection } from './connection-attempt.ts'
+import { type CoordinatorSearch, createCoordinatorSearch } from './coordinator-search.ts'
 import { createServerClock, type ServerClock } from './server-clock.ts'
 import { runSession, type AgentSession } from './session.ts'
 import type { HandshakeResult } from './handshake.ts'
@@ -21,6 +23,7 @@ export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
   heartbeat: SESSION_TIMEOUTS_MS.heartbeat,
   dead: SESSION_TIMEOUTS_MS.dead,
   stable: 60_000,
+  search: 20_000,
   retry: null,
 }
 
@@ -29,6 +32,7 @@ type ConnectionLoop<M extends LinkMessageSchemas> = {
   times: LinkTimeouts
   clock: ServerClock
   stop: AbortController
+  search: CoordinatorSearch
   session: AgentSession | null
 }
 
@@ -44,6 +48,7 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
     times,
     clock: createServerClock(),
     stop: new AbortController(),
+    search: createCoordinatorSearch(options, { everyMs: times.search, urls: () => knownUrls(options) }),
     session: null,
   }
   const loop = keepConnected(running)
@@ -55,6 +60,7 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
     serverNow: () => running.clock.at(performance.now()),
     close: async () => {
       running.stop.abort()
+      running.search.stop()
       await running.session?.bye()
       await loop
       options.onState({ kind: 'closed' })
@@ -63,29 +69,33 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
 }
 
 const keepConnected = async <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): Promise<void> => {
-  const { options, times } = running
+  const { options, times, search } = running
   for (let failures = 0, urlIndex = 0; !isStopped(running); failures += 1) {
     const urls = await knownUrls(options)
-    const url = urls[urlIndex % urls.length] ?? ''
+    if (isStopped(running)) return
+    const url = search.takeFound() ?? urls[urlIndex % urls.length] ?? ''
     options.onState({ kind: 'connecting', url })
     const outcome = await tryOnce(running, url)
     if (isStopped(running)) return
     if (outcome.openMs >= times.stable) failures = 0
-    if (outcome.openMs === 0) urlIndex += 1
+    urlIndex = outcome.openMs === 0 ? urlIndex + 1 : 0
     const defaultDelayMs = delayAfter(outcome, failures)
     const retryInMs = times.retry === null ? defaultDelayMs : times.retry(defaultDelayMs)
+    search.noteFailure(url, outcome.cause, retryInMs)
     options.onState({ kind: 'waiting', cause: outcome.cause, retryInMs })
-    await sleep(retryInMs, running.stop.signal)
+    if (!isStopped(running)) await sleep(retryInMs, search.interrupted())
   }
 }
 
 const isStopped = <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): boolean =>
   running.stop.signal.aborted
 
-/** The URLs announced by the coordinator come first, then those from the join command. */
-const knownUrls = async <M extends LinkMessageSchemas>(options: LinkOptions<M>): Promise<string[]> => [
-  ...new Set([...(await options.store.endpoints()), ...options.coordinator.urls]),
-]
+/** The URL that worked last comes first, then those that the coordinator announced, then the join command's. */
+const knownUrls = async <M extends LinkMessageSchemas>(options: LinkOptions<M>): Promise<string[]> => {
+  const last = options.store.takeover?.read().url
+  const others = [...(await options.store.endpoints()), ...options.coordinator.urls]
+  return [...new Set(last === undefined ? others : [last, ...others])]
+}
 
 type AttemptOutcome = { cause: DisconnectCause; retryAfterMs: number; openMs: number }
 
@@ -93,17 +103,34 @@ const tryOnce = async <M extends LinkMessageSchemas>(
   running: ConnectionLoop<M>,
   url: string,
 ): Promise<AttemptOutcome> => {
+  const { options, search, times } = running
   try {
-    const result = await attemptConnection(
-      running.options,
-      { url, signal: running.stop.signal },
-      running.times,
-    )
-    return result.ok ? await runUntilClosed(running, url, result) : { ...result, openMs: 0 }
+    const result = await attemptConnection(options, { url, signal: search.interrupted(url) }, times)
+    if (!result.ok) return { ...result, openMs: 0 }
+    return isLaterTerm(options.store.takeover?.epoch() ?? 0, result.accept.epoch)
+      ? await leaveOldCoordinator(running, url, result)
+      : await runUntilClosed(running, url, result)
   } catch (error) {
     const detail = error instanceof Error ? error.message : 'unknown'
     return { cause: { code: 'ended', close: 1006, detail }, retryAfterMs: 0, openMs: 0 }
   }
+}
+
+/** Takes nothing from a coordinator that another has replaced, and shows it the proof, so that it stops. */
+const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
+  { options, times, search, stop }: ConnectionLoop<M>,
+  url: string,
+  { socket }: HandshakeResult & { ok: true },
+): Promise<AttemptOutcome> => {
+  socket.terminate()
+  const signed = options.store.takeover?.read().signed
+  if (signed !== undefined && !stop.signal.aborted)
+    await presentEpochStatement(new URL(url), signed, {
+      proxies: options.coordinator.proxies?.() ?? null,
+      signal: AbortSignal.any([search.interrupted(url), AbortSignal.timeout(times.connect)]),
+    })
+  const detail = `the coordinator at ${url} has been replaced by a recovered one`
+  return { cause: { code: 'superseded', detail }, retryAfterMs: 0, openMs: 0 }
 }
 
 const runUntilClosed = async <M extends LinkMessageSchemas>(
@@ -118,6 +145,8 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
   await persistOrDisconnect(result, async () =>
     options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }),
   )
+  running.search.stop()
+  options.store.takeover?.update({ url })
   if (isStopped(running)) result.socket.close(1000)
   running.session = runSession(options, result, times)
   options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs })

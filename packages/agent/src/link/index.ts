@@ -14,4 +14,5 @@ export {
   type LinkStore,
   type LinkTimeouts,
   type SendOptions,
+  type TakeoverStore,
 } from './types.ts'

@@ -1,5 +1,11 @@
 import type { ProxySettings } from '@drover/protocol'
-import type { HelloFacts, HostAdmissionState, RefuseCode, SignedEnrolment } from '@drover/protocol/wire'
+import type {
+  HelloFacts,
+  HostAdmissionState,
+  RefuseCode,
+  SignedEnrolment,
+  TakeoverInfo,
+} from '@drover/protocol/wire'
 import type { HandshakeCredentials, SigningKey, VerifyKey } from '@drover/protocol/node'
 import type * as z from 'zod'
 
@@ -48,6 +54,18 @@ export type LinkStore = {
    * as open.
    */
   accepted: (accepted: AcceptedEnrolment) => Promise<void>
+  /** If omitted, the host only tries the addresses from ACCEPT and the join command. */
+  takeover?: TakeoverStore
+}
+
+/** The persisted state with which a host follows a recovered coordinator. */
+export type TakeoverStore = {
+  /** The highest epoch that the host has accepted, or 0 before it enrols. */
+  readonly epoch: () => number
+  /** `url` is the address that worked last, or that an operator has set. */
+  readonly read: () => Partial<TakeoverInfo> & { readonly url?: string }
+  /** Stores the given fields durably. It never throws: the session matters more. */
+  readonly update: (fields: ReturnType<TakeoverStore['read']>) => void
 }
 
 /** Supplies the host's reports: once in HELLO, and every 15 s in a heartbeat. */
@@ -69,7 +87,14 @@ export type DisconnectCause =
   | { code: 'not-enrolled' }
   | { code: 'refused'; refuse: RefuseCode }
   | {
-      code: 'unreachable' | 'pin-mismatch' | 'coordinator-key-mismatch' | 'version' | 'malformed' | 'timeout'
+      code:
+        | 'unreachable'
+        | 'pin-mismatch'
+        | 'coordinator-key-mismatch'
+        | 'version'
+        | 'malformed'
+        | 'timeout'
+        | 'superseded'
       detail: string
     }
   | { code: 'ended'; close: number; detail: string }
@@ -90,6 +115,8 @@ export type LinkTimeouts = {
   dead: number
   /** A session that lasts this long resets the backoff. */
   stable: number
+  /** The longest pause between two searches for a recovered coordinator. */
+  search: number
   /** Overrides the delay before a reconnect. For tests. */
   retry: ((usualMs: number) => number) | null
 }

@@ -24,6 +24,7 @@ import {
 } from '../resident/state/coordinator-identity.ts'
 import { createHelloFactsReader, sanitizeHostname } from '../resident/reporting/hello-facts.ts'
 import { openEnrolmentStore, type EnrolmentStore } from '../resident/state/link-store.ts'
+import { openTakeoverStore } from '../resident/state/takeover-store.ts'
 import { type NodeKeys, openNodeKeys } from '../resident/state/node-keys.ts'
 import { createPathProber } from '../resident/probing/path-prober.ts'
 import { createHostNetworkInfo } from '../resident/probing/host-network-info.ts'
@@ -111,6 +112,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
   const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
   await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
   await repairClaimFile(host, repairInput)
+  const takeover = openTakeoverStore(`${paths.state}/coordinator.json`, { epoch: store.epoch, log })
   const resident = await startAgentDaemon({
     link: {
       coordinator: {
@@ -125,7 +127,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
         applySuccession: followed.applySuccession,
       },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
-      store,
+      store: { ...store, takeover },
     },
     hello: createHelloFactsReader({
       version,

@@ -1,6 +1,7 @@
 import type { ToAgentBody, ToCoordinatorBody, ToAgentName, ToCoordinatorName } from '@drover/protocol'
 import type { HealthMonitor } from '../health/health-monitor.ts'
 import type { LogSources } from '../host/log-sources.ts'
+import type { TakeoverStore } from '../link/index.ts'
 import type { OrderService } from '../runner/executor.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
 import { runMinorGc } from './shared/minor-gc.ts'
@@ -18,6 +19,7 @@ type HandlerDependencies = {
   readonly logs: LogSources
   readonly paths: PathProber
   readonly heads: AuditHashStore
+  readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
   readonly health: HealthMonitor
@@ -30,6 +32,7 @@ export const createMessageHandlers = ({
   logs,
   paths,
   heads,
+  takeover,
   orders,
   facts,
   health,
@@ -60,6 +63,7 @@ export const createMessageHandlers = ({
     'inventory.refresh': async () => inventory.collect([], true),
     'logs.read': (body) => respond('logs.chunk', readLogs(logs, body)),
     'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),
+    'takeover.keep': async (info) => takeover?.update(info),
     probe: (body) => respond('probed', asSingleChunk(probeTcpTargets(body))),
     'paths.listen': (body) =>
       respond('paths.listening', asSingleChunk(paths.listen(body, orders.open() === 0))),

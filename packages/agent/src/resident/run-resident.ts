@@ -167,6 +167,7 @@ const assemble = (options: AgentDaemonOptions) => {
   }
   const handlers = createMessageHandlers({
     ...options.asked,
+    takeover: options.link.store.takeover,
     orders,
     facts,
     health,

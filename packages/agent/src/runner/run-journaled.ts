@@ -4,6 +4,7 @@ import {
   type AgentSettings,
   parseAgentSettings,
   parseCoordinatorEndpoints,
+  parseLastCoordinatorUrl,
   parseRotatedPin,
   DEFAULT_RELEASE_URL,
 } from '../core/agent-settings.ts'
@@ -38,13 +39,15 @@ export type StepProcessOptions = {
 
 const SETTINGS_FILE = absolutePath('/etc/drover/agent.json')
 const ENROLMENT_FILE = absolutePath('/var/lib/drover/enrolment.json')
+const COORDINATOR_FILE = absolutePath('/var/lib/drover/coordinator.json')
 const SUCCESSION_FILE = absolutePath('/var/lib/drover/succession.json')
 
 /**
- * Loads the agent's settings. Coordinator addresses announced at the last connection come before those set at
- * install time.
+ * Loads the agent's settings. The coordinator's address that worked last comes first, then those that it
+ * announced, then those set at install time.
  */
-const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
+export const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
+  const last = parseLastCoordinatorUrl((await host.files.text(COORDINATOR_FILE)) ?? '')
   const announced = parseCoordinatorEndpoints((await host.files.text(ENROLMENT_FILE)) ?? '')
   const configured = parseAgentSettings((await host.files.text(SETTINGS_FILE)) ?? '') ?? {
     releaseBase: DEFAULT_RELEASE_URL,
@@ -57,7 +60,7 @@ const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
     ...configured,
     pin,
     proxies,
-    coordinators: [...new Set([...announced, ...configured.coordinators])],
+    coordinators: [...new Set([...last, ...announced, ...configured.coordinators])],
   }
 }
 

@@ -58,3 +58,41 @@ it.each([
   const { code, sent } = await runCliCommand(argv, { answers: { [READ]: report } })
   expect([code, sent]).toEqual([exit, [READ]])
 })
+
+it('`drover recovery lost HOST` declares the server lost, and prints the commands that are left', async () => {
+  const commands = [
+    'drover restore home --latest --onto node-2',
+    'sudo connect',
+    'drover artifacts import k3s',
+  ] as const
+  const report: CoordinatorRecovery = {
+    ...UNCONFIRMED,
+    lostClusters: [{ cluster: 'home', servers: ['node-1'], command: commands[0] }],
+    waitingClusters: [{ cluster: 'shop', servers: ['node-4', 'node-5'], needed: 1 }],
+    missingHosts: [
+      { host: 'node-1', command: commands[1] },
+      { host: 'node-4', command: null },
+    ],
+    missingArtifacts: [{ name: 'k3s', sha256: 'a'.repeat(64), command: commands[2] }],
+  }
+  const { bodies, said: message } = await runCliCommand(['recovery', 'lost', 'node-3'], {
+    answers: { 'POST /api/v1/recovery/lost-servers': report },
+  })
+  expect(bodies).toEqual([{ hosts: ['node-3'] }])
+  for (const command of [...commands, 'drover join-command', 'drover recovery lost node-4 node-5'])
+    expect(message.out).toContain(`\n  ${command}\n`)
+})
+
+it("on a superseded coordinator, `drover recovery` names the other one and doesn't suggest confirming", async () => {
+  const report = { ...UNCONFIRMED, superseded: { at: 0, addresses: ['https://10.0.0.2:8443'] } }
+  const { said: message } = await runCliCommand(['recovery'], { answers: { [READ]: report } })
+  expect(message.out).toContain('drover recovery connect https://10.0.0.2:8443')
+  expect(message.out).not.toContain('confirm')
+})
+
+it.each([[['lost']], [['confirm', 'node-1']], [['connect', '10.0.0.2']]])(
+  '`drover recovery %j` is a usage error',
+  async (args) => {
+    expect(await runCliCommand(['recovery', ...args], { answers })).toMatchObject({ code: 2, sent: [] })
+  },
+)

@@ -1,6 +1,8 @@
 import { Argument } from 'commander'
 import type { CoordinatorRecovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
+import { createClient } from '../client/client.ts'
+import { ProfileSchema, profilePath, writeProfile } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
@@ -25,25 +27,57 @@ const confirm = async (
   return io.client().call('recovery.confirm', { body: { digest: report.digest } })
 }
 
-/** `drover recovery [confirm]` */
+/** Points the profile at another address, once the coordinator there has shown its key and taken the token. */
+const connect = async (io: Io, args: readonly string[]): Promise<void> => {
+  const url = args[0]?.replace(/\/$/, '') ?? ''
+  if (args.length !== 1 || !ProfileSchema.shape.url.safeParse(url).success)
+    throw new CliError(2, 'name the new address: drover recovery connect https://ADDRESS:8443')
+  let profile = { ...io.profile(), url }
+  const client = createClient(profile, { ...io, onPinChange: (next) => void (profile = next) })
+  await client.call('access.own')
+  writeProfile(profile)
+  io.out(`${profilePath()} now uses the coordinator at ${url}.\n`)
+}
+
+const readReport = (
+  io: Io,
+  action: string | undefined,
+  hosts: readonly string[],
+): Promise<CoordinatorRecovery> => {
+  if ((action === 'lost') !== hosts.length > 0)
+    throw new CliError(2, 'hosts are named like this, and only here: drover recovery lost HOST...')
+  return action === 'lost'
+    ? io.client().call('recovery.lost', { body: { hosts: [...hosts] } })
+    : io.client().call('recovery.read')
+}
+
+const ACTIONS_HELP = `
+Actions:
+  confirm       turn repair, catch-up, certificate renewal and pruning back on
+  lost HOST...  declare servers permanently lost, so that a recovered coordinator stops waiting for them
+  connect URL   make this drover command use the coordinator's new address`
+
+/** `drover recovery [confirm | lost HOST... | connect URL]` */
 export const recovery: CliCommand = (program, io) => {
   program
     .command('recovery')
-    .description("after a restore of the coordinator's database: show how the hosts differ from the backup")
-    .addArgument(
-      new Argument(
-        '[action]',
-        'confirm turns repair, catch-up, certificate renewal and pruning back on',
-      ).choices(['confirm']),
-    )
+    .description('after a restore of the coordinator: show what differs from the backup, and what to do next')
+    .addArgument(new Argument('[action]', 'see below').choices(['confirm', 'lost', 'connect']))
+    .argument('[arguments...]', "the action's hosts or URL")
     .option('--yes', 'confirm without asking')
     .addOption(outputOption())
-    .action(async (action: string | undefined, options: Options) => {
-      if (action === undefined && options.yes === true)
+    .addHelpText('after', ACTIONS_HELP)
+    .action(async (action: string | undefined, args: string[], options: Options) => {
+      if (action !== 'confirm' && options.yes === true)
         throw new CliError(2, '--yes only works with: drover recovery confirm --yes')
-      const report = await io.client().call('recovery.read')
+      if (action === 'connect') return connect(io, args)
+      const report = await readReport(io, action, args)
       const result = action === 'confirm' && report.held ? await confirm(io, report, options) : report
-      const next = result.held ? '\nWhen you have checked this: drover recovery confirm\n' : ''
-      io.out(options.output === 'json' ? jsonText(result) : `${renderRecoveryReport(result)}${next}`)
+      io.out(
+        options.output === 'json' ? jsonText(result) : `${renderRecoveryReport(result)}${nextStep(result)}`,
+      )
     })
 }
+
+const nextStep = ({ held, superseded }: CoordinatorRecovery): string =>
+  held && superseded === undefined ? '\nWhen you have checked this: drover recovery confirm\n' : ''

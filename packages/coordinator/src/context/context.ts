@@ -84,5 +84,5 @@ export type ChangeDeps = CommitDeps & Pick<Context, 'withLock' | 'wake'>
 /** The dependencies for resolving a spec and planning a cluster. */
 export type PlanningDeps = Pick<
   Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now'
+  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now' | 'dataDir'
 >

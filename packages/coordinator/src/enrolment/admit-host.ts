@@ -23,6 +23,9 @@ import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
 import { clusterOfHost, hostByName } from '../state/fleet-state.ts'
 import { detectOlderDatabase, initialStepCounter } from './detect-older-database.ts'
+import { recordNewerEpoch } from './record-newer-epoch.ts'
+import { hasSeenLaterTerm } from '../takeover/epochs.ts'
+import { isRedirectedRecently } from '../takeover/addresses.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
 import { BlockList, isIPv6 } from 'node:net'
@@ -32,7 +35,7 @@ import { hasCondition } from '../state/host-conditions.ts'
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 
 const refused = (
-  code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended',
+  code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended' | 'busy',
   retryAfterMs = 60_000,
 ): AdmissionDecision => ({ ok: false, code, retryAfterMs })
 
@@ -158,7 +161,11 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known === null)
     return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
+  if (isRedirectedRecently(context, known.id, greeting.body)) return refused('busy', 0)
   await detectOlderDatabase(context, known, greeting.body)
+  // Such a host may leave before its session opens.
+  if (hasSeenLaterTerm(context, greeting.body))
+    await recordNewerEpoch(context, known, greeting.body.maxEpochSeen)
   const findings = detectRollback(known, greeting.body)
   const row: HostRow = {
     ...known,

@@ -4,8 +4,9 @@ import type { CommitDeps, Context } from '../context/context.ts'
 import { pauseAfterDatabaseRestore, saveDatabaseRestoreRecord } from '../operations/database-restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type Fence, readFence } from '../store/settings.ts'
+import { hasSeenLaterTerm } from '../takeover/epochs.ts'
 
-type Deps = CommitDeps & Pick<Context, 'epoch' | 'startedAt' | 'log'>
+type Deps = CommitDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime'>
 
 /**
  * The most by which a host's counter can plausibly exceed the database's. A larger lead means that the
@@ -15,6 +16,9 @@ const MAX_LEAD = 1_000_000
 
 const isAhead = (value: number, ours: number): boolean => value > ours && value - ours <= MAX_LEAD
 
+const isEpochAhead = (context: Deps, hello: HelloBody): boolean =>
+  isAhead(hello.maxEpochSeen, context.epoch - 1) || hasSeenLaterTerm(context, hello)
+
 type Evidence = { readonly host: HostRow; readonly hello: HelloBody; readonly hasUnknownOrders: boolean }
 
 const holdOnEvidence = async (context: Deps, { host, hello, hasUnknownOrders }: Evidence): Promise<void> => {
@@ -23,7 +27,7 @@ const holdOnEvidence = async (context: Deps, { host, hello, hasUnknownOrders }: 
   // Ignore a host that has connected since this coordinator started. We sent it the current start counter
   // (epoch), so its knowing that value doesn't indicate a restore.
   if (lastSeen >= context.startedAt) return
-  const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
+  const epochSeen = isEpochAhead(context, hello) ? hello.maxEpochSeen : 0
   if (epochSeen === 0 && !hasUnknownOrders) return
   const { restore } = context.state.recovery
   // Record a new database restore, unless the host has been offline since before the last known one. In that

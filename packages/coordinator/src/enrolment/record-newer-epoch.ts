@@ -2,25 +2,21 @@ import { commit } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting, EPOCH_SEEN_SETTING } from '../store/settings.ts'
+import { isPlausibleEpoch } from '../takeover/epochs.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent'>
-
-/**
- * A malicious host could report any value for the coordinator's start counter (epoch), so one that exceeds
- * ours by more than this is ignored.
- */
-const MAX_EPOCH_LEAD = 1_000_000
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent' | 'wallTime'>
 
 /**
  * Records that an active host has seen a higher coordinator start counter (epoch) than ours. Either this
  * database was restored from a backup, or a second coordinator is running. Our epoch isn't raised here,
- * because two coordinators would then keep raising theirs in turn.
+ * because two coordinators would then keep raising theirs in turn. Nor does this coordinator stop, because a
+ * host can report any number.
  */
 export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: number): Promise<void> => {
   const { epoch, log } = context
   if (host.state !== 'active' || seen <= epoch) return
   const logFields = { host: host.name, epoch, epochSeen: seen }
-  if (seen - epoch > MAX_EPOCH_LEAD)
+  if (!isPlausibleEpoch(context, seen))
     return log.error(logFields, "the host reports an epoch implausibly far above this coordinator's: ignored")
   if (seen > ((await readSetting<number>(context.db, EPOCH_SEEN_SETTING)) ?? 0))
     await commit(context, { settings: [{ key: EPOCH_SEEN_SETTING, value: seen }] })

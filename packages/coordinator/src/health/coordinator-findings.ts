@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
-import { findUnconfirmedDbRestore } from '../state/recovery.ts'
+import { findSuperseded, findUnconfirmedDbRestore } from '../state/recovery.ts'
 import { formatUtcDate } from '../system/format-date.ts'
 import { POLICY_TASKS } from '../state/tasks.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -66,6 +66,7 @@ const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
  * certificate or API token, and failing background tasks.
  */
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
+  ...findSuperseded(context.state),
   ...findUnconfirmedDbRestore(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),

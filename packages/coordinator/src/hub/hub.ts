@@ -1,6 +1,12 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { MESSAGE_BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
+import {
+  MESSAGE_BODY_LIMITS,
+  SUBPROTOCOL,
+  WIRE_LIMITS,
+  type CloseCode,
+  type HelloBody,
+} from '@drover/protocol/wire'
 import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { rateLimitKeyOfIp } from './address-key.ts'
@@ -120,7 +126,7 @@ const connectionContext = <M extends HubMessageSchemas>(
     identity,
     bootId: identity.bootId,
     remoteAddress: origin.address,
-    offer: () => ({ ...options.offer(), limits: offeredLimits(policy) }),
+    offer: (hello?: HelloBody) => ({ ...options.offer(hello), limits: offeredLimits(policy) }),
     budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),
     decide: withSessionLimit(options.decide, internals),
   }

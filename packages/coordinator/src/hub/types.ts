@@ -60,7 +60,7 @@ export type HubOptions<M extends HubMessageSchemas> = {
   identity: CoordinatorHandshakeIdentity & { bootId: string }
   monotonic: () => number
   decide: AdmissionPolicy
-  offer: () => Omit<SessionOffer, 'limits'>
+  offer: (hello?: HelloBody) => Omit<SessionOffer, 'limits'>
   messages: M
   handlers: HubHandlers<M>
   policy?: Partial<HubLimits>

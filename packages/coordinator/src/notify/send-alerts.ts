@@ -23,6 +23,7 @@ import {
   type NotificationChannelRow,
   updateNotificationChannel,
 } from '../store/notification-channels.ts'
+import { supersededAlertCauses } from '../takeover/supersede.ts'
 import { deliverAlert } from './deliver.ts'
 
 /**
@@ -62,11 +63,13 @@ const sendDueAlertsTo = async (
   overview: Overview,
 ): Promise<void> => {
   const [now, { cluster }] = [context.now(), stored.shown]
-  const all = buildSummaries(
-    overview,
-    { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor },
-    now,
-  )
+  const all =
+    supersededAlertCauses(context.state, stored.notices) ??
+    buildSummaries(
+      overview,
+      { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor },
+      now,
+    )
   let row = {
     ...stored,
     notices: updateAlerts(stored.notices, all.filter(needsAlert), { now, newId: randomUUID }),

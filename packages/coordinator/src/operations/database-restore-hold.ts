@@ -9,6 +9,7 @@ import { readSetting } from '../store/settings.ts'
 import { IS_BACKUP_SETTING } from '../store/sqlite/backup.ts'
 import { summarizeHost } from '../state/host-summary.ts'
 import { DB_RESTORE_SETTING_KEY, type DatabaseRestoreRecord } from '../state/recovery.ts'
+import { loadTakeoverState } from '../takeover/load.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
 
@@ -87,14 +88,15 @@ export const pauseAfterDatabaseRestore = async (
 }
 
 /**
- * Loads the record of the last database restore at startup, before any host connects. If the database file is
- * marked as a backup, pauses open runs and automatic changes.
+ * Loads the records of the last database restore and takeover at startup, before any host connects. If the
+ * database file is marked as a backup, pauses open runs and automatic changes.
  */
 export const loadDatabaseRestoreState = async (context: HoldContext): Promise<void> => {
   context.state.recovery.restore = await readSetting<DatabaseRestoreRecord>(
     context.db,
     DB_RESTORE_SETTING_KEY,
   )
+  await loadTakeoverState(context)
   if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
     await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })
 }

@@ -12,6 +12,7 @@ import { orderIncarnation } from '../state/host-incarnation.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { patchState } from '../state/patch-state.ts'
 import { isCloned } from '../state/fleet-state.ts'
+import { isSuperseded } from '../state/recovery.ts'
 import { createOrder, encodeOrder } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
 import { supersedeOrder } from './supersede-orders.ts'
@@ -89,9 +90,10 @@ export const dispatchOrders = async (context: Deps, options: OrderBatch): Promis
 /**
  * Sends a step order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
  * sent before sending, so an order that is still queued has never left and is safe to withdraw. Nothing is
- * sent while two machines share the host's key.
+ * sent while two machines share the host's key, or after another coordinator has taken over.
  */
 export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> => {
+  if (isSuperseded(context.state)) return
   const session = context.hub().session(order.host)
   const host = context.state.hosts.get(order.host)
   if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return

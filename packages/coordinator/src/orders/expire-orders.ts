@@ -20,7 +20,7 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 const UNREACHABLE_MS = 60_000
 
 /** Whether an approved plan has given up on the host: it was replaced, or a deletion or restore excludes it. */
-const isLost = (state: FleetState, name: string, host: HostId): boolean => {
+export const isDeclaredLost = (state: FleetState, name: string, host: HostId): boolean => {
   const resolved = state.clusters.get(name)?.settled
   if (resolved?.roles[host] === undefined || resolved.lost?.[host] !== undefined) return true
   const approved = state.cache.approved.get(name)?.content.requests ?? []
@@ -36,7 +36,7 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
   if (!state.hosts.has(order.host)) return 'removed'
   const live = state.live.get(order.host)
   if (live === undefined || live.online) return null
-  if (isLost(state, order.cluster, order.host)) return 'lost'
+  if (isDeclaredLost(state, order.cluster, order.host)) return 'lost'
   const canMove = order.run === null && !isDisruptive(order.class)
   return canMove && now() - (live.lastMessageAt ?? live.onlineAt) > UNREACHABLE_MS ? 'unreachable' : null
 }

@@ -37,6 +37,8 @@ const MAX_RETAINED_CHANGES = 64
  * restart.
  */
 const SEQS_PER_EPOCH = 1e9
+/** The ranges wrap around, so that they stay safe integers with the high epochs after a recovery. */
+const SEQ_RANGES = 8_999_993
 
 const createOverview = (
   context: OverviewDeps,
@@ -49,7 +51,7 @@ const createOverview = (
   ]
   let last: OverviewEntries = { clusters: [], hosts: [] }
   let overview: Overview = {
-    seq: context.epoch * SEQS_PER_EPOCH,
+    seq: (context.epoch % SEQ_RANGES) * SEQS_PER_EPOCH,
     at: 0,
     startedAt,
     version,

@@ -24,6 +24,8 @@ import { withdrawUnansweredRequests } from './withdraw-requests.ts'
 import { storeRoleChanges } from './store-role-changes.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
+import { findSuperseded, isSuperseded } from '../state/recovery.ts'
+import { awaitedServersOf } from '../takeover/await-servers.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -34,6 +36,11 @@ type Deps = ChangeDeps &
  * the hosts.
  */
 export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
+  if (!isSuperseded(context.state)) return planAndExecute(context, name)
+  context.state.plans.set(name, { actions: [], waits: [], findings: findSuperseded(context.state) })
+}
+
+const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const cluster = await storeRoleChanges(context, name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
@@ -49,10 +56,12 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
   await executePlanningRound(context, { cluster, run, round })
   checkHealthAfterRun(context, name, round)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
-  if (run === null || isRunStalled(context.state, name, context.now()))
-    await reconcileBackups(context, cluster)
+  if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
 }
+
+const isStandingStill = ({ state, now }: Deps, name: string): boolean =>
+  isRunStalled(state, name, now()) || awaitedServersOf(state, name) !== undefined
 
 /** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
 const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {

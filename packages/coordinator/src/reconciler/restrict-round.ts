@@ -6,6 +6,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
 import { canReportTokens, type TokenHolder, hostsWithClusterTokens } from '../state/token-holders.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
+import { awaitServers } from '../takeover/await-servers.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../orders/secrets/missing-tokens.ts'
 
 type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
@@ -67,6 +68,20 @@ const restrictDuringHold = (round: RoundDecision): RoundDecision =>
     createMessage('finding.restore-unconfirmed'),
   )
 
+const CHANGES_NOTHING: readonly Action['kind'][] = ['kubeconfig.read', 'snapshot.take']
+
+/**
+ * Until most of a cluster's servers have accepted a recovered coordinator, sends only requested reads and
+ * snapshots. An open run neither advances nor times out.
+ */
+const restrictDuringTakeover = (round: RoundDecision, message: Finding['said']): RoundDecision => {
+  const send = round.send.filter(
+    ({ kind, authority }) => authority?.kind === 'request' && CHANGES_NOTHING.includes(kind),
+  )
+  const waiting = round.run === null ? round.waiting : {}
+  return withFinding({ ...round, send, waiting, run: null, end: null }, message)
+}
+
 /**
  * Removes from the planner's decisions whatever is unsafe with an outdated database. If the hosts use k3s
  * tokens that the coordinator lacks, it requests them from a server, and makes a run that would write tokens
@@ -77,7 +92,9 @@ export const restrictStepsAfterDbRestore = async (
   cluster: ClusterRow,
   decided: RoundDecision,
 ): Promise<RoundDecision> => {
-  const round = isDbRestoreUnconfirmed(context.state) ? restrictDuringHold(decided) : decided
+  const held = isDbRestoreUnconfirmed(context.state) ? restrictDuringHold(decided) : decided
+  const awaited = await awaitServers(context, cluster)
+  const round = awaited === null ? held : restrictDuringTakeover(held, awaited)
   const host = await findHostWithUnknownToken(context, cluster)
   if (host === null) return round
   await requestTokens(context, cluster)

@@ -11,8 +11,9 @@ import {
 import type { Context } from '../context/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import { readArtifacts } from '../store/artifacts.ts'
+import { isInCache, missingArtifactMessage } from './missing-artifacts.ts'
 
-type Deps = Pick<Context, 'db' | 'releases'>
+type Deps = Pick<Context, 'db' | 'releases' | 'dataDir'>
 
 type Arch = 'amd64' | 'arm64'
 const ARCHS: readonly Arch[] = ['amd64', 'arm64']
@@ -53,8 +54,24 @@ export const findArtifacts = async (
       ...results.flatMap(({ found }) => found ?? []),
       ...missingImages,
       ...findUncachedCharts(spec, cached),
+      ...cached
+        .filter((one) => needsCachedFile(spec, artifacts, one) && !isInCache(context.dataDir, one))
+        .map((one) => finding('note', missingArtifactMessage(one))),
     ],
   }
+}
+
+/**
+ * Whether only the cache can supply a file. If the file is lost, as after a recovery, that isn't an error,
+ * because hosts that have it installed don't download it.
+ */
+const needsCachedFile = (
+  { k3s, addons = [] }: ClusterSpec,
+  used: ResolvedConfig['artifacts'],
+  { sha256, arch }: Artifact,
+): boolean => {
+  const { binary, images = [] } = (k3s.origin === 'cache' ? used[arch] : undefined) ?? {}
+  return [binary, ...images.map((image) => image.sha256), ...addons.map(cachedChartHash)].includes(sha256)
 }
 
 const findUncachedCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>

@@ -10,9 +10,10 @@ import type { HostRow } from '../store/hosts.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
+import { belongsElsewhere, sendTakeoverInfo } from '../takeover/addresses.ts'
 import { recordBootAndDetectClone } from './detect-clone.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub'>
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub' | 'settings'>
 
 /** Creates the handlers for hosts connecting and disconnecting. */
 export const createConnectionHandlers = (context: Deps): HubEvents => {
@@ -45,6 +46,8 @@ const handleOpen = async (context: Deps, session: HubSession): Promise<void> => 
   // The host was removed or approved between its handshake and now. It must reconnect to learn that.
   if (host === undefined) return session.close(CLOSE_CODES.refused)
   if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE_CODES.superseded)
+  await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
+  if (belongsElsewhere(context, session.hello)) return session.close(1001)
   await recordBootAndDetectClone(context, host, boot)
   context.state.live.set(id, {
     online: false,
@@ -64,7 +67,7 @@ const handleOpen = async (context: Deps, session: HubSession): Promise<void> => 
     clockOffsetMs: session.hello.wallTime - context.wallTime(),
     boot,
   })
-  await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
+  sendTakeoverInfo(context, session)
   const message = createMessage('host.online', { host: host.name })
   await commitHostReport(context, { events: [{ at: now, host: host.name, said: message }] })
   wakeFor(context, id)
@@ -75,6 +78,7 @@ const handleClose = async (context: Deps, session: HubSession, code: number): Pr
   const host = context.state.hosts.get(id)
   const replaced = context.hub().session(id)
   if (host === undefined || (replaced !== undefined && replaced !== session)) return
+  if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true) return
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())
   recordDisconnect(context.state, id, now)

@@ -29,7 +29,7 @@ import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
-import type { RecoveryState } from './recovery.ts'
+import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
 import { stepParamsOf } from './order-step-params.ts'
@@ -198,7 +198,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   awaitedChecks: new Set(),
   tasks: new Map(),
   unflushedHosts: new Set(),
-  recovery: { restore: null, tokenReads: new Map() },
+  recovery: emptyRecoveryState(),
   disk: { isFull: false },
   plans: new Map(),
   hostWatchers: new Set(),

@@ -11,6 +11,7 @@ import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
+import { TAKEOVER_TASKS } from '../takeover/tasks.ts'
 import type { Task } from './task.ts'
 
 type Deps = ChangeDeps &
@@ -24,6 +25,7 @@ const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
+  ...TAKEOVER_TASKS,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Context } from '../context/context.ts'
-import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
+import { isDbRestoreUnconfirmed, isSuperseded } from '../state/recovery.ts'
 import type { TaskFailure, TaskStatus } from '../state/tasks.ts'
+import { supersedeOnNewerBackup } from '../takeover/supersede.ts'
 import type { Task } from './task.ts'
 
 const TICK_MS = 1_000
@@ -53,12 +54,17 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
   return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
 }
 
+/** A task that mustn't act on an outdated database also stops once another coordinator has taken over. */
+const stopsWhenSuperseded = (task: Task): boolean =>
+  task.heldWhenSuperseded === true || task.heldAfterRestore === true
+
 /**
- * Whether a task is paused by an unconfirmed database restore. It is checked before each job, because a
- * connecting host can reveal a restore at any time.
+ * Whether a task is paused by an unconfirmed database restore or a takeover. It is checked before each job,
+ * because a connecting host can reveal either at any time.
  */
 const isHeld = ({ state }: Context, task: Task): boolean =>
-  task.heldAfterRestore === true && isDbRestoreUnconfirmed(state)
+  (task.heldAfterRestore === true && isDbRestoreUnconfirmed(state)) ||
+  (stopsWhenSuperseded(task) && isSuperseded(state))
 
 /** Drops the recorded failures of deleted clusters. A job can still fail after its cluster was deleted. */
 const forgetDeletedClusters = ({ state }: Context, { failures }: TaskStatus): void => {
@@ -102,6 +108,7 @@ export const runTask = async (
   { signal = new AbortController().signal, retriesOnly = false }: RunOptions = {},
 ): Promise<void> => {
   const status = statusOf(context, task)
+  if (task.heldWhenSuperseded === true) await supersedeOnNewerBackup(context)
   if (isHeld(context, task)) {
     status.state = 'held'
     return
@@ -122,15 +129,17 @@ export const runTask = async (
  * function, which resolves once no task is running.
  */
 export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
-  const abort = new AbortController()
+  const [abort, abortIfSuperseded] = [new AbortController(), new AbortController()]
   const running = new Map<Task, Promise<unknown>>()
   const tick = (): void => {
     const now = context.now()
+    if (isSuperseded(context.state)) abortIfSuperseded.abort()
     for (const task of tasks.filter((one) => !running.has(one))) {
       const { nextRunAt, failures } = statusOf(context, task)
       const retriesOnly = now < nextRunAt
       if (retriesOnly && [...failures.values()].every(({ retryAt }) => now < retryAt)) continue
-      const run = runTask(context, task, { signal: abort.signal, retriesOnly })
+      const { signal } = stopsWhenSuperseded(task) ? abortIfSuperseded : abort
+      const run = runTask(context, task, { signal, retriesOnly })
       running.set(
         task,
         run.finally(() => running.delete(task)),
@@ -142,6 +151,7 @@ export const startTasks = (context: Context, tasks: readonly Task[]): (() => Pro
   return async () => {
     clearInterval(timer)
     abort.abort()
+    abortIfSuperseded.abort()
     await Promise.all(running.values())
   }
 }

@@ -4,6 +4,7 @@ import type { HostRow } from '../store/hosts.ts'
 import { summarizeHost } from '../state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../state/recovery.ts'
 import type { FleetState } from '../state/fleet-state.ts'
+import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 
 const differencesOf = (
   host: HostRow,
@@ -38,7 +39,10 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
  * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
  * hosts differ from the backup.
  */
-export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>): CoordinatorRecovery => {
+export const recoveryView = async (
+  context: FollowUpDeps & Pick<Context, 'epoch'>,
+): Promise<CoordinatorRecovery> => {
+  const { state, epoch } = context
   const { restore } = state.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
   const comparison = compare(state, restore)
@@ -52,6 +56,7 @@ export const recoveryView = ({ state, epoch }: Pick<Context, 'state' | 'epoch'>)
       .map(({ id, cluster }) => ({ id, cluster })),
     ...comparison,
     needsPromotion: epochSeen >= epoch,
+    ...(await recoveryFollowUps(context)),
     digest: textDigest(canonicalJson({ since, ...comparison })),
   }
 }

@@ -48,6 +48,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'snapshot.restore': 'plan to restore #',
   'copy.download': 'download the snapshot #',
   'copy.delete': 'delete the backup of #',
+  'recovery.announce': null,
+  'recovery.lost': 'declare servers lost',
   'recovery.confirm': 'confirm the restore of the coordinator',
   'receiver.add': 'add the notification channel #',
   'receiver.test': 'test the notification channel #',

@@ -43,7 +43,7 @@ export type ServerHandshakeOptions = {
   bootId: string
   nonceC: Uint8Array
   remoteAddress: string
-  offer: () => SessionOffer
+  offer: (hello?: HelloBody) => SessionOffer
   budget: () => boolean
   decide: AdmissionPolicy
 }
@@ -186,7 +186,7 @@ const accept = (
   const sessionId = sessionIdOf(transcript)
   const nodePub = toBase64Url(proved.hello.nodePub)
   const message: AcceptMessage = {
-    ...options.offer(),
+    ...options.offer(proved.body),
     sessionId: toBase64Url(sessionId),
     nodeId,
     state,

@@ -46,6 +46,7 @@ export {
   type PinnedIdentity,
 } from './succession.ts'
 export { fetchKeyRotationRecords } from './fetch-succession.ts'
+export { presentEpochStatement, signEpochStatement, verifyEpochStatement } from './epoch-statement.ts'
 export { type FrameContent } from './frame.ts'
 export { createFrameChannel, type FrameChannel } from './frame-channel.ts'
 export { sessionIdOf, transcriptHash } from './transcript.ts'

@@ -8,6 +8,42 @@ const DifferenceSchema = z.strictObject({
   now: z.string().describe('the value that the host reports'),
 })
 
+const command = z.string().describe('the complete command')
+
+/** What is left to do after a recovery. Coordinators before 0.5.0 don't report these. */
+const FOLLOW_UPS = {
+  superseded: z
+    .strictObject({ at: TimeSchema, addresses: z.array(z.string()).describe("empty if they aren't known") })
+    .optional()
+    .describe('set if another coordinator has taken over, and this one has stopped'),
+  waitingClusters: z
+    .array(z.strictObject({ cluster: z.string(), servers: z.array(z.string()), needed: z.int() }))
+    .optional()
+    .describe(
+      "clusters that aren't changed until `needed` of these servers accept this coordinator or are lost",
+    ),
+  lostClusters: z
+    .array(
+      z.strictObject({
+        cluster: z.string(),
+        servers: z.array(z.string()),
+        command: command.nullable().describe('the command that restores it; null: no host can take it'),
+      }),
+    )
+    .optional()
+    .describe("clusters that have no quorum without the servers that haven't connected since the restore"),
+  missingHosts: z
+    .array(z.strictObject({ host: z.string(), command: command.nullable() }))
+    .optional()
+    .describe(
+      "hosts that haven't found the recovered coordinator, with the command to run there; null: it needs a join command",
+    ),
+  missingArtifacts: z
+    .array(z.strictObject({ name: z.string(), sha256: Sha256Schema, command }))
+    .optional()
+    .describe('files that the database lists and the cache lacks; empty unless held'),
+}
+
 /**
  * Reports whether the coordinator has suspended automatic actions after a database restore, and what an admin
  * should check.
@@ -34,6 +70,7 @@ export const CoordinatorRecoverySchema = z
     needsPromotion: z
       .boolean()
       .describe('hosts refuse orders until `drover-coordinator promote` and a restart'),
+    ...FOLLOW_UPS,
     digest: Sha256Schema.describe(
       'a digest of the differences and the unreported hosts, which a confirmation must include',
     ),
@@ -44,4 +81,9 @@ export type CoordinatorRecovery = z.infer<typeof CoordinatorRecoverySchema>
 /** Body of POST …/recovery/confirmation. */
 export const RecoveryConfirmationSchema = z.strictObject({
   digest: Sha256Schema.describe('the digest of the report that you have read'),
+})
+
+/** Body of POST …/recovery/lost-servers. */
+export const LostServersSchema = z.strictObject({
+  hosts: z.array(z.string().max(253)).min(1).max(64).describe('the names of permanently lost servers'),
 })

@@ -7,10 +7,15 @@ import {
 } from '../resources/api-level.ts'
 import { HealthSchema } from '../resources/event.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import { RecoveryConfirmationSchema, CoordinatorRecoverySchema } from '../resources/recovery.ts'
+import {
+  RecoveryConfirmationSchema,
+  CoordinatorRecoverySchema,
+  LostServersSchema,
+} from '../resources/recovery.ts'
 import { TaskResponseSchema } from '../resources/task.ts'
 import { TokenIdSchema } from '../resources/token.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
+import { EPOCH_STATEMENT_PATH, SignedEpochStatementSchema } from '../wire/takeover.ts'
 import type { Routes } from './route.ts'
 
 export const COORDINATOR_ROUTES = {
@@ -111,6 +116,26 @@ export const COORDINATOR_ROUTES = {
     response: CoordinatorRecoverySchema,
     returns: 'The report, confirmed',
     errors: ['resource.conflict'],
+  },
+  'recovery.lost': {
+    method: 'POST',
+    path: '/api/v1/recovery/lost-servers',
+    right: 'admin',
+    about: 'site',
+    summary: 'Declare servers permanently lost, so that a recovered coordinator stops waiting for them',
+    body: LostServersSchema,
+    response: CoordinatorRecoverySchema,
+    returns: 'The report',
+    errors: ['resource.conflict'],
+  },
+  'recovery.announce': {
+    method: 'POST',
+    path: EPOCH_STATEMENT_PATH,
+    right: 'public',
+    summary: "Present another coordinator's signed epoch. This one stops if the other has taken over",
+    body: SignedEpochStatementSchema,
+    response: SignedEpochStatementSchema,
+    returns: "This coordinator's own signed epoch",
   },
   'succession.read': {
     method: 'GET',

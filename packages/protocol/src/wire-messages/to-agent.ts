@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { takeoverInfoSchema } from '../wire/takeover.ts'
 import { AuditCheckpointSchema } from './audit-heads.ts'
 import { LogSearchRequestSchema } from './component-logs.ts'
 import { ProbeListenRequestSchema, PathProbeRequestSchema } from './network-paths.ts'
@@ -20,6 +21,8 @@ export const TO_AGENT_SCHEMAS = {
     unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']),
     lines: z.int().min(1).max(1000),
   }),
+  /** Tells an agent with `Capability.coordinatorMove` what to store for a recovery of the coordinator. */
+  'takeover.keep': takeoverInfoSchema,
   probe: ProbeRequestSchema,
   'logs.search': LogSearchRequestSchema,
   'paths.listen': ProbeListenRequestSchema,

@@ -15,6 +15,7 @@ export const SIGNATURE_DOMAINS = {
   sealKey: 'drover1 seal key',
   rotateNode: 'drover1 rotate node',
   rotateCoordinator: 'drover1 rotate coordinator',
+  epochStatement: 'drover1 epoch statement',
   revoke: 'drover1 revoke',
   auditHead: 'drover1 audit head',
   backupManifest: 'drover1 backup manifest',

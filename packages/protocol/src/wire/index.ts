@@ -23,5 +23,15 @@ export {
   type RefuseCode,
   type SignedEnrolment,
 } from './handshake.ts'
+export {
+  coordinatorUrlSchema,
+  EPOCHS_PER_TERM,
+  type EpochStatement,
+  isLaterTerm,
+  type SignedEpochStatement,
+  type TakeoverInfo,
+  takeoverInfoSchema,
+  termOf,
+} from './takeover.ts'
 export { type SignedOrderText } from './signed-bytes.ts'
 export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'

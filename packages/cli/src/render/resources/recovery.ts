@@ -51,8 +51,53 @@ const warnings = ({
 const pausedRun = ({ id, cluster }: CoordinatorRecovery['pausedRuns'][number]): string =>
   `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  cancel it: drover cancel ${id}`
 
+const supersededText = ({ addresses, at }: NonNullable<CoordinatorRecovery['superseded']>): string =>
+  [
+    `Another coordinator has taken over at ${addresses.join(', ') || 'an unknown address'}. This one stopped changing clusters and backups at ${timeText(at)}.`,
+    ...addresses.slice(0, 1).map((url) => `  use the other one: drover recovery connect ${url}`),
+    '  stop this one:     sudo systemctl disable --now drover-coordinator',
+    '  or keep this one:  sudo drover-coordinator promote && sudo systemctl restart drover-coordinator',
+  ].join('\n')
+
+const followUps = ({
+  missingHosts = [],
+  lostClusters = [],
+  waitingClusters = [],
+  missingArtifacts = [],
+}: CoordinatorRecovery): readonly string[] => [
+  ...missingHosts.map(({ host, command }) =>
+    command === null
+      ? `${host} hasn't found this coordinator. If it is running, paste the output of this command there:\n  drover join-command`
+      : `${host} hasn't found this coordinator. If it is running, run there:\n  ${command}`,
+  ),
+  ...lostClusters.map(({ cluster, servers, command }) => {
+    const start = `Cluster ${cluster} can't work without ${servers.join(', ')}. If the loss is permanent,`
+    return command === null
+      ? `${start} add a host to restore it onto, then run drover recovery again:\n  drover join-command`
+      : `${start} restore it:\n  ${command}`
+  }),
+  ...waitingClusters
+    .filter(({ cluster }) => !lostClusters.some((lost) => lost.cluster === cluster))
+    .map(
+      ({ cluster, servers, needed }) =>
+        `Cluster ${cluster} isn't changed until ${String(needed)} of these servers accept this coordinator: ${servers.join(', ')}. If they are permanently lost:\n  drover recovery lost ${servers.join(' ')}`,
+    ),
+  ...missingArtifacts.map(
+    ({ name, command }) => `${name} is no longer in the cache. To import it again:\n  ${command}`,
+  ),
+]
+
+const paragraphs = (report: CoordinatorRecovery): readonly string[] =>
+  report.superseded === undefined
+    ? [
+        headline(report),
+        ...comparison(report),
+        ...warnings(report),
+        ...followUps(report),
+        ...report.pausedRuns.map(pausedRun),
+      ]
+    : [supersededText(report.superseded)]
+
 /** The report that an admin reads before confirming a restore of the coordinator. */
 export const renderRecoveryReport = (report: CoordinatorRecovery): string =>
-  sanitizeText(
-    `${[headline(report), ...comparison(report), ...warnings(report), ...report.pausedRuns.map(pausedRun)].join('\n\n')}\n`,
-  )
+  sanitizeText(`${paragraphs(report).join('\n\n')}\n`)

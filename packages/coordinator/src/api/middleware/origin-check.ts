@@ -1,9 +1,22 @@
 import type { FastifyRequest } from 'fastify'
-import { DroverError } from '@drover/protocol'
+import { DroverError, type RouteName } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { isPageNavigation } from '../responses/web-page.ts'
 import { isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'
+
+/**
+ * Hosts call these routes, and those with a ticket, at whichever address has the coordinator's key. None of
+ * them trusts the network that a request comes from.
+ */
+const ANY_ADDRESS_ROUTES: readonly (RouteName | undefined)[] = [
+  'artifact.download',
+  'succession.read',
+  'recovery.announce',
+]
+
+const isRouteForHosts = ({ routeOptions: { config } }: FastifyRequest): boolean =>
+  config.route?.right === 'ticket' || ANY_ADDRESS_ROUTES.includes(config.name)
 
 /**
  * Rejects three kinds of request: those whose Host header doesn't name this coordinator (DNS rebinding),
@@ -19,7 +32,7 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): vo
   const origins = new Set(context.settings.advertise.map((url) => new URL(url).origin))
   app.addHook('onRequest', async (request) => {
     const { host = '' } = request.headers
-    if (!allowed.has(host.replace(/:\d{1,5}$/, '').toLowerCase()))
+    if (!allowed.has(host.replace(/:\d{1,5}$/, '').toLowerCase()) && !isRouteForHosts(request))
       throw new DroverError('request.host', "this coordinator doesn't advertise that name")
     if (request.raw.url?.startsWith('/') !== true)
       throw new DroverError('request.invalid', 'the request target must be a path')

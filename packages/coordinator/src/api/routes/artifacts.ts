@@ -13,6 +13,7 @@ import {
   textDigest,
 } from '@drover/protocol'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../releases/partial-uploads.ts'
+import { isInCache } from '../../releases/missing-artifacts.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
@@ -28,7 +29,8 @@ const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
  * use.
  */
 export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
-  'artifact.list': ({ db }) => readArtifacts(db),
+  'artifact.list': async ({ db, dataDir }) =>
+    (await readArtifacts(db)).filter((one) => isInCache(dataDir, one)),
 
   'artifact.import': async (
     { db, dataDir, now, wake, freeBytes },

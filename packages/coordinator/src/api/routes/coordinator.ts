@@ -4,6 +4,7 @@ import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
 import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
 import type { Context } from '../../context/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
+import { isSuperseded } from '../../state/recovery.ts'
 import { tasksView } from '../../views/tasks.ts'
 
 /**
@@ -29,7 +30,7 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
     const { database, isLatest } = await readSetting<number>(db, EPOCH_SEEN_SETTING).then(
       (seen) => ({
         database: state.disk.isFull ? ('failed' as const) : ('ok' as const),
-        isLatest: (seen ?? 0) <= epoch,
+        isLatest: (seen ?? 0) <= epoch && !isSuperseded(state),
       }),
       () => ({ database: 'failed' as const, isLatest: true }),
     )

@@ -17,6 +17,7 @@ import { secretId } from '../../store/secrets.ts'
 import { isPlanOutOfDate } from '../../state/plan-base.ts'
 import { clearFirewallTrials } from '../../state/firewall-trial.ts'
 import { clusterOfHost, openRequests } from '../../state/fleet-state.ts'
+import { assertNotSuperseded } from '../../takeover/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
@@ -40,6 +41,7 @@ type Approval = {
 export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =>
   context.withLock(async () => {
     const { row, by } = options
+    assertNotSuperseded(context.state)
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
     options.check?.()
     await assertUndecided(context, row.id)

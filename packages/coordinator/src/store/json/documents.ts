@@ -128,6 +128,13 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
     z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
   ),
   'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
+  takeover: z.looseObject({
+    at: number,
+    previous: StringListSchema,
+    awaited: storedMapSchema(z.looseObject({ servers: StringListSchema, needed: number })).nullable(),
+  }),
+  superseded: z.looseObject({ epoch: number, endpoints: StringListSchema, at: number }),
+  'holder-urls': StringListSchema,
   restore: z.looseObject({
     since: number,
     detectedBy: textOrNull,

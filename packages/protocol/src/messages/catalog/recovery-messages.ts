@@ -8,6 +8,14 @@ export const RECOVERY_MESSAGES = {
   'recovery.detected': "the coordinator's database is out of date: {host} has seen a later state",
   'recovery.confirmed': '{who} confirmed the restore of the coordinator',
   'recovery.tokens-taken': 'the coordinator took the tokens of {cluster} from {host}',
+  'recovery.servers-lost': '{who} declared {hosts} permanently lost',
+  'why.takeover': '{host} refuses the old coordinator once it has accepted an order from this one',
+  'finding.superseded':
+    'another coordinator has taken over at {address}, so this one has stopped changing clusters and backups',
+  'finding.takeover-waits':
+    "the old coordinator may still control {cluster}, so this one doesn't change it until {needed} of these servers accept it: {hosts}",
+  'finding.artifact-missing':
+    "the coordinator's cache has lost {name} ({version}, {arch}), so a host that doesn't have it yet can't install it",
   'finding.restore-unconfirmed':
     "the coordinator's database is from a backup, so repair, catch-up, certificate renewal and pruning are off",
   'finding.tokens-unknown':
@@ -24,6 +32,12 @@ export const RECOVERY_MESSAGES = {
 
 /** The remedy for each coordinator recovery finding. */
 export const RECOVERY_FIXES = {
+  'finding.superseded':
+    'stop this one with sudo systemctl disable --now drover-coordinator, or uninstall it. If it should be the coordinator instead, run sudo drover-coordinator promote && sudo systemctl restart drover-coordinator',
+  'finding.takeover-waits':
+    'drover recovery shows how to connect them, or to restore {cluster} without them. To go on without one that is permanently lost, run drover recovery lost HOST',
+  'finding.artifact-missing':
+    'drover artifacts import {name} --kind {kind} --version {version} --arch {arch}',
   'finding.restore-unconfirmed':
     'see how the hosts differ from the backup with drover recovery, then run drover recovery confirm',
   'finding.tokens-unknown':

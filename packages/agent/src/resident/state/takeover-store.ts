@@ -1,0 +1,48 @@
+import * as z from 'zod'
+import { writeFileDurably } from '@drover/protocol/node'
+import { coordinatorUrlSchema, takeoverInfoSchema } from '@drover/protocol/wire'
+import type { TakeoverStore } from '../../link/index.ts'
+import { readOrQuarantine } from './quarantine.ts'
+import { readJsonFile } from './read-json-file.ts'
+
+const StoredSchema = z.object({
+  url: coordinatorUrlSchema.exactOptional(),
+  fallbacks: takeoverInfoSchema.shape.fallbacks.exactOptional(),
+  signed: takeoverInfoSchema.shape.signed.exactOptional(),
+})
+type Stored = z.infer<typeof StoredSchema>
+
+type Options = { readonly epoch: () => number; readonly log: (line: string) => void }
+
+export const readTakeoverFile = (path: string, log: Options['log']): Stored =>
+  readOrQuarantine(path, () => readJsonFile(path, StoredSchema, { maxBytes: 131_072, secret: false }), {
+    log,
+    instead: 'the coordinator will send it again',
+  }) ?? {}
+
+export const writeTakeoverFile = (path: string, stored: Stored): void =>
+  writeFileDurably(path, `${JSON.stringify(stored)}\n`, 0o600)
+
+/**
+ * Opens the file with which this host follows a recovered coordinator. It is separate from the enrolment
+ * record, in which older agents accept no new fields. A host that isn't enrolled ignores it, because it is
+ * left over from another coordinator.
+ */
+export const openTakeoverStore = (path: string, { epoch, log }: Options): TakeoverStore => {
+  let stored = epoch() === 0 ? {} : readTakeoverFile(path, log)
+  let written = JSON.stringify(stored)
+  return {
+    epoch,
+    read: () => stored,
+    update: (fields) => {
+      stored = { ...stored, ...fields }
+      if (JSON.stringify(stored) === written) return
+      try {
+        writeTakeoverFile(path, stored)
+        written = JSON.stringify(stored)
+      } catch (error) {
+        log(`${path} can't be written: ${error instanceof Error ? error.message : String(error)}`)
+      }
+    },
+  }
+}

@@ -1,0 +1,96 @@
+import { join } from 'node:path'
+import {
+  AGENT_CAPABILITY,
+  DEFAULT_REPORTED_FACTS,
+  encodeCapabilityLevel,
+  TO_AGENT_SCHEMAS,
+} from '@drover/protocol'
+import { readAgentConfig } from '../../../packages/agent/src/config.ts'
+import type { LinkState, LinkTimeouts } from '../../../packages/agent/src/link/index.ts'
+import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
+import { startAgentDaemon } from '../../../packages/agent/src/resident/run-resident.ts'
+import { openAuditHashStore } from '../../../packages/agent/src/resident/state/audit-heads.ts'
+import { openEnrolmentStore } from '../../../packages/agent/src/resident/state/link-store.ts'
+import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
+import { openTakeoverStore } from '../../../packages/agent/src/resident/state/takeover-store.ts'
+import { loopbackHost } from '../resident/loopback-host.ts'
+import { NO_HEALTH_CHECKS } from '../resident/no-health-checks.ts'
+import { DEFAULT_HELLO_FACTS } from './identity.ts'
+
+export type ResidentAgent = {
+  readonly states: LinkState[]
+  /** The URL of the open session, or null. */
+  readonly connectedTo: () => string | null
+  readonly stop: () => Promise<void>
+}
+
+/** `isReleased` leaves out what capability 5 added, and `claimedEpoch` makes the host lie. */
+export type ResidentAgentOptions = {
+  readonly times?: Partial<LinkTimeouts>
+  readonly isReleased?: boolean
+  readonly claimedEpoch?: number
+}
+
+const ignore = (): undefined => undefined
+const NO_STEPS = {
+  submit: async () => undefined,
+  acknowledge: ignore,
+  pending: () => [],
+  open: () => 0,
+  start: ignore,
+  stop: ignore,
+}
+const NO_LOGS = {
+  read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
+  list: async () => null,
+  lines: async () => ({ end: 'whole', stderr: '' }) as const,
+  tail: async () => null,
+  keepsJournal: () => true,
+}
+
+/** Starts the real resident agent, without steps or facts, on the `agent.json` and state files in a folder. */
+export const startResidentAgent = async (
+  folder: string,
+  { times, isReleased = false, claimedEpoch = 0 }: ResidentAgentOptions = {},
+): Promise<ResidentAgent> => {
+  const { urls, pin, coordinator: key } = readAgentConfig(join(folder, 'agent.json'))
+  const keys = openNodeKeys(join(folder, 'keys'))
+  const store = openEnrolmentStore({
+    record: join(folder, 'enrolment.json'),
+    token: join(folder, 'join-token'),
+    coordinator: key,
+  })
+  const takeover = openTakeoverStore(join(folder, 'coordinator.json'), { epoch: store.epoch, log: ignore })
+  const takes = isReleased
+    ? [encodeCapabilityLevel(4)]
+    : [...Object.keys(TO_AGENT_SCHEMAS), encodeCapabilityLevel(AGENT_CAPABILITY)]
+  const states: LinkState[] = []
+  const { stop } = await startAgentDaemon({
+    link: {
+      coordinator: { urls, pin, key },
+      keys: { node: keys.node, sealPub: keys.seal.publicKey },
+      store: isReleased ? store : { ...store, takeover },
+      times: { retry: () => 50, search: 100, ...times },
+    },
+    hello: async () => ({
+      ...DEFAULT_HELLO_FACTS,
+      takes,
+      maxEpochSeen: Math.max(claimedEpoch, store.epoch()),
+    }),
+    asked: {
+      logs: NO_LOGS,
+      paths: createPathProber(loopbackHost()),
+      heads: openAuditHashStore(join(folder, 'audit-heads.json'), ignore),
+    },
+    orders: () => NO_STEPS,
+    facts: () => ({ read: async () => ({ facts: DEFAULT_REPORTED_FACTS, cluster: null }), stop: ignore }),
+    health: () => NO_HEALTH_CHECKS,
+    collect: async () => ({ sections: {}, failed: {} }),
+    output: { onLink: (state) => states.push(state), log: ignore },
+  })
+  const connectedTo = (): string | null => {
+    const last = states.at(-1)
+    return last?.kind === 'open' ? last.url : null
+  }
+  return { states, connectedTo, stop }
+}
