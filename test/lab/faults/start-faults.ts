@@ -147,7 +147,7 @@ export const START_FAULTS: readonly Fault[] = [
       openssl x509 -req -copy_extensions copy -days -1 -out ${SERVING_CERT} \\
         -CA $data/server/tls/server-ca.crt -CAkey $data/server/tls/server-ca.key`,
     cause: /certificate.*expired|expired.*certificate/,
-    reasons: ['CertificateExpired', 'CertificateExpiring'],
+    reasons: ['CertificateExpired'],
     needsRealK3s: true,
   },
   {

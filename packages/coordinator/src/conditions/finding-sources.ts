@@ -20,6 +20,7 @@ const FINDING_SOURCES: ReadonlyMap<string, FindingSource> = new Map<string, Find
   ['finding.clock', ['ClockSynchronized']],
   ['finding.clock-apart', ['ClockSynchronized']],
   ['finding.certificates-end', ['CertificatesValid', 'CertificateExpiring', ROTATE_CERTIFICATES]],
+  ['finding.certificates-expired', ['CertificatesValid', 'CertificateExpired', ROTATE_CERTIFICATES]],
   ['finding.renewal-blocked', ['CertificatesValid', 'CertificateExpiring']],
   ['finding.old-issuer', ['CertificatesValid', 'CertificateOfOldCA', ROTATE_CERTIFICATES]],
   ['finding.ca-ends', ['CertificatesValid', 'CAExpiring', 'drover rotate ca {cluster}']],

@@ -107,6 +107,12 @@ describe('certificate expiry', () => {
     ])
   })
 
+  it('a certificate that has expired is not reported as expiring', () => {
+    expect(findingsFor({ left: { [TWO]: -1 } }).map(([word]) => word)).toEqual([
+      'asks finding.certificates-expired',
+    ])
+  })
+
   it('a CA is reported two years before it expires, and becomes a warning in the last six months', () => {
     const ahead = [731, 729, 181, 179].map((authority) => findingsFor({ authority }).map(([word]) => word))
     expect(ahead).toEqual([[], ['note finding.ca-ends'], ['note finding.ca-ends'], ['asks finding.ca-ends']])

@@ -10,7 +10,11 @@ const DAY_MS = 86_400_000
 const URGENT_LEAF_MS = 30 * DAY_MS
 const URGENT_CA_MS = 180 * DAY_MS
 
-type Leaves = { readonly level: Finding['level']; readonly named: Message['args'] }
+type Leaves = {
+  readonly level: Finding['level']
+  readonly hasExpired: boolean
+  readonly named: Message['args']
+}
 
 /**
  * Builds the finding for expiring leaf certificates. Drover renews them if the spec has an upgrade window,
@@ -19,11 +23,12 @@ type Leaves = { readonly level: Finding['level']; readonly named: Message['args'
 const leafFinding = (
   state: FleetState,
   { name, spec: { upgrade } }: ClusterRow,
-  { level, named }: Leaves,
+  { level, hasExpired, named }: Leaves,
 ): Omit<Finding, 'on'> => {
   const why = policyFailure(state, 'renew-certificates', name)
   if (why !== undefined)
     return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
+  if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
   if (upgrade?.window === undefined || level === 'asks')
     return { level, said: createMessage('finding.certificates-end', named) }
   const { window, timeZone } = upgrade
@@ -47,7 +52,10 @@ export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow,
   if (leaf !== undefined) {
     const named = { ...argsOf(leaf), host: hostNameOf(state, leaf.id), count: own.length }
     const level = levelOf(leaf, URGENT_LEAF_MS)
-    found.push({ ...leafFinding(state, cluster, { level, named }), on: own.map(({ id }) => id) })
+    found.push({
+      ...leafFinding(state, cluster, { level, hasExpired: leaf.at <= now, named }),
+      on: own.map(({ id }) => id),
+    })
   }
   if (ca !== undefined)
     found.push({

@@ -63,7 +63,8 @@ export const COORDINATOR_CAUSES = {
     advice: 'let the servers reach each other on tcp/2380; `drover check network {cluster}` tests the paths',
   },
   EtcdMemberUnhealthy: {
-    message: 'The etcd member on {host} fails its health check, because of an alarm or a stalled disk',
+    message:
+      "The etcd member on {host} fails its health check, because it can't reach its peers on tcp/2380, has an alarm, or its disk has stalled",
     advice: READ_LOG,
   },
   EtcdCorrupt: {

@@ -272,6 +272,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     "drover get members {cluster} shows which one is missing; bring it back, or if it's permanently lost, run drover replace host HOST",
   'finding.certificates-end':
     'run drover rotate certificates CLUSTER; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+  'finding.certificates-expired': 'run drover rotate certificates {cluster}',
   'finding.renewal-blocked':
     'fix that, and Drover tries again in the upgrade window; or renew them now: drover rotate certificates {cluster}',
   'finding.ca-ends': 'run drover rotate ca {cluster}',

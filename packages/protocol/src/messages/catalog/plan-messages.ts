@@ -160,7 +160,9 @@ export const PLAN_MESSAGES = {
   'finding.fewer-servers':
     'only {have} of the {want} servers of cluster {cluster} are working; it tolerates {tolerates|more server failure}',
   'finding.certificates-end':
-    'certificates of k3s on {host} have expired or expire soon, on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
+    'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
+  'finding.certificates-expired':
+    'a certificate of k3s on {host} expired on {date}; k3s renews it only when it restarts',
   'finding.certificates-renewed':
     'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
   'finding.renewal-blocked':
