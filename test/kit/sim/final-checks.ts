@@ -1,7 +1,9 @@
 import { snapshotNameForRequest } from '@drover/protocol'
+import { buildPlannerInput } from '../../../packages/coordinator/src/context/planner-input.ts'
+import { membersToAdopt } from '../../../packages/coordinator/src/core/planner/cluster-state/adoption-state.ts'
 import { requestSnapshot } from '../../../packages/coordinator/src/operations/snapshots/snapshot-requests.ts'
 import { isApiReady } from './k3s.ts'
-import { isRestoring, latestRunState } from './operator.ts'
+import { isRestoring } from './operator.ts'
 import type { SimEnvironment } from './site.ts'
 
 /** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
@@ -11,10 +13,16 @@ const PERIOD_MS = 60_000
  * Until a restore or an adoption has ended, no server can serve a request for a snapshot. If one waits for a
  * lost host, `findCollateralDamage` checks that its run names that host.
  */
-const isUnfinished = ({ coordinator }: Pick<SimEnvironment, 'coordinator'>): boolean =>
-  isRestoring({ coordinator }) ||
-  (coordinator()?.context.state.clusters.get('home')?.settled.adopts !== undefined &&
-    latestRunState(coordinator())?.kind !== 'done')
+const isUnfinished = ({ coordinator }: Pick<SimEnvironment, 'coordinator'>): boolean => {
+  if (isRestoring({ coordinator })) return true
+  const context = coordinator()?.context
+  const cluster = context?.state.clusters.get('home')
+  if (context === undefined || cluster === undefined) return false
+  return (
+    membersToAdopt(buildPlannerInput(context, 'home', { ...cluster, hosts: 'members', requests: [] }))
+      .length > 0
+  )
+}
 
 /**
  * Invariant: once faults have stopped, a new snapshot of a working cluster reaches the coordinator within two
