@@ -12,6 +12,7 @@ import { MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../core/planner/cluster-state/members.ts'
 import { type FirewallTrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
 import { isCloned } from '../../state/fleet-state.ts'
+import { outsideLock } from '../../system/lock.ts'
 import { handleFirewallProbeResult } from './handle-probe-result.ts'
 import { concludeFirewallTrial } from './evaluate-trial.ts'
 
@@ -193,7 +194,7 @@ const sendProbe = (
   return { id, at: context.now(), ip, ports, again: options.again, reached: null }
 }
 
-/** Probes from the coordinator itself, in the background. */
+/** Probes from the coordinator itself, in the background. A nearby host answers before the round has ended. */
 const probeFromCoordinator = (
   context: Deps,
   options: {
@@ -206,7 +207,9 @@ const probeFromCoordinator = (
   const { id, host, ip, ports } = options
   Promise.all(ports.map(async (port) => ({ host, ip, port, ...(await context.dial({ ip, port })) })))
     .then((results) =>
-      context.withLock(() => handleFirewallProbeResult(context, 'coordinator', { id, results })),
+      outsideLock(() =>
+        context.withLock(() => handleFirewallProbeResult(context, 'coordinator', { id, results })),
+      ),
     )
     .catch((error: unknown) => context.log.error({ host, error }, "couldn't connect to a port"))
 }
