@@ -5,20 +5,24 @@ import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const specOf = (servers: readonly string[]): string => `cluster: moved
+const specOf = (servers: readonly string[], agents = ['worker']): string => `cluster: moved
 k3s:
   version: VERSION
 servers:
   names: [${servers.join(', ')}]
 agents:
-  names: [worker]
+  names: [${agents.join(', ')}]
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
 describe.skipIf(skipOrFail()).each([
-  ['the only server', ['one']],
-  ['each of three servers', ['one', 'two', 'three']],
-])('restoring onto a spare host after %s is lost', (_what, servers) => {
+  ['a spare host', 'the only server', ['one']],
+  ['a spare host', 'each of three servers', ['one', 'two', 'three']],
+  ['an agent', 'the only server', ['one']],
+  ['an agent', 'each of three servers', ['one', 'two', 'three']],
+])('restoring onto %s after %s is lost', (target, _what, servers) => {
+  const isAgent = target === 'an agent'
+  const volume = '/var/lib/rancher/k3s/storage/pvc-1_default_db'
   let site: Site
   beforeAll(async () => {
     const lost = Object.fromEntries(servers.map((name) => [name, 'server']))
@@ -32,10 +36,23 @@ describe.skipIf(skipOrFail()).each([
     return site.kubectl(file, ...args)
   }
 
-  test('after all servers are lost, a backup is restored onto a spare host and the agents rejoin', async () => {
-    await site.must(['apply', '-f', site.spec('before', specOf(servers)), '--yes', '--wait'], {
-      timeoutMs: 900_000,
-    })
+  test('after all servers are lost, a backup is restored and the other agents rejoin', async () => {
+    await site.must(
+      [
+        'apply',
+        '-f',
+        site.spec('before', specOf(servers, isAgent ? ['worker', 'spare'] : ['worker'])),
+        '--yes',
+        '--wait',
+      ],
+      {
+        timeoutMs: 900_000,
+      },
+    )
+    const spare = site.lab.host('spare')
+    const inode = async (): Promise<string> => (await spare.sh('stat -c %i:%Y /usr/local/bin/k3s')).stdout
+    const binary = await inode()
+    expect(await spare.sh(`mkdir -p ${volume} && echo rows > ${volume}/rows`)).toMatchObject({ code: 0 })
     const unpinned = "journalctl -u k3s-agent | grep -q 'does not include a CA hash'"
     expect(await site.lab.host('worker').sh(unpinned)).toMatchObject({ code: 1 })
     await kubectl('create', 'configmap', 'before', '-n', 'default')
@@ -57,6 +74,9 @@ describe.skipIf(skipOrFail()).each([
     )
     const nodes = await kubectl('get', 'nodes')
     for (const name of ['worker', 'spare']) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
+    expect(nodes).not.toMatch(/^one /m)
+    expect((await inode()) === binary).toBe(isAgent)
+    expect((await spare.sh(`cat ${volume}/rows`)).stdout).toBe('rows\n')
     // Keep `datastore: etcd` if the cluster had several servers, because a spec with one server defaults to
     // SQLite.
     const after = `${specOf(['spare'])}${servers.length > 1 ? 'datastore: etcd\n' : ''}`

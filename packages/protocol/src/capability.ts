@@ -72,6 +72,8 @@ export const Capability = {
   restoreDrills: 5,
   /** From level 5, the Drover agent follows a recovered coordinator to its new address. */
   coordinatorMove: 5,
+  /** From level 5, a cluster can be restored onto a host that runs one of its k3s agents. */
+  restoreOntoAgent: 5,
 } as const
 
 /** The capability level of this build's Drover agent. */

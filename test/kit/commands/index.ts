@@ -9,6 +9,7 @@ import { addUnmanagedK3sCommand } from './existing-command.ts'
 import { failStepCommand } from './fail-command.ts'
 import { createRunningClusterCommand } from './finished-command.ts'
 import { defineHostCommand } from './host-command.ts'
+import { restoreOntoCommand } from './onto-command.ts'
 import { pauseCommand } from './pause-command.ts'
 import { planCommand } from './plan-command.ts'
 import { setReleaseChannelCommand } from './release-command.ts'
@@ -37,6 +38,7 @@ export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   sleepCommand,
   planCommand,
   requestOperationCommand,
+  restoreOntoCommand,
   replaceCommand,
   rotateCommand,
   failStepCommand,

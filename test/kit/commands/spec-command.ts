@@ -8,6 +8,11 @@ import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/bui
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
 import { withKeptDatastore } from '../../../packages/coordinator/src/core/planner/resolve/kept-datastore.ts'
 import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/resolve/resolve-input.ts'
+import {
+  finishRestoreOnto,
+  type OntoInput,
+  startRestoreOnto,
+} from '../../../packages/coordinator/src/core/planner/restore/resolve-onto.ts'
 import { TEST_ARTIFACTS } from '../builders/planner-input.ts'
 import { clusterViewOf, reportHostFacts } from '../planner-harness/observe.ts'
 import type { PlannerHarness, HarnessCluster, HarnessHost } from '../planner-harness/harness.ts'
@@ -73,6 +78,9 @@ const read = (harness: PlannerHarness, text: string, upgrade: boolean): ParsedSp
   return parseSpec(text, chooseRelease(asked, { approved, upgrade, cached: [], upstream }))
 }
 
+const versionWordOf = ({ settled }: HarnessCluster, given: string | null | undefined): string | null =>
+  given === undefined ? (settled?.versionWord ?? null) : given
+
 /** Resolves and plans a spec, stores the result as the cluster's draft, and returns the formatted plan. */
 export const draftPlan = (
   harness: PlannerHarness,
@@ -82,16 +90,21 @@ export const draftPlan = (
     versionWord,
     isAdoption = false,
     findings = [],
+    onto,
   }: {
     readonly spec: HarnessCluster['spec']
     readonly versionWord?: string | null
     readonly isAdoption?: boolean
     readonly findings?: readonly Finding[]
+    readonly onto?: OntoInput
   },
 ): string => {
   reportHostFacts(harness)
   const view = clusterViewOf(harness, cluster)
-  const spec = withKeptDatastore(requested, cluster.settled, view)
+  const { spec, previous } =
+    onto === undefined
+      ? { spec: withKeptDatastore(requested, cluster.settled, view), previous: cluster.settled }
+      : startRestoreOnto(onto)
   const base = {
     now: harness.now,
     spec,
@@ -105,15 +118,16 @@ export const draftPlan = (
     ...coordinatorOf(harness),
     incarnation: cluster.incarnation,
     artifacts: artifactsOf(spec),
-    previous: cluster.settled,
+    previous,
     followsAddresses: true,
     ...(isAdoption ? { isAdoption } : {}),
   })
-  const word = versionWord === undefined ? (cluster.settled?.versionWord ?? null) : versionWord
-  const resolved = { ...chosen, ...(word === null ? {} : { versionWord: word }) }
+  const word = versionWordOf(cluster, versionWord)
+  const restored = onto === undefined ? { settled: chosen, findings: [] } : finishRestoreOnto(onto, chosen)
+  const resolved = { ...restored.settled, ...(word === null ? {} : { versionWord: word }) }
   const plan = buildPlan(
     { ...base, settled: resolved },
-    { ...result, findings: [...result.findings, ...findings] },
+    { ...result, findings: [...result.findings, ...restored.findings, ...findings] },
   )
   cluster.draft = { forecast: plan, settled: resolved, spec }
   return formatScenarioPlan(harness, plan)

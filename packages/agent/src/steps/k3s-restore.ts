@@ -1,12 +1,5 @@
-import {
-  compareK3sVersions,
-  type Datastore,
-  DroverError,
-  type Snapshot,
-  k3sUnitFileOf,
-  k3sUnitOf,
-} from '@drover/protocol'
-import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
+import { compareK3sVersions, DroverError, type Snapshot, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
@@ -17,6 +10,7 @@ import { readSnapshot, snapshotFile, currentTokenFingerprint } from '../host/rea
 import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
 import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
 import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
+import { bytesToRestore } from './restore/restore-space.ts'
 import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
 import {
   type BlockedCheck,
@@ -35,8 +29,6 @@ import {
 
 type Context = StepContext<'k3s.restore'>
 
-/** etcd preallocates its write-ahead log: two files of 64 MB. */
-const RESERVE_BYTES: Readonly<Record<Datastore, number>> = { sqlite: 64 * MIB, etcd: 192 * MIB }
 const UNIT = k3sUnitOf('server')
 
 /** The directory that keeps the data from before the restore. */
@@ -125,7 +117,7 @@ const checkPreconditions = async (host: HostReader, context: Context): Promise<B
   if (fault !== null || (await isBegun(host, context))) return fault
   const space = describeSpaceShortage(K3S_SERVER_FOLDER, {
     free: await host.files.freeBytes(DATASTORE_PATHS.folder),
-    need: snapshot.bytes + RESERVE_BYTES[snapshot.datastore],
+    need: bytesToRestore(snapshot),
   })
   return space === null ? null : blocked('step.space', space)
 }

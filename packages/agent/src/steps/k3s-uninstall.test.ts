@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { ClusterNameSchema, type TypedOrder } from '@drover/protocol'
+import { ClusterNameSchema, DROVER_LAYOUT, K3S_LAYOUT, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
@@ -53,6 +53,15 @@ describe('k3s.uninstall', () => {
     expect(end).toMatchObject({ type: 'DONE' })
     expect([...kept, ...secret].filter((path) => existsSync(path))).toEqual(kept)
     expect(readdirSync(data).toSorted()).toEqual(['agent', 'storage'])
+  })
+
+  it('with keepsBinary, the binary and its record stay while the rest of k3s is removed', async () => {
+    const root = await fresh('k3s.uninstall')
+    const params = { ...STEP_TEST_PARAMS['k3s.uninstall'], rejoins: true, keepsBinary: true }
+    const end = await executeStepOnFakeHost({ root, order: { ...order(), params } as TypedOrder })
+    expect(end).toMatchObject({ type: 'DONE' })
+    const paths = [K3S_LAYOUT.binary, DROVER_LAYOUT.installed, DROVER_LAYOUT.claim, K3S_LAYOUT.dropIn]
+    expect(paths.filter((path) => existsSync(`${root}${path}`))).toEqual(paths.slice(0, 2))
   })
 
   it('empties a data directory that is a mount point', async () => {

@@ -5,6 +5,7 @@ import {
   FOLDERS_KEPT_FOR_REJOIN,
   K3S_INTERFACES,
   K3S_MARKER_FILES,
+  K3S_RELEASE_PATHS,
   FOLDERS_REMOVED_IF_EMPTY,
   type RealFolderPaths,
 } from '../core/k3s/install/leftovers.ts'
@@ -37,8 +38,10 @@ import {
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']
 
-const keptFoldersOf = ({ params }: Context): readonly string[] =>
-  params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []
+const keptPathsOf = ({ params }: Context): readonly string[] => [
+  ...(params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []),
+  ...(params.keepsBinary === true ? K3S_RELEASE_PATHS : []),
+]
 
 /**
  * Deletes the cluster's snapshots, including incomplete ones, from a server that joins again. They contain
@@ -78,7 +81,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (blocker !== null) return blocker
   const unsafeLinks = await findUnsafeK3sLinks(host)
   if (unsafeLinks.length > 0) return blocked('k3s.mounts', unsafeLinks.join('; '))
-  const left = await findK3sLeftovers(host, keptFoldersOf(context))
+  const left = await findK3sLeftovers(host, keptPathsOf(context))
   return left.length === 0
     ? { is: 'satisfied', said: 'there is no k3s here' }
     : { is: 'needed', said: `still here: ${left.slice(0, 8).join(', ')}` }
@@ -139,7 +142,7 @@ const removeLinks = async (host: HostWriter): Promise<readonly string[]> => {
 const removeFiles = async (host: HostWriter, kept: readonly string[]): Promise<readonly string[]> => {
   const removed = [...(await removeK3sFiles(host, K3S_FOLDERS, kept))]
   const removeIfPresent = async (path: string, remove: () => Promise<unknown>): Promise<void> => {
-    if (!(await host.files.has(absolutePath(path)))) return
+    if (kept.includes(path) || !(await host.files.has(absolutePath(path)))) return
     await remove()
     removed.push(path)
   }
@@ -184,10 +187,12 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
     ...(await removeK3sPacketRules(host)),
   ]
   context.reportProgress('removing files')
-  const files = await removeFiles(host, keptFoldersOf(context))
+  const kept = keptPathsOf(context)
+  const files = await removeFiles(host, kept)
   const sysctls = await restoreSysctls(host)
   await host.units.reload()
-  for (const mark of K3S_MARKER_FILES) await host.files.remove(absolutePath(mark))
+  for (const mark of K3S_MARKER_FILES.filter((one) => !kept.includes(one)))
+    await host.files.remove(absolutePath(mark))
   await removeSnapshotsBeforeRejoin(host, context)
   const mounted = await host.kernel.mounts()
   for (const folder of FOLDERS_REMOVED_IF_EMPTY.filter((one) => !mounted.includes(one)))
@@ -200,13 +205,13 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
 }
 
 const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, context, receipt) => {
-  const left = await findK3sLeftovers(host, keptFoldersOf(context))
+  const left = await findK3sLeftovers(host, keptPathsOf(context))
   if (left.length > 0)
     throw new DroverError('k3s.leftovers', `still there: ${left.slice(0, 20).join(', ')}`, {
       evidence: left.join('\n'),
     })
   const removed = (receipt as { removed?: string[] } | null)?.removed ?? []
-  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host, keptFoldersOf(context)) }
+  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host, keptPathsOf(context)) }
 }
 
 /**

@@ -51,6 +51,18 @@ describe('snapshot.fetch', () => {
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['etcd.db', 'meta.json'])
   })
 
+  it('a k3s agent fetches without the server token, but only if it has room to restore too', async () => {
+    const root = await fresh('snapshot.fetch')
+    const { params, ...rest } = order({ token: 'f'.repeat(12) })
+    const onAgent = { ...rest, params: { ...params, onAgent: true } } as TypedOrder
+    const host = withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 100 * 2 ** 20 } })
+    expect(JSON.stringify(await executeStepOnFakeHost({ root, order: onAgent, host }))).toContain(
+      'step.space',
+    )
+    const other = await fresh('snapshot.fetch')
+    expect(await executeStepOnFakeHost({ root: other, order: onAgent })).toMatchObject({ type: 'DONE' })
+  })
+
   it('replaces a corrupt or incomplete local snapshot', async () => {
     const root = await fresh('snapshot.fetch')
     mkdirSync(`${root}${FOLDER}`, { recursive: true })

@@ -13,6 +13,7 @@ import {
   snapshotFolder,
   currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
+import { bytesToRestore } from './restore/restore-space.ts'
 import { sendBackupRequest } from './snapshots/backup-request.ts'
 import {
   type BlockedCheck,
@@ -30,24 +31,27 @@ const hasIntactSnapshot = async (host: HostReader, { params: { snapshot } }: Con
   (await readCompleteSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256 &&
   (await isSnapshotIntact(host, snapshot))
 
-/** Refuses a snapshot that couldn't be restored on this host. */
+/**
+ * Refuses a snapshot that couldn't be restored on this host. A k3s agent is taken down next, so it must also
+ * have room for the restored copy. It has no server token yet, so the coordinator checks that.
+ */
 const checkPreconditions = async (
   host: HostReader,
-  { params: { snapshot } }: Context,
+  { params: { snapshot, onAgent } }: Context,
 ): Promise<BlockedCheck | null> => {
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged')
     return blocked('order.claim', `claim.json is ${claim ?? 'missing'}`)
   if (claim.cluster !== snapshot.cluster)
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
-  if ((await currentTokenFingerprint(host)) !== snapshot.token)
+  if (onAgent !== true && (await currentTokenFingerprint(host)) !== snapshot.token)
     return blocked(
       'snapshot.token',
       `snapshot ${snapshot.name} needs token ${snapshot.token}, but this host has another one`,
     )
   const space = describeSpaceShortage(HOST_PATHS.snapshots, {
     free: await host.files.freeBytes(HOST_PATHS.snapshots),
-    need: snapshot.bytes + RESERVE_BYTES,
+    need: snapshot.bytes + RESERVE_BYTES + (onAgent === true ? bytesToRestore(snapshot) : 0),
   })
   return space === null ? null : blocked('step.space', space)
 }

@@ -46,17 +46,28 @@ export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): 
 }
 
 /**
- * Throws unless the user approves. A declined plan is discarded. If there is no terminal to ask on, the plan
- * waits for someone to approve it by its ID.
+ * Discards a plan that the user didn't confirm, and returns true. If there was neither an answer nor a
+ * terminal to ask on, the plan waits for someone to approve it by its ID.
  */
-const confirmPlan = async (io: Io, { id }: PlanResponse): Promise<void> => {
+export const discardIfDeclined = async (
+  io: Io,
+  { id }: PlanResponse,
+  answer: string | null,
+): Promise<boolean> => {
+  if (answer === null && !io.isTerminal) return false
+  await io.client().call('forecast.discard', { params: { id } })
+  return true
+}
+
+/** Throws unless the user approves. */
+const confirmPlan = async (io: Io, plan: PlanResponse): Promise<void> => {
+  const { id } = plan
   const answer = await io.ask('\nApprove this plan? [y/N] ')
-  if (answer === null && !io.isTerminal)
+  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (!(await discardIfDeclined(io, plan, answer)))
     throw new CliError(3, `plan ${id} is waiting for approval`, {
       remedy: `Approve it with: drover approve ${id}`,
     })
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
-  await io.client().call('forecast.discard', { params: { id } })
   throw new CliError(3, `plan ${id} is discarded; nothing was changed`, {
     remedy: 'To apply it after all, run the command again and answer y.',
   })

@@ -1,4 +1,4 @@
-import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { approvePlan, discardIfDeclined, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
@@ -26,8 +26,15 @@ export const restore: CliCommand = (program, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
     .option('--latest', 'use the newest snapshot that is graded good')
-    .option('--without <host...>', "servers that are permanently lost: the restore won't wait for them", [])
-    .option('--onto <host>', 'a free host that becomes the only server, if all servers are permanently lost')
+    .option(
+      '--without <host...>',
+      "servers (with --onto, also agents) that are permanently lost: the restore won't wait for them",
+      [],
+    )
+    .option(
+      '--onto <host>',
+      'an agent of the cluster or a free host that becomes the only server, if all servers are permanently lost',
+    )
     .option('--with-k3s', 'also roll back k3s to the version that took the snapshot')
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
     .option(...WAIT_OPTION)
@@ -52,9 +59,7 @@ export const restore: CliCommand = (program, io) => {
       printPlan(io, plan)
       await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
         async (error: unknown) => {
-          // As with apply, the plan keeps waiting only if there was nobody to ask.
-          if (io.isTerminal || options.confirm !== undefined)
-            await io.client().call('forecast.discard', { params: { id: plan.id } })
+          await discardIfDeclined(io, plan, options.confirm ?? null)
           throw error
         },
       )

@@ -9,6 +9,7 @@ import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
+import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
 
 type FindingCode = Extract<MessageCode, `finding.${string}`>
@@ -27,6 +28,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...DRIFT_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,
+  ...RESTORE_ONTO_FIXES,
   ...ROLE_CHANGE_FIXES,
   ...INFORMATIONAL_REMEDIES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover join-command',

@@ -5,7 +5,7 @@ import { defineRequest } from './request.ts'
 
 /**
  * A request to replace the cluster's data with a snapshot. `fetch` holds the snapshot's metadata if it must
- * be downloaded from a backup, and `without` lists permanently lost servers.
+ * be downloaded from a backup, and `without` lists permanently lost hosts.
  */
 export const restoreRequest = defineRequest({
   kind: 'restore',
@@ -17,7 +17,7 @@ export const restoreRequest = defineRequest({
       fetch: SnapshotSchema.optional(),
       without: z.array(HostIdSchema).optional(),
       onto: HostIdSchema.optional().describe(
-        'a host that had no part in the cluster, and now is its one server',
+        'a free host or a k3s agent of the cluster, which becomes its only server',
       ),
     }),
 })

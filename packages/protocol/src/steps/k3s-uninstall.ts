@@ -35,6 +35,10 @@ export const k3sUninstallStep = defineStep({
         .describe(
           "the host joins again: keep its local volumes and container images, and delete the cluster's snapshots",
         ),
+      keepsBinary: z
+        .literal(true)
+        .optional()
+        .describe('keep the k3s binary, so that nothing has to be downloaded again'),
     }),
   result: () => z.strictObject({ removed: z.array(z.string()).max(256), kept: z.array(z.string()).max(64) }),
   class: () => 'destroy',
@@ -49,8 +53,7 @@ export const k3sUninstallStep = defineStep({
       ...removedDataOf(params),
       '/etc/rancher/k3s',
       '/var/lib/kubelet',
-      K3S_LAYOUT.binary,
-      ...K3S_LAYOUT.links,
+      ...(params.keepsBinary === true ? [] : [K3S_LAYOUT.binary, ...K3S_LAYOUT.links]),
       K3S_LAYOUT.killall,
       uninstallScriptOf(params.role),
       FALLBACK_ROUTE.unitFile,
@@ -59,7 +62,7 @@ export const k3sUninstallStep = defineStep({
     { what: 'file', name: DROVER_LAYOUT.claim, how: 'removed' },
     { what: 'file', name: DROVER_LAYOUT.schedules, how: 'removed' },
   ],
-  effect: (view, host, { request }) => {
+  effect: (view, host, { request, keepsBinary }) => {
     const own = view.hosts[host]?.own
     const was = own?.sysctls ?? EMPTY_SYSCTL_STATE
     const sysctls = {
@@ -69,8 +72,7 @@ export const k3sUninstallStep = defineStep({
       later: was.later,
     }
     const gone = {
-      binary: null,
-      images: {},
+      ...(keepsBinary === true ? {} : { binary: null, images: {} }),
       config: null,
       claim: null,
       sysctls,

@@ -11,7 +11,14 @@ export const snapshotFetchStep = defineStep({
   summary:
     'Downloads a snapshot that the host no longer has from its copy on the coordinator, and checks its SHA-256.',
   params: () =>
-    z.strictObject({ snapshot: SnapshotSchema.describe('as its copy has it'), request: RequestIdSchema }),
+    z.strictObject({
+      snapshot: SnapshotSchema.describe('as its copy has it'),
+      request: RequestIdSchema,
+      onAgent: z
+        .literal(true)
+        .optional()
+        .describe('the host is a k3s agent, which gets the server token only after the download'),
+    }),
   result: () => z.strictObject({ bytes: z.int().min(0) }),
   class: () => 'prepare',
   consent: 'allow',

@@ -48,7 +48,7 @@ export const findK3sProcessesAndMounts = async (
 const leftoverFiles = async (host: HostReader, kept: readonly string[]): Promise<readonly string[]> => {
   const left: string[] = []
   for (const path of [...K3S_FILES, ...K3S_MARKER_FILES, DROVER_LAYOUT.claim, ...SYSCTL_STEP_FILES]) {
-    if (!(await host.files.has(absolutePath(path)))) continue
+    if (kept.includes(path) || !(await host.files.has(absolutePath(path)))) continue
     const text = /\.(?:sh|service)$/.test(path) ? await host.files.text(absolutePath(path)) : null
     if (text === null || hasDroverHeader(text)) left.push(path)
   }

@@ -30,13 +30,13 @@ export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
     )
   },
 
-  'snapshot.restore': async (context, { params, body, principal }) => {
+  'snapshot.restore': async (context, { params, body, principal, ip }) => {
     rejectScopedRestoreOnto(principal, body.onto)
     const earlier = findEarlierClusterBackup(context.state, principal, {
       cluster: params.name,
       name: body.snapshot,
     })
-    const options = { ...body, earlier, by: principal.name }
+    const options = { ...body, earlier, by: principal.name, from: ip }
     return newPlanResponse(
       context,
       await planSnapshotRestore(context, requireCluster(context, params.name), options),

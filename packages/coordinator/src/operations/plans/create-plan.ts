@@ -17,6 +17,7 @@ import type { PlanningDeps } from '../../context/context.ts'
 import { withDiffs } from '../../core/diff/with-diffs.ts'
 import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-firewall.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
 import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
 import { withKeptDatastore } from '../../core/planner/resolve/kept-datastore.ts'
@@ -61,6 +62,8 @@ export type PlanRequest = {
    * the spec.
    */
   readonly followsAddresses?: true
+  /** The hashes of the k3s files, if the hosts have those already. Neither the cache nor the release is asked. */
+  readonly artifacts?: ResolvedConfig['artifacts']
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
   /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
@@ -77,7 +80,7 @@ export const resolveSpec = async (
   previous?: ResolvedConfig,
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
-  const { input: requested, unread } = await inputFor(context, options.spec, options.among)
+  const { input: requested, unread } = await inputFor(context, options)
   const input = {
     ...requested,
     spec: withKeptDatastore(options.spec, cluster?.settled ?? null, requested.view),
@@ -174,12 +177,14 @@ export type RequestPlanOptions = {
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
 export const createRequestPlan = async (context: Deps, options: RequestPlanOptions): Promise<StoredPlan> => {
   const { cluster, requests, by, hosts = 'members', findings = [] } = options
-  const input = buildPlannerInput(context, cluster.name, {
+  const approved = buildPlannerInput(context, cluster.name, {
     spec: cluster.spec,
     settled: cluster.settled,
     hosts,
     requests,
   })
+  const view = candidates(context, cluster.name, 'all')
+  const input = { ...approved, settled: withCoordinatorLocation({ ...approved, view }, context.location) }
   return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), { by, base: cluster })
 }
 
@@ -213,12 +218,12 @@ type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: Res
 
 const inputFor = async (
   context: Deps,
-  spec: ClusterSpec,
-  scope: HostScope = 'all',
+  { spec, among: scope = 'all', artifacts: known }: PlanRequest,
 ): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
   const { hosts } = candidates(context, spec.cluster, scope)
   const needed = new Set(Object.values(hosts).map((host) => host.arch))
-  const { artifacts, findings } = await findArtifacts(context, spec, needed)
+  const { artifacts, findings } =
+    known === undefined ? await findArtifacts(context, spec, needed) : { artifacts: known, findings: [] }
   return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
 }
 

@@ -3,8 +3,10 @@ import { formatDuration } from '@drover/protocol/summary'
 import type { Context } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { EarlierClusterBackup } from '../../store/backups.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/choose-snapshot.ts'
+import { hasNoServerOnline, suggestRestoreHost } from './suggest-restore-host.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 
@@ -14,7 +16,7 @@ export type RestoreOptions = {
   /** The backup that `snapshot` names, if it belongs to an earlier cluster with this name. */
   readonly earlier?: EarlierClusterBackup | undefined
   readonly without?: readonly string[]
-  /** A host outside the cluster that replaces all of its servers. */
+  /** A free host or one of the cluster's agents, which replaces all of its servers. */
   readonly onto?: string | undefined
   /** Also roll k3s back to the version that took the snapshot. */
   readonly withK3s?: boolean
@@ -79,4 +81,21 @@ export const restoreFindings = (
     finding('note', createMessage('finding.restore-stale-nodes')),
     ...passedOver.map((skipped) => skippedSnapshotFinding(context, skipped, options)),
   ]
+}
+
+/** If no server is connected, returns a finding with the command that restores the cluster onto another host. */
+export const findLostServers = (
+  { state }: Deps,
+  cluster: ClusterRow,
+  { snapshot }: RestoreOptions,
+): readonly Finding[] => {
+  if (!hasNoServerOnline(state, cluster)) return []
+  const args = { cluster: cluster.name, server: hostNameOf(state, cluster.settled.seed) }
+  const onto = suggestRestoreHost(state, cluster)
+  if (onto === null) return [finding('asks', createMessage('finding.restore-no-host', args))]
+  const command =
+    snapshot === null
+      ? `drover restore ${cluster.name} --latest --onto ${onto}`
+      : `drover restore ${cluster.name} --snapshot ${snapshot} --onto ${onto}`
+  return [finding('asks', createMessage('finding.restore-no-server', { ...args, command }))]
 }

@@ -110,7 +110,8 @@ describe.each([
   })
 
   it.each([
-    ['node-2', 'host.in-cluster'],
+    ['node-1', 'host.offline'],
+    ['node-2', 'snapshot.token'],
     ['nobody', 'resource.unknown'],
   ])('a restore onto host %s is refused with the error %s', async (onto, code) => {
     await fixture.approve(await fixture.forecast(spec))

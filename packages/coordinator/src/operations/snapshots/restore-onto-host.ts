@@ -1,26 +1,36 @@
 import {
   type ClusterSpec,
-  datastoreOf,
   DroverError,
   type Finding,
   type HostId,
   type RequestParams,
-  createMessage,
   type ResolvedConfig,
+  type SnapshotFact,
 } from '@drover/protocol'
 import type { PlanningDeps } from '../../context/context.ts'
-import { finding } from '../../core/planner/finding.ts'
+import {
+  finishRestoreOnto,
+  hostsLostByRestore,
+  type OntoInput,
+  startRestoreOnto,
+} from '../../core/planner/restore/resolve-onto.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { clusterOfHost } from '../../state/fleet-state.ts'
-import { chooseSnapshot, type ChosenSnapshot, type SnapshotSelector } from '../../backups/choose-snapshot.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { intactBackupOf } from '../../state/backups.ts'
+import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { hostNameOf } from '../../state/host-name.ts'
+import { buildPlannerView } from '../../state/planner-view.ts'
+import { chooseSnapshot, type ChosenSnapshot } from '../../backups/choose-snapshot.ts'
 import { withSnapshotToken } from '../../orders/secrets/cluster-tokens.ts'
-import { currentDatastoreOf } from '../../backups/restore-candidates.ts'
-import { resolveSpec } from '../plans/create-plan.ts'
+import { hasServerToken } from '../../orders/secrets/missing-tokens.ts'
+import { currentDatastoreOf, serverIdsOf } from '../../backups/restore-candidates.ts'
+import { type PlanRequest, resolveSpec } from '../plans/create-plan.ts'
 import { requireHost } from '../../context/require-host.ts'
+import type { RestoreOptions } from './restore-findings.ts'
 
 type Deps = PlanningDeps
 
-/** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
+/** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */
 export type PreparedRestoreOntoHost = {
   readonly chosen: ChosenSnapshot
   readonly params: RequestParams<'restore'>
@@ -29,104 +39,110 @@ export type PreparedRestoreOntoHost = {
   readonly findings: readonly Finding[]
 }
 
-/** Returns the target host's id. Throws unless it is connected and belongs to no cluster. */
-const requireFreeHost = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
-  const host = requireHost(state, name)
-  const owner = clusterOfHost(state, host.id)
-  if (owner !== null)
+const isOnline = ({ state }: Deps, id: HostId): boolean => state.live.get(id)?.online === true
+
+/** Returns the target host. Throws unless it is connected, and free or in this cluster. */
+const requireTarget = (context: Deps, cluster: ClusterRow, name: string): HostRow => {
+  const host = requireHost(context.state, name)
+  const owner = clusterOfHost(context.state, host.id)
+  if (owner !== null && owner.name !== cluster.name)
     throw new DroverError(
       'host.in-cluster',
-      `${name} belongs to cluster ${owner.name}: restore onto a host that belongs to none`,
+      `${name} belongs to cluster ${owner.name}: restore onto an agent of ${cluster.name}, or a host in no cluster`,
     )
-  if (state.live.get(host.id)?.online !== true)
-    throw new DroverError('host.offline', `${name} isn't connected`)
-  if (cluster.settled.roles[host.id] !== undefined)
-    throw new DroverError('resource.conflict', `${name} is a member of cluster ${cluster.name}`)
-  return host.id
+  if (!isOnline(context, host.id)) throw new DroverError('host.offline', `${name} isn't connected`)
+  return host
 }
 
 /**
- * Returns the cluster's servers, all of which must be offline. If one is connected, the restore has to happen
- * there.
+ * Throws if a server is connected, because the restore then has to happen there. The target of an unfinished
+ * restore is listed as a server, but doesn't count until it has the data.
  */
-const lostServers = ({ state }: Deps, { name, settled: resolved }: ClusterRow): readonly HostId[] => {
-  const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
-  const online = servers.find((id) => state.live.get(id)?.online === true)
+const requireServersLost = (context: Deps, cluster: ClusterRow, target: HostRow): void => {
+  const k3s = target.facts?.value.facts.k3s
+  const hasData = k3s?.role === 'server' && k3s.wasActive
+  const online = serverIdsOf(cluster).find((id) => isOnline(context, id) && (id !== target.id || hasData))
   if (online !== undefined)
     throw new DroverError(
       'resource.conflict',
-      `${state.hosts.get(online)?.name ?? online}, a server of cluster ${name}, is connected: restore there, without --onto`,
+      `${hostNameOf(context.state, online)}, a server of cluster ${cluster.name}, is connected: restore there, without --onto`,
     )
-  return servers.toSorted()
 }
 
-/** Returns the resolved config without the given hosts. */
-const withoutHosts = (resolved: ResolvedConfig, lost: readonly HostId[]): ResolvedConfig => {
-  const rest = <T>(of: Readonly<Record<HostId, T>>): Record<HostId, T> =>
-    Object.fromEntries(Object.entries(of).filter(([id]) => !lost.includes(id as HostId)))
-  const { leaving, roleChanges: _changes, ...others } = resolved
-  const left = leaving?.filter((id) => !lost.includes(id)) ?? []
-  return {
-    ...others,
-    roles: rest(resolved.roles),
-    node: rest(resolved.node),
-    ...(left.length === 0 ? {} : { leaving: left }),
-  }
+const requireLostMember = (context: Deps, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(context.state, name)
+  if (host === null || cluster.settled.roles[host.id] === undefined)
+    throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
+  if (isOnline(context, host.id))
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so it isn't lost: leave it out of --without`,
+    )
+  return host.id
+}
+
+/** A k3s agent has no server token, so it would find the wrong one only after it has been taken down. */
+const requireTokenOf = async (context: Deps, { name }: ClusterRow, snapshot: SnapshotFact): Promise<void> => {
+  if (!(await hasServerToken(context, name, snapshot.token)))
+    throw new DroverError(
+      'snapshot.token',
+      `snapshot ${snapshot.name} needs server token ${snapshot.token}, which the coordinator doesn't have: choose another one from drover get snapshots ${name}`,
+    )
 }
 
 /**
- * Prepares the restore of a cluster that has lost all its servers onto a new host, which becomes its only
- * server. The agent nodes restart, because they still point at the old servers.
+ * A restore onto a member adds no hosts, and keeps the approved k3s files. The member has them, and a
+ * recovered coordinator may have neither its cache nor the internet.
  */
+const scopeOf = ({ settled }: ClusterRow, { id }: HostRow): Pick<PlanRequest, 'among' | 'artifacts'> =>
+  settled.roles[id] === undefined ? {} : { among: 'members', artifacts: settled.artifacts }
+
+/** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
 export const prepareRestoreOntoHost = async (
   context: Deps,
   cluster: ClusterRow,
-  options: Pick<SnapshotSelector, 'earlier'> & {
-    readonly onto: string
-    readonly snapshot: string | null
-    readonly by: string
-  },
+  options: RestoreOptions & Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string },
 ): Promise<PreparedRestoreOntoHost> => {
-  const onto = requireFreeHost(context, cluster, options.onto)
-  const lost = lostServers(context, cluster)
-  const chosen = await chooseSnapshot(context, cluster, {
-    name: options.snapshot,
+  const { by, from, earlier, without = [] } = options
+  const target = requireTarget(context, cluster, options.onto)
+  requireServersLost(context, cluster, target)
+  const [onto, now] = [target.id, context.now()]
+  const input: OntoInput = {
+    spec: cluster.spec,
+    settled: cluster.settled,
+    view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
+    now,
     onto,
-    earlier: options.earlier,
-  })
-  const { snapshot, fetch } = chosen
-  const { accept } = cluster.spec.servers
-  const servers = { names: [options.onto], count: 1, ...(accept === undefined ? {} : { accept }) }
-  const datastore = currentDatastoreOf(context, cluster)
-  const spec: ClusterSpec = {
-    ...cluster.spec,
-    servers,
-    // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
-    ...(datastoreOf({ ...cluster.spec, servers }) === datastore ? {} : { datastore }),
+    without: without.map((name) => requireLostMember(context, cluster, name)),
+    datastore: currentDatastoreOf(context, cluster),
   }
-  const previous = withoutHosts(cluster.settled, lost)
-  const { settled: resolved, findings } = await resolveSpec(
+  const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, onto, earlier })
+  const { snapshot } = chosen
+  if (input.view.hosts[onto]?.own.k3s?.role === 'agent') await requireTokenOf(context, cluster, snapshot)
+  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const { spec, previous } = startRestoreOnto(input)
+  const resolved = await resolveSpec(
     context,
-    { spec, by: options.by, versionWord: previous.versionWord },
+    {
+      spec,
+      by,
+      ...(from === undefined ? {} : { from }),
+      versionWord: previous.versionWord,
+      ...scopeOf(cluster, target),
+    },
     previous,
   )
-  const names = lost.map((id) => context.state.hosts.get(id)?.name ?? id).join(', ')
+  const { settled, findings } = finishRestoreOnto(input, resolved.settled)
   return {
     chosen,
     spec,
-    settled: await withSnapshotToken(context, cluster.name, {
-      settled: { ...resolved, shared: (cluster.settled.shared ?? 0) + 1 },
-      print: snapshot.token,
-    }),
-    findings: [
-      ...findings,
-      finding('note', createMessage('finding.restore-onto', { host: options.onto, gone: names }), [onto]),
-    ],
+    settled: await withSnapshotToken(context, cluster.name, { settled, print: snapshot.token }),
+    findings: [...resolved.findings, ...findings],
     params: {
       snapshot: snapshot.name,
       sha256: snapshot.sha256,
       ...(fetch === null ? {} : { fetch }),
-      without: [...lost],
+      without: [...hostsLostByRestore(input)],
       onto,
     },
   }

@@ -11,10 +11,10 @@ import { hostByName } from '../../state/fleet-state.ts'
 import { requireNoRunningOrders } from '../../orders/wait-for-orders.ts'
 import { chooseSnapshot } from '../../backups/choose-snapshot.ts'
 import { withSnapshotToken } from '../../orders/secrets/cluster-tokens.ts'
-import type { StoredPlan } from '../plans/create-plan.ts'
+import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
 import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { type RequestToPlan, storeAndPlanRequest } from '../requests/plan-request.ts'
-import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
+import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
 
@@ -52,9 +52,9 @@ export const planSnapshotDeletion = async (
 
 /**
  * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
- * names permanently lost servers.
+ * names permanently lost hosts.
  */
-export type RestoreRequestOptions = RestoreOptions & { readonly by: string }
+export type RestoreRequestOptions = RestoreOptions & Pick<PlanRequest, 'by' | 'from'>
 
 /**
  * Stores a request to restore a snapshot and creates the plan for the operator to approve. The restore raises
@@ -119,6 +119,7 @@ const restoreInPlace = async (
   })
   const findings = [
     ...restoreFindings(context, chosen, options),
+    ...findLostServers(context, cluster, options),
     ...findChangedFirstServer(context, cluster, seed),
     ...('findings' in base ? base.findings : []),
   ]

@@ -42,7 +42,12 @@ const hasRevisions = async (
   return withReportedRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
 }
 
-const hasServerToken = async (context: Deps, cluster: string, fingerprint: string): Promise<boolean> => {
+/** True if one of a cluster's stored server tokens has this fingerprint. */
+export const hasServerToken = async (
+  context: Deps,
+  cluster: string,
+  fingerprint: string,
+): Promise<boolean> => {
   for (const revision of await storedTokenRevisions(context, cluster, 'server-token')) {
     const id = secretId(cluster, tokenSecretName('server-token', revision))
     if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)

@@ -13,6 +13,7 @@ import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
+import { RESTORE_ONTO_MESSAGES } from './restore-onto-messages.ts'
 import { ROLE_CHANGE_MESSAGES } from './role-messages.ts'
 import { RUN_MESSAGES } from './run-messages.ts'
 import { SPEC_MESSAGES } from './spec-messages.ts'
@@ -41,6 +42,7 @@ export const MESSAGES = {
   ...RUN_MESSAGES,
   ...EVENT_MESSAGES,
   ...ROLE_AND_ADDRESS_MESSAGES,
+  ...RESTORE_ONTO_MESSAGES,
   ...ROLE_CHANGE_MESSAGES,
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,

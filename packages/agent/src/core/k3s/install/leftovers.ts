@@ -42,6 +42,15 @@ export const FOLDERS_KEPT_FOR_REJOIN: readonly string[] = [
   `${K3S_LAYOUT.data}/agent/containerd`,
 ]
 
+/** The installed k3s release: its binary, what that unpacks, and Drover's record of it. */
+export const K3S_RELEASE_PATHS: readonly string[] = [
+  K3S_LAYOUT.binary,
+  K3S_LAYOUT.nextBinary,
+  ...K3S_LAYOUT.links,
+  `${K3S_LAYOUT.data}/data`,
+  DROVER_LAYOUT.installed,
+]
+
 /** Files that Drover or k3s wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
   K3S_LAYOUT.dropIn,

@@ -137,6 +137,8 @@ const nonVoterMembership = (observation: MembershipObservation, id: HostId, host
 export const membershipOf = (observation: MembershipObservation, id: HostId): Membership => {
   const host = observation.view.hosts[id]
   if (host === undefined || isRemovedFromEtcd(observation, id, host)) return 'none'
+  // The host that a cluster is restored onto may still run its k3s agent.
+  if (host.own.k3s?.role === 'agent') return 'none'
   if (isListedAsVoter(host)) return 'voter'
   if (reportsOwnVote(observation, host)) return isVoteReportLate(observation, host) ? 'late' : 'voter'
   return nonVoterMembership(observation, id, host)

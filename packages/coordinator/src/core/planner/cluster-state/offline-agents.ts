@@ -18,10 +18,9 @@ const isAnyServerReachable = (input: PlannerInput): boolean =>
  */
 export const isSkippableOfflineAgent = (input: PlannerInput, member: Member): boolean => {
   const { id, role, clone, own } = member
-  const hasJoined = own.k3s?.wasActive === true && own.k3s.incarnation === input.settled.incarnation
   return (
     role === 'agent' &&
-    hasJoined &&
+    own.k3s?.wasActive === true &&
     clone !== true &&
     isOfflinePastGrace(input, member) &&
     !isLeaving(input, id) &&

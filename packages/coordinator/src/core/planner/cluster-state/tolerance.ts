@@ -20,7 +20,7 @@ export const faultToleranceOf = (input: PlannerInput): FaultTolerance => {
   const holders = quorumMembersOf(input).length
   const voters = servers.filter(({ membership }) => membership === 'voter').length
   return {
-    members: servers.filter(({ own }) => own.k3s?.state === 'active').length,
+    members: servers.filter(({ own }) => own.k3s?.state === 'active' && own.k3s.role === 'server').length,
     voters,
     tolerates: Math.max(0, voters - quorumOf(holders)),
   }

@@ -1,13 +1,16 @@
 import type { PlannerInput, FirewallSource } from '@drover/protocol'
 import { portBounds } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
+import { isProbedLocally, isProbingMember } from './probers.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
 /** Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host. */
 const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
-  const others = Object.keys(input.settled.roles).filter((key) => key !== id)
+  const others = Object.keys(input.settled.roles).filter(
+    (key) => key !== id && isProbingMember(input, key as Member['id']),
+  )
   const has = {
-    nodes: others.length > 0,
+    nodes: others.length > 0 || isProbedLocally(input, id),
     servers: others.some((key) => input.settled.roles[key as Member['id']] === 'server'),
   }
   return new Set<FirewallSource>([

@@ -1,5 +1,7 @@
 import type { HostId, PlannerInput, FirewallProber } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
+import { isOfflinePastGrace } from '../cluster-state/membership.ts'
+import { restoreRequestOf } from '../requests.ts'
 
 /**
  * How many probers (machines that test a host's firewall from outside) are used at a time and named in
@@ -7,7 +9,35 @@ import type { Member } from '../cluster-state/members.ts'
  */
 export const MAX_PROBERS = 3
 
+const hasAdminProber = ({ settled }: PlannerInput): boolean => (settled.firewall?.witnesses.length ?? 0) > 0
+
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
+
+/**
+ * True for a member whose probe is awaited. An unreachable one may be lost, so it isn't awaited during a
+ * restore, or once it has been away for a while and a machine outside the cluster can probe.
+ */
+export const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
+  const host = input.view.hosts[id]
+  if (host === undefined || host.online.value) return host !== undefined
+  return restoreRequestOf(input) === undefined && !(hasAdminProber(input) && isOfflinePastGrace(input, host))
+}
+
+const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
+  if (hasAdminProber(input)) return true
+  for (const other in input.settled.roles)
+    if (other !== id && isProbingMember(input, other as HostId)) return true
+  return false
+}
+
+/**
+ * True if the coordinator probes its own host, because a restore has no other machine left. That proves
+ * little, but the cluster would otherwise stay down, and the coordinator can't lose its own host.
+ */
+export const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
+  restoreRequestOf(input) !== undefined &&
+  typeof input.settled.firewall?.hosts[id]?.coordinator === 'number' &&
+  !hasOtherProber(input, id)
 
 /**
  * Returns the members after this one, then those before it, so that a thousand hosts don't all use the same
@@ -16,24 +46,21 @@ const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.l
 const othersFrom = (input: PlannerInput, id: HostId): readonly HostId[] => {
   const ids = Object.keys(input.settled.roles) as HostId[]
   const at = ids.indexOf(id)
-  return [...ids.slice(at + 1), ...ids.slice(0, Math.max(0, at))].filter(
-    (other) => input.view.hosts[other] !== undefined,
+  return [...ids.slice(at + 1), ...ids.slice(0, Math.max(0, at))].filter((other) =>
+    isProbingMember(input, other),
   )
 }
 
 /** True if anything could probe a member's firewall from outside. */
-export const hasProber = ({ settled: resolved, view }: PlannerInput, { id }: Member): boolean => {
-  if ((resolved.firewall?.witnesses.length ?? 0) > 0) return true
-  for (const other in resolved.roles)
-    if (other !== id && view.hosts[other as HostId] !== undefined) return true
-  return false
-}
+export const hasProber = (input: PlannerInput, { id }: Member): boolean =>
+  hasOtherProber(input, id) || isProbedLocally(input, id)
 
 /**
  * Returns the machines that could test a host's firewall, best first: those allowed to reach its SSH port,
  * members at other sites, then the rest. They may be offline.
  */
 export const probersFor = (input: PlannerInput, { id }: Member): readonly FirewallProber[] => {
+  if (isProbedLocally(input, id)) return ['coordinator']
   const others = othersFrom(input, id)
   const site = siteOf(input, id)
   const otherSites = others.filter((other) => siteOf(input, other) !== site)

@@ -1,6 +1,7 @@
 import {
   type HostId,
   type HostView,
+  type PlannerInput,
   cidrContains,
   parseCidr,
   type Message,
@@ -10,7 +11,7 @@ import {
   type FirewallProber,
 } from '@drover/protocol'
 import { filteredInterfaces } from './filtered-interfaces.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { CoordinatorAddress, ResolveInput } from '../resolve/resolve-input.ts'
 
 /** Addresses that many machines share, which can't identify a host. */
 const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
@@ -35,12 +36,13 @@ type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
 
 /**
  * Returns the machines outside the cluster that are in an admin network, and so can test SSH access through a
- * firewall: the coordinator first, then other hosts.
+ * firewall: the coordinator first, then other connected hosts.
  */
 const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly FirewallProber[] => {
   const others = Object.entries(input.view.hosts).filter(
     ([id, host]) =>
       !Object.hasOwn(roles, id) &&
+      host.online.value &&
       host.state === undefined &&
       host.clone !== true &&
       isAdmin(input, addressesOf(host)),
@@ -152,4 +154,27 @@ export const resolveFirewall = (
       why.push(createMessage('firewall.coordinator', { host: name, port: host.coordinator }))
   }
   return { firewall: { hosts, ...resolveProbers(input, nodes) }, why }
+}
+
+/**
+ * Returns an approved config with the coordinator's port and the probers as they are now. The coordinator may
+ * have been recovered on another host since, and the approved rules would close its port there.
+ */
+export const withCoordinatorLocation = (
+  input: PlannerInput,
+  coordinator: CoordinatorAddress,
+): ResolvedConfig => {
+  const { settled } = input
+  const { firewall, incarnation, artifacts } = settled
+  if (firewall === undefined) return settled
+  const now: ResolveInput = { ...input, coordinator, incarnation, artifacts, previous: settled }
+  const hosts = Object.entries(firewall.hosts).map(([id, before]) => {
+    const host = input.view.hosts[id as HostId]
+    return [
+      id,
+      host?.measured === undefined ? before : { ...before, coordinator: coordinatorOn(now, host) },
+    ] as const
+  })
+  const witnesses = firewall.operator === undefined ? adminProbersOf(now, settled) : firewall.witnesses
+  return { ...settled, firewall: { ...firewall, hosts: Object.fromEntries(hosts), witnesses } }
 }

@@ -36,6 +36,21 @@ const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   restoreRequestOf(input) !== undefined &&
   membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
 
+/**
+ * True if the action uninstalls the k3s agent that a cluster is restored onto, and that host has the
+ * snapshot.
+ */
+const makesRoomForRestore = (input: PlannerInput, { kind, host, params }: Action): boolean => {
+  const request = restoreRequestOf(input)
+  if (kind !== 'k3s.uninstall' || request === undefined || host !== input.settled.seed) return false
+  const own = input.view.hosts[host]?.own
+  return (
+    params.rejoins === true &&
+    own?.k3s?.role !== 'server' &&
+    own?.snapshots[request.params.snapshot] !== undefined
+  )
+}
+
 /** True if the action removes the etcd member or Node of a server that has lost its data and is stopped. */
 const isOfWipedServer = (input: PlannerInput, { kind, params }: Action): boolean => {
   if (kind !== 'etcd.remove' && kind !== 'node.delete') return false
@@ -45,7 +60,8 @@ const isOfWipedServer = (input: PlannerInput, { kind, params }: Action): boolean
 
 /**
  * Only these may be removed: a host that left the spec, a member that etcd lists as a learner, a member at a
- * host's old address, the member and Node of a wiped server, and a Node that a restore brought back.
+ * host's old address, the member and Node of a wiped server, a Node that a restore brought back, and the k3s
+ * agent that a cluster is restored onto.
  */
 const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
@@ -56,7 +72,7 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
       isMemberAtOldAddress(input, action)
     )
       return []
-    if (isStaleNode(input, action) || isOfWipedServer(input, action)) return []
+    if ([isStaleNode, isOfWipedServer, makesRoomForRestore].some((is) => is(input, action))) return []
     if (isLearnerOnly(action) && input.view.hosts[removed]?.external.listed === 'learner') return []
     return [
       finding('fatal', createMessage('finding.unasked-removal', { host: hostNameOf(input, removed) }), [

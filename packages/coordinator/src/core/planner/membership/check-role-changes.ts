@@ -23,7 +23,7 @@ export const keepsVolumes = ({ view }: ResolveInput, resolved: ResolvedConfig, i
  * Checks what the new role needs beyond the old one, before the host is taken down. The other checks would
  * report the running k3s itself.
  */
-const checkNewRequirements = (input: PlannerInput, member: Member, next: Role): readonly Finding[] => {
+export const checkNewRequirements = (input: PlannerInput, member: Member, next: Role): readonly Finding[] => {
   const findingsAs = (role: Role): readonly Finding[] =>
     checkHostRequirements(input, { ...member, role, own: { ...member.own, k3s: null } })
   const known = new Set(findingsAs(member.role).map((one) => JSON.stringify(one)))

@@ -44,7 +44,8 @@ const checkFlannelBackend = (
 /** Reports changes to spec fields that can't change after the first server has started. */
 export const checkImmutableSettings = (input: PlannerInput): readonly Finding[] => {
   const seed = firstServerOf(input)
-  if (seed?.own.k3s?.wasActive !== true || seed.own.config === null || isDropInChanged(seed)) return []
+  if (seed?.own.k3s?.role !== 'server') return []
+  if (!seed.own.k3s.wasActive || seed.own.config === null || isDropInChanged(seed)) return []
   const was = settingsOf(seed.own.config.text)
   const wanted = settingsOf(renderK3sConfig(hostConfig(input, seed.id)))
   const fixed = Object.entries(FIRST_START_ONLY).flatMap(([key, field]) => {

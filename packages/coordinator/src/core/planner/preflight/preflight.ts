@@ -15,7 +15,8 @@ import { checkClusterRelease } from '../adoption/check-release.ts'
 import { checkRestore } from '../restore/check-restore.ts'
 import { checkUpgrade } from '../upgrade/check-upgrade.ts'
 import { checkVersionChange } from '../upgrade/check-version-change.ts'
-import { remainingMembersOf } from '../cluster-state/members.ts'
+import { checkAgentCanServe } from '../restore/take-down-agent.ts'
+import { firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { checkLostData } from '../drift/check-lost-data.ts'
 import { checkNodePassword } from '../drift/check-node-password.ts'
@@ -51,7 +52,9 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkUpgrade(input),
     ...checkFirewallRequirements(input),
     ...checkAddonRequirements(input),
-    ...(restore === undefined ? [] : checkRestore(input, restore)),
+    ...(restore === undefined
+      ? []
+      : [...checkRestore(input, restore), ...checkAgentCanServe(input, firstServerOf(input))]),
     ...hostFindings,
   ]
 }

@@ -20,6 +20,7 @@ import {
   desiredCredentialGeneration,
 } from '../desired-state/rotated-credentials.ts'
 import { ruleResult } from '../actions/rule-result.ts'
+import { isStillAgent, takeDownAgentAction } from './take-down-agent.ts'
 import { waitForPreRestoreMembers } from './wait-old-members.ts'
 
 /**
@@ -73,6 +74,16 @@ const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKin
   )
 }
 
+/** A k3s agent gets its binary first, so that no download can fail after it has been taken down. */
+const nextAction = (input: PlannerInput, firstServer: Member, request: RequestOfKind<'restore'>): Action =>
+  isStillAgent(firstServer, request)
+    ? (installBinaryAction(input, firstServer) ?? takeDownAgentAction(input, firstServer, request))
+    : (prepare(input, firstServer) ?? restore(input, firstServer, request))
+
+/** The facts of a host don't show its next step while it is being uninstalled. */
+const isBeingUninstalled = ({ open }: PlannerInput, { id }: Member): boolean =>
+  open.some(({ kind, host }) => kind === 'k3s.uninstall' && host === id)
+
 /**
  * Replaces the first server's data with the requested snapshot. Other planner rules are suspended until that
  * is done, and then bring the cluster back up. On etcd the other members keep running meanwhile, so a bad
@@ -87,8 +98,8 @@ export const restoreSnapshotRule: Rule = {
       return { kind: 'done' }
     const absent = waitForPreRestoreMembers(unreachableOldMembersOf(input, request))
     if (absent.length > 0) return ruleResult([], absent)
-    return decideForEachMember(input, [firstServer], () => ({
-      action: prepare(input, firstServer) ?? restore(input, firstServer, request),
-    }))
+    return decideForEachMember(input, [firstServer], () =>
+      isBeingUninstalled(input, firstServer) ? null : { action: nextAction(input, firstServer, request) },
+    )
   },
 }

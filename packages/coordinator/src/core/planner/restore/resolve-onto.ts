@@ -1,0 +1,149 @@
+import {
+  type ClusterSpec,
+  createMessage,
+  type Datastore,
+  datastoreOf,
+  type Finding,
+  type HostId,
+  type PlannerInput,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { replaceHostInSpec } from '../../spec/replace-host-in-spec.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+import { mayTakeRole } from '../cluster-state/role-candidate.ts'
+import { finding } from '../finding.ts'
+
+/** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
+export type OntoInput = Pick<PlannerInput, 'spec' | 'settled' | 'view' | 'now'> & {
+  readonly onto: HostId
+  readonly without: readonly HostId[]
+  readonly datastore: Datastore
+}
+
+const idsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
+
+/** An unreachable agent can't come back if it was removed, never joined, or another host has its address now. */
+const cannotReturn = ({ view, settled }: OntoInput, id: HostId): boolean => {
+  const host = view.hosts[id]
+  if (host === undefined) return true
+  if (host.online.value) return false
+  const isAddressTaken = Object.values(view.hosts).some(
+    ({ online, measured }) =>
+      online.value && measured?.value.addresses.some(({ ip }) => ip === settled.node[id]?.ip),
+  )
+  return isAddressTaken || host.own.k3s?.wasActive !== true || settled.leaving?.includes(id) === true
+}
+
+/** Returns the hosts that stop being members. Other unreachable agents stay, and catch up when they return. */
+export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
+  idsOf(input.settled)
+    .filter((id) => id !== input.onto)
+    .filter(
+      (id) => input.settled.roles[id] === 'server' || input.without.includes(id) || cannotReturn(input, id),
+    )
+    .toSorted()
+
+const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
+  const { accept } = input.spec.servers
+  const servers = {
+    names: [hostNameOf(input, input.onto)],
+    count: 1,
+    ...(accept === undefined ? {} : { accept }),
+  }
+  const spec = [input.onto, ...lost].reduce(
+    (rest, id) => replaceHostInSpec(rest, hostNameOf(input, id), undefined),
+    { ...input.spec, servers } as ClusterSpec,
+  )
+  // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
+  return datastoreOf(spec) === input.datastore ? spec : { ...spec, datastore: input.datastore }
+}
+
+const omit = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Record<HostId, T> =>
+  Object.fromEntries(Object.entries(of).filter(([id]) => !ids.includes(id as HostId)))
+
+/**
+ * Returns the spec and the previous config to resolve for the restore. An agent becomes the server at once,
+ * because no cluster is left for it to leave. The lost hosts are listed as such, so that no selector picks
+ * them.
+ */
+export const startRestoreOnto = (
+  input: OntoInput,
+): { readonly spec: ClusterSpec; readonly previous: ResolvedConfig } => {
+  const { settled, onto, now } = input
+  const lost = hostsLostByRestore(input)
+  const { roleChanges: _changes, leaving = [], adopts = [], ...rest } = settled
+  const name = hostNameOf(input, onto)
+  const isMember = settled.roles[onto] !== undefined
+  const previous: ResolvedConfig = {
+    ...rest,
+    roles: { ...omit(settled.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
+    node: omit(settled.node, lost),
+    leaving: leaving.filter((id) => id !== onto && !lost.includes(id)),
+    adopts: adopts.filter((id) => id !== onto),
+    lost: { ...settled.lost, ...Object.fromEntries(lost.map((id) => [id, { role: 'agent', at: now }])) },
+    why: [
+      ...(isMember ? [createMessage('role.pinned', { host: name, role: 'server' })] : []),
+      ...settled.why.filter(({ code, args }) => args['host'] !== name || !code.startsWith('role.')),
+    ],
+  }
+  return { spec: specOnto(input, lost), previous }
+}
+
+const checkEndpoint = (
+  { spec: { apiEndpoint, vip }, onto }: OntoInput,
+  { node }: ResolvedConfig,
+): readonly Finding[] => {
+  const ip = node[onto]?.ip ?? ''
+  return apiEndpoint === undefined || vip !== undefined || apiEndpoint === ip
+    ? []
+    : [finding('asks', createMessage('finding.restore-onto.endpoint', { endpoint: apiEndpoint, ip }))]
+}
+
+const checkFormerAgent = ({ view, onto }: OntoInput): readonly Finding[] => {
+  const host = view.hosts[onto]
+  if (host?.own.k3s?.role !== 'agent') return []
+  return [
+    mayTakeRole(host, 'server')
+      ? finding('asks', createMessage('finding.restore-onto.agent', { host: host.name }), [onto])
+      : finding(
+          'fatal',
+          createMessage('finding.role-limit', { host: host.name, limit: host.mayBe, role: 'server' }),
+          [onto],
+        ),
+  ]
+}
+
+/**
+ * Completes the config that was resolved from {@link startRestoreOnto}. The other agents restart, because they
+ * still point at the lost servers. The lost hosts become free hosts, so that a server that returns keeps its
+ * data, which may be newer than the backup.
+ */
+export const finishRestoreOnto = (
+  input: OntoInput,
+  { lost: _lost, ...resolved }: ResolvedConfig,
+): { readonly settled: ResolvedConfig; readonly findings: readonly Finding[] } => {
+  const { settled: before, onto, view } = input
+  const gone = hostsLostByRestore(input)
+    .map((id) => hostNameOf(input, id))
+    .toSorted()
+  const away = idsOf(resolved).filter((id) => view.hosts[id]?.online.value === false)
+  const host = hostNameOf(input, onto)
+  return {
+    settled: {
+      ...resolved,
+      ...(before.lost === undefined ? {} : { lost: before.lost }),
+      incarnation: Math.max(resolved.incarnation, before.incarnation + 1),
+      shared: (before.shared ?? 0) + 1,
+    },
+    findings: [
+      ...(gone.length === 0
+        ? []
+        : [finding('note', createMessage('finding.restore-onto', { host, gone: gone.join(', ') }), [onto])]),
+      ...checkFormerAgent(input),
+      ...checkEndpoint(input, resolved),
+      ...away.map((id) =>
+        finding('note', createMessage('finding.restore-onto.away', { host: hostNameOf(input, id) }), [id]),
+      ),
+    ],
+  }
+}
