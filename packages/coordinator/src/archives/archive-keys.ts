@@ -9,8 +9,8 @@ const derive = (kek: Uint8Array, purpose: string, bytes: number): Buffer =>
  * key-encryption key, so there is no further key to lose.
  */
 export const coordinatorAgeIdentity = (kek: Uint8Array): string =>
-  bech32.encodeFromBytes('AGE-SECRET-KEY-', derive(kek, 'drover age identity 1', 32)).toUpperCase()
+  bech32.encodeFromBytes('AGE-SECRET-KEY-', derive(kek, 'drover1 age identity', 32)).toUpperCase()
 
 /** Returns the public id that separates this coordinator's backups from others in the same target. */
 export const installationIdOf = (kek: Uint8Array): string =>
-  derive(kek, 'drover installation 1', 8).toString('hex')
+  derive(kek, 'drover1 installation', 8).toString('hex')
