@@ -23,7 +23,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
                           [--uninstall [--purge]]
   drover-coordinator serve                 listen for hosts and the drover command (what the service runs)
   drover-coordinator init --advertise URL  create keys and settings, and print login details as JSON
-                          [--listen 0.0.0.0:8443] [--owner NAME]
+                          [--listen 0.0.0.0:8443] [--owner NAME] [--recovery-key-file FILE | --no-recovery-key]
   drover-coordinator recover               print a new API token, as JSON
                           [--owner NAME] [--role admin|operator|auditor|viewer]
   drover-coordinator backup FILE           write a verified backup of the database
@@ -31,7 +31,8 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
                           [--yes]
   drover-coordinator rotate tls            replace the coordinator's TLS key; hosts accept it automatically
                           [--without HOST]
-  drover-coordinator rotate signing        replace the key that signs orders, in the same way
+  drover-coordinator rotate signing        replace the key that signs orders, once a backup of it has left the machine
+                          [--without HOST] [--now]
   drover-coordinator promote               after restoring an older database: make hosts accept this coordinator's orders
   drover-coordinator --version
 
@@ -76,7 +77,7 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnviro
     },
     install: async (args) => installService(here, args),
     init: async (args) => {
-      print(JSON.stringify(await runInitCommand(args, target)))
+      print(JSON.stringify(await runInitCommand(args, target, (text) => err(`${text}\n`))))
       err(INIT_NEXT_STEPS)
     },
     recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),

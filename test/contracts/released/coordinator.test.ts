@@ -4,12 +4,8 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId, HostResponse } from '@drover/protocol'
 import { runRotateKeyCommand } from '../../../packages/coordinator/src/commands/rotate-key.ts'
-import {
-  deriveBackupKey,
-  backupDecryptionKeys,
-} from '../../../packages/coordinator/src/backups/backup-keys.ts'
-import { verifyBackupContent } from '../../../packages/coordinator/src/backups/decrypt-backup.ts'
-import { reencryptLegacyBackups } from '../../../packages/coordinator/src/backups/reencrypt-backups.ts'
+import { convertBackups } from '../../../packages/coordinator/src/backups/convert-backups.ts'
+import { verifyBackup } from '../../../packages/coordinator/src/backups/open-backup.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
@@ -94,13 +90,9 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     expect(copies.map(({ snapshot, word }) => `${snapshot.name} ${word}`).toSorted()).toEqual(
       BACKUPS[version],
     )
-    for (const { snapshot, from } of copies) {
-      expect(context.state.hosts.has(from as HostId)).toBe(true)
-      await verifyBackupContent(
-        await context.backups.read(snapshot, 'whole'),
-        await backupDecryptionKeys(context, snapshot),
-        snapshot,
-      )
+    for (const backup of copies) {
+      expect(context.state.hosts.has(backup.from as HostId)).toBe(true)
+      await verifyBackup(context, backup)
     }
     await coordinator.stop()
   })
@@ -109,28 +101,28 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
 describe('data directory of release 0d90f54 only', () => {
   const version = '0d90f54'
 
-  it("an older release's backups stay unchanged for 30 days, then each is re-encrypted with its own key", async () => {
+  it("an older release's backups become archives with their tokens at once, and the old files stay for 30 days", async () => {
     const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
     const folder = join(root, 'snapshots/home')
     const digests = (): string[] =>
-      readdirSync(folder).map((name) => `${name} ${hash('sha256', readFileSync(join(folder, name)))}`)
+      readdirSync(folder)
+        .filter((name) => name.endsWith('.copy'))
+        .map((name) => `${name} ${hash('sha256', readFileSync(join(folder, name)))}`)
     const released = digests()
     const coordinator = await startTestCoordinator({ root })
     const { context, clock } = coordinator
-    const copies = [...context.state.backups.values()]
     const { signal } = new AbortController()
-    expect(await reencryptLegacyBackups(context, signal)).toBe(0)
+    await convertBackups(context, signal)
     clock.advance(29 * DAY_MS)
-    expect(await reencryptLegacyBackups(context, signal)).toBe(0)
-    expect(digests()).toEqual(released)
+    await convertBackups(context, signal)
+    expect([digests(), readdirSync(folder).length]).toEqual([released, 9])
     clock.advance(DAY_MS)
-    expect(await reencryptLegacyBackups(context, signal)).toBe(3)
-    for (const { snapshot } of copies)
-      await verifyBackupContent(
-        await context.backups.read(snapshot, 'whole'),
-        [deriveBackupKey(context.keys.kek, snapshot)],
-        snapshot,
-      )
+    await convertBackups(context, signal)
+    expect([digests(), readdirSync(folder).length]).toEqual([[], 6])
+    for (const backup of context.state.backups.values()) {
+      expect(backup.lacksToken).toBe(false)
+      await verifyBackup(context, backup)
+    }
     await coordinator.stop()
   })
 

@@ -9,7 +9,6 @@ import { API_LIMITS, type ApiLimits } from '../../../packages/coordinator/src/ap
 import type { Api } from '../../../packages/coordinator/src/api/types.ts'
 import { buildApp } from '../../../packages/coordinator/src/api/app.ts'
 import type { Context } from '../../../packages/coordinator/src/context/context.ts'
-import type { BackupStore } from '../../../packages/coordinator/src/backups/backup-store.ts'
 import { createContext } from '../../../packages/coordinator/src/startup/create-context.ts'
 import { createHostAdmission } from '../../../packages/coordinator/src/enrolment/admit-host.ts'
 import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
@@ -67,8 +66,7 @@ export type TestCoordinatorOptions = {
   readonly onCommit?: OpenDatabaseOptions['onCommit']
   readonly assetsFolder?: string
   readonly limits?: ApiLimits
-  /** Creates the backup store, given the default backup directory. */
-  readonly backups?: (folder: string) => BackupStore
+  readonly freeBytes?: Context['freeBytes']
 }
 
 const DAY_MS = 86_400_000
@@ -101,7 +99,7 @@ export const startTestCoordinator = async (
       advertise: ['https://10.0.0.1:8443'],
     })
   const { log, lines } = createMemoryLog()
-  const { onCommit, backups } = options
+  const { onCommit, freeBytes } = options
   const opened = await createContext({
     dataDir,
     assetsFolder: options.assetsFolder ?? join(root, 'assets'),
@@ -111,7 +109,7 @@ export const startTestCoordinator = async (
     wallTime: clock.wallTime,
     hostWaitTimeoutMs: 300,
     ...(onCommit === undefined ? {} : { onCommit }),
-    ...(backups === undefined ? {} : { backups: backups(dataDir.snapshots) }),
+    ...(freeBytes === undefined ? {} : { freeBytes }),
   })
   await opened.loop.stop()
   const hub = createStubHub(clock.now)

@@ -69,9 +69,10 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
   test('a new snapshot is uploaded to the coordinator automatically and stored encrypted with mode 0600', async () => {
     const taken = await waitForBackup(await take())
     expect(taken.host).toBe('one')
-    const file = readFileSync(join(folder(), `${taken.name}.copy`))
+    const archive = join(folder(), readdirSync(folder()).findLast((name) => name.endsWith('.tar.age')) ?? '')
+    const file = readFileSync(archive)
     expect(file.includes('SQLite format 3')).toBe(false)
-    expect(statSync(join(folder(), `${taken.name}.copy`)).mode & 0o777).toBe(0o600)
+    expect(statSync(archive).mode & 0o777).toBe(0o600)
     expect(await site.must(['get', 'snapshots', 'home'])).toMatch(/one, coordinator/)
   })
 

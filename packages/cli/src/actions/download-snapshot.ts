@@ -12,22 +12,28 @@ import { formatSize } from '../render/text/units.ts'
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
 
+type Expected = Pick<SnapshotResponse, 'name' | 'bytes' | 'sha256'>
+
+export const refuseExistingFile = async (path: string): Promise<void> => {
+  if ((await stat(path).catch(() => null)) !== null)
+    throw new CliError(2, `${path} already exists`, {
+      remedy: 'Choose another file: nothing is overwritten.',
+    })
+}
+
 /**
- * Downloads a snapshot's decrypted backup to a new file with mode 0600. The file appears under its final name
- * only when it is complete and its checksum matches.
+ * Saves a download to a new file with mode 0600. The file appears under its final name only when it is
+ * complete and its checksum matches.
  */
-export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDownload): Promise<void> => {
-  if ((await stat(to).catch(() => null)) !== null)
-    throw new CliError(2, `${to} already exists`, { remedy: 'Choose another file: nothing is overwritten.' })
-  const snapshot = await findBackedUpSnapshot(io, cluster, name)
+export const saveDownload = async (
+  request: () => Promise<IncomingMessage>,
+  to: string,
+  expected: Expected,
+): Promise<void> => {
   const partPath = `${to}.part`
   const file = await openNew(partPath)
   try {
-    await receive(
-      await io.client().open('copy.download', { params: { name: cluster, snapshot: name } }),
-      file,
-      snapshot,
-    )
+    await receive(await request(), file, expected)
     await file.sync()
     await rename(partPath, to)
     await fsyncPath(dirname(to))
@@ -35,10 +41,18 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
     await rm(partPath, { force: true })
     throw error instanceof CliError
       ? error
-      : new CliError(1, `snapshot ${name} couldn't be downloaded: ${errorMessageOf(error)}`)
+      : new CliError(1, `snapshot ${expected.name} couldn't be downloaded: ${errorMessageOf(error)}`)
   } finally {
     await file.close()
   }
+}
+
+/** Downloads a snapshot's decrypted backup. */
+export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDownload): Promise<void> => {
+  await refuseExistingFile(to)
+  const snapshot = await findBackedUpSnapshot(io, cluster, name)
+  const params = { name: cluster, snapshot: name }
+  await saveDownload(() => io.client().open('copy.download', { params }), to, snapshot)
   io.out(
     `Saved to ${to}: snapshot ${name} of ${cluster}, ${formatSize(snapshot.bytes)}, ${pluralize(snapshot.objects, 'object')}, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
   )
@@ -71,7 +85,7 @@ const openNew = (path: string): Promise<FileHandle> =>
 const receive = async (
   response: IncomingMessage,
   file: FileHandle,
-  { bytes, sha256, name }: SnapshotResponse,
+  { bytes, sha256, name }: Expected,
 ): Promise<void> => {
   const hash = createHash('sha256')
   let receivedBytes = 0

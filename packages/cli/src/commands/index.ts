@@ -5,6 +5,7 @@ import { apply, plan } from './apply.ts'
 import { approve } from './approve.ts'
 import { artifacts } from './artifacts.ts'
 import { audit } from './audit.ts'
+import { backup } from './backup.ts'
 import { bundle } from './bundle.ts'
 import { check } from './check.ts'
 import { completeWords, completion } from './completion.ts'
@@ -58,6 +59,7 @@ export const COMMANDS: readonly CliCommand[] = [
   retry,
   kubeconfig,
   snapshot,
+  backup,
   restore,
   recovery,
   logs,

@@ -2,8 +2,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { type ApiTokenResponse, hasPermission } from '@drover/protocol'
 import * as z from 'zod'
+import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
 import { CliError } from '../cli-error.ts'
-import { createClient } from '../client/client.ts'
+import { type Client, createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { parsePastedJson } from '../client/parse-pasted-json.ts'
@@ -21,7 +22,11 @@ const CredentialsSchema = z.object({
   token: z.string(),
 })
 
-type InitOptions = { readonly advertise: readonly string[]; readonly listen?: string }
+type InitOptions = {
+  readonly advertise: readonly string[]
+  readonly listen?: string
+  readonly recoveryKeyFile?: string
+}
 
 const collect = (text: string, before: readonly string[]): readonly string[] => {
   const url = text.replace(/\/$/, '')
@@ -38,8 +43,8 @@ const collect = (text: string, before: readonly string[]): readonly string[] => 
 }
 
 /**
- * `drover init --advertise URL…`: creates the keys, the first API token and the profile. Runs on the
- * coordinator's machine.
+ * `drover init --advertise URL…`: creates the keys, the first API token, the profile and a recovery key. Runs
+ * on the coordinator's machine.
  */
 export const init: CliCommand = (program, io) => {
   program
@@ -55,6 +60,7 @@ export const init: CliCommand = (program, io) => {
       '--listen <address>',
       'address and port to listen on (default 0.0.0.0:8443; [::]:8443 where --advertise has an IPv6 address)',
     )
+    .option(...RECOVERY_KEY_FILE_OPTION)
     .hook('preAction', (command) => {
       if (command.opts<InitOptions>().advertise.length === 0)
         throw new CliError(
@@ -74,12 +80,19 @@ export const init: CliCommand = (program, io) => {
         })
       const output = run(COORDINATOR_BINARY, [
         'init',
+        // The key is created below, because the coordinator's user may not be able to write the user's file.
+        '--no-recovery-key',
         ...options.advertise.flatMap((url) => ['--advertise', url]),
         ...(options.listen === undefined ? [] : ['--listen', options.listen]),
       ])
       run('systemctl', ['restart', 'drover-coordinator'])
       const credentials = CredentialsSchema.parse(JSON.parse(output))
-      await saveProfile(io, credentials)
+      await saveProfile(io, credentials, async (client) => {
+        const hasKey = (await client.call('recovery-key.list')).length > 0
+        if (hasKey) io.out('Your recovery key stays the same. To create another: drover backup key create\n')
+        else await createRecoveryKey(io, client, options.recoveryKeyFile)
+        io.out('\n')
+      })
     })
 }
 
@@ -123,7 +136,11 @@ const printWhoAmI = async (io: Io): Promise<boolean> => {
   }
 }
 
-const saveProfile = async (io: Io, credentials: z.infer<typeof CredentialsSchema>): Promise<void> => {
+const saveProfile = async (
+  io: Io,
+  credentials: z.infer<typeof CredentialsSchema>,
+  beforeNextStep?: (client: Client) => Promise<void>,
+): Promise<void> => {
   const given: Profile = {
     version: 1,
     url: credentials.url,
@@ -132,11 +149,14 @@ const saveProfile = async (io: Io, credentials: z.infer<typeof CredentialsSchema
     token: credentials.token,
   }
   const profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
-  const access = await fetchCurrentTokenInfo(createClient(profile, io))
+  const client = createClient(profile, io)
+  const access = await fetchCurrentTokenInfo(client)
   writeProfile(profile)
   io.out(
-    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n${nextStepHint(access)}\n`,
+    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n`,
   )
+  await beforeNextStep?.(client)
+  io.out(`${nextStepHint(access)}\n`)
 }
 
 /**

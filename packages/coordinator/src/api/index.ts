@@ -1,5 +1,7 @@
 import { apiTokenHandlers } from './routes/access.ts'
 import { coordinatorHandlers } from './routes/coordinator.ts'
+import { archiveHandlers } from './routes/archives.ts'
+import { recoveryKeyHandlers } from './routes/recovery-keys.ts'
 import { artifactHandlers } from './routes/artifacts.ts'
 import { auditHandlers } from './routes/audit.ts'
 import { clusterHandlers } from './routes/clusters.ts'
@@ -34,6 +36,8 @@ export const HANDLERS: Handlers<string> = {
   ...artifactHandlers,
   ...snapshotHandlers,
   ...backupHandlers,
+  ...archiveHandlers,
+  ...recoveryKeyHandlers,
   ...findingHandlers,
   ...recoveryHandlers,
   ...eventHandlers,

@@ -1,6 +1,6 @@
-import { identityToRecipient } from 'age-encryption'
+import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { DroverError } from '@drover/protocol'
-import { parsePublicKey, toVerifyKey, type VerifyKey } from '@drover/protocol/node'
+import { formatPublicKey, parsePublicKey, toVerifyKey, type VerifyKey } from '@drover/protocol/node'
 
 /** What a user's recovery key file holds. The coordinator's key is missing if only the secret line was kept. */
 export type RecoveryKey = {
@@ -24,4 +24,31 @@ export const parseRecoveryKey = async (text: string): Promise<RecoveryKey> => {
     (key) => toVerifyKey(parsePublicKey(key) ?? new Uint8Array()) ?? [],
   )
   return { identities, recipients, coordinatorKeys }
+}
+
+/** Creates a recovery key. `text` is an age identity file, with the coordinator's public key in a comment. */
+export const generateRecoveryKey = async (
+  coordinatorKey: Uint8Array,
+): Promise<{ readonly recipient: string; readonly text: string }> => {
+  const identity = await generateX25519Identity()
+  const recipient = await identityToRecipient(identity)
+  const text = `# Drover recovery key
+# coordinator: ${formatPublicKey(coordinatorKey)}
+# public key: ${recipient}
+${identity}
+`
+  return { recipient, text }
+}
+
+/** Throws `request.invalid` unless age can encrypt to a recipient, because one bad key would stop all backups. */
+export const checkRecipient = async (recipient: string): Promise<void> => {
+  try {
+    const encrypter = new Encrypter()
+    encrypter.addRecipient(recipient)
+    await encrypter.encrypt('')
+  } catch (error) {
+    throw new DroverError('request.invalid', `${recipient} is mistyped or isn't an age public key`, {
+      cause: error,
+    })
+  }
 }

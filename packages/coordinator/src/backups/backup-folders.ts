@@ -71,6 +71,18 @@ export const claimBackupFolder = async (root: string, cluster: string, uid: stri
   await fsyncPath(root)
 }
 
+/** Returns a cluster's backup folder, after creating and claiming it if necessary. */
+export const makeBackupFolder = async (
+  root: string,
+  cluster: string,
+  uid: string | undefined,
+): Promise<string> => {
+  const folder = await backupFolderOf(root, cluster, uid)
+  await makePrivateFolder(folder)
+  if (uid !== undefined) await claimBackupFolder(root, cluster, uid)
+  return folder
+}
+
 const describeFolder = async (root: string, name: string): Promise<BackupFolder[]> => {
   const [path, later] = [join(root, name), UID.exec(name)?.[1]]
   if ((later === undefined && !NameSchema.safeParse(name).success) || !(await isFolder(path))) return []

@@ -1,23 +1,19 @@
 import type { Snapshot, Time } from '@drover/protocol'
 import type { BackupFile } from '../store/backups.ts'
 
-/** A backup is `begun` while it is being uploaded and `whole` once it has been finalized. */
-export type BackupUploadStage = 'begun' | 'whole'
-
 /** A snapshot and the UID of its cluster. Clusters that had the same name never share a backup. */
 export type BackupRef = Snapshot & { readonly uid?: string | undefined }
 
-/** A stored backup's size and encrypted bytes. The file isn't opened until `data` is read. */
+/** A file in the format that hosts upload: its size and encrypted bytes. It isn't opened until `data` is read. */
 export type EncryptedBackup = { readonly bytes: number; readonly data: AsyncIterable<Uint8Array> }
 
 /**
- * Storage for encrypted snapshot backups; a store only ever parses their headers. Uploads are appended and
- * can be resumed, with one partial upload per content and one complete backup per name. Every implementation
- * must pass `test/contracts/copies`.
+ * The coordinator's folders of cluster backups. They hold archives, resumable uploads that become archives,
+ * and the files of Drover 0.4 and earlier.
  */
 export type BackupStore = {
   /**
-   * Lists the complete backups by reading their headers; there is no separate index. Throws if any of them
+   * Lists the complete backups, one per cluster and name; there is no separate index. Throws if any of them
    * can't be read.
    */
   readonly list: () => Promise<readonly BackupFile[]>
@@ -31,13 +27,14 @@ export type BackupStore = {
    * `copy.space` is thrown.
    */
   readonly append: (snapshot: BackupRef, from: number, body: AsyncIterable<Uint8Array>) => Promise<number>
-  /** Throws if the backup doesn't exist. */
-  readonly read: (snapshot: BackupRef, stage: BackupUploadStage) => Promise<EncryptedBackup>
-  /** Durably turns the partial upload into the complete backup, replacing any earlier one with the same name. */
-  readonly keep: (snapshot: BackupRef) => Promise<void>
-  /** Removes a backup. Does nothing if it doesn't exist. */
-  readonly remove: (snapshot: BackupRef, stage: BackupUploadStage) => Promise<void>
-  /** Removes partial uploads that haven't grown for a week, and returns how many. */
+  readonly readUpload: (snapshot: BackupRef) => Promise<EncryptedBackup>
+  readonly removeUpload: (snapshot: BackupRef) => Promise<void>
+  /** Deletes a backup's files, if they exist. */
+  readonly remove: (files: Pick<BackupFile, 'archive' | 'legacyPath'>) => Promise<void>
+  /**
+   * For startup. Removes what a crash left of writing or replacing an archive, and the uploads that haven't
+   * grown for a week. Returns the number of those uploads.
+   */
   readonly removeStaleUploads: (now: Time) => Promise<number>
   /**
    * Moves backups that were stored by cluster name only to their clusters: each of `copies` to its `uid`, and

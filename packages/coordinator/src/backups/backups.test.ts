@@ -1,5 +1,13 @@
-import { existsSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { scheduledJobId } from '@drover/protocol'
 import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
@@ -39,7 +47,7 @@ const backUp = async (name: string, aheadMs = 0): Promise<number> => {
   return at
 }
 const fileOf = (name: string): string =>
-  join(fixture.coordinator.context.backups.locationOf('home'), `${name}.copy`)
+  fixture.coordinator.context.state.backups.get(`home/${name}`)?.archive?.path ?? ''
 const stored = async (): Promise<string[]> =>
   (await fixture.coordinator.context.backups.list()).map(({ snapshot }) => snapshot.name).toSorted()
 const check = (): Promise<void> => verifyBackups(fixture.coordinator.context, new AbortController().signal)
@@ -203,14 +211,15 @@ describe('a damaged backup', () => {
     'verification detects a backup that is %s, and the server uploads it again',
     async (_what, damage, afterMs) => {
       const at = await backUp('a')
-      const intact = readFileSync(fileOf('a'))
       damage(fileOf('a'))
       fixture.coordinator.clock.advance(afterMs)
       await check()
       expect(await live()).toMatchObject({ backupAt: null })
       expect(await findings()).toContain('asks finding.backup-damaged')
       await advanceSeconds(3)
-      expect(readFileSync(fileOf('a')).equals(intact)).toBe(true)
+      await check()
+      expect((await api('GET /api/v1/clusters/home/snapshots/a/copy')).status).toBe(200)
+      expect(readdirSync(dirname(fileOf('a')))).toHaveLength(2)
       expect(await live()).toMatchObject({ backupAt: at })
       expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
     },
@@ -299,7 +308,7 @@ it('a fully received backup upload survives a transient read error and is finali
     FAKE_SNAPSHOT_CONTENT,
   )
   await context.backups.append(snapshot, 0, Readable.from([sealed]))
-  vi.spyOn(context.backups, 'read').mockRejectedValueOnce(new Error('EMFILE'))
+  vi.spyOn(context.backups, 'readUpload').mockRejectedValueOnce(new Error('EMFILE'))
   await expect(finalizeBackupUpload(context, snapshot, server().id)).rejects.toThrow('EMFILE')
   await finalizeBackupUpload(context, snapshot, server().id)
   expect(await stored()).toEqual([snapshot.name])

@@ -17,9 +17,8 @@ export const withDefaultClusterUid = (
     ...store,
     uploadedBytes: (backup) => store.uploadedBytes(withUid(backup)),
     append: (backup, from, body) => store.append(withUid(backup), from, body),
-    read: (backup, stage) => store.read(withUid(backup), stage),
-    keep: (backup) => store.keep(withUid(backup)),
-    remove: (backup, stage) => store.remove(withUid(backup), stage),
+    readUpload: (backup) => store.readUpload(withUid(backup)),
+    removeUpload: (backup) => store.removeUpload(withUid(backup)),
     locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? backupOwners.get(cluster)),
   }
 }

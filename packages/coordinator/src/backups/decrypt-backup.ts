@@ -17,7 +17,7 @@ const damagedError = (reason: string): DroverError =>
  * Yields a backup's decrypted frames in order, using the first key that works. Throws `copy.damaged` at the
  * first frame that fails authentication.
  */
-export async function* decryptBackupFrames(
+async function* decryptBackupFrames(
   { bytes, data }: EncryptedBackup,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<Uint8Array> {
@@ -84,15 +84,18 @@ const createBufferFiller = (
 }
 
 /**
- * Decrypts a whole backup and compares its hash with the snapshot's. Throws `copy.damaged` if it doesn't
- * match.
+ * Yields the datastore in an upload. Throws `copy.damaged`, at the latest at its end, unless it is the
+ * snapshot.
  */
-export const verifyBackupContent = async (
+export async function* decryptSnapshot(
   backup: EncryptedBackup,
   keys: readonly Uint8Array[],
   snapshot: Snapshot,
-): Promise<void> => {
+): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
-  for await (const plain of decryptBackupFrames(backup, keys)) hash.update(plain)
+  for await (const plain of decryptBackupFrames(backup, keys)) {
+    hash.update(plain)
+    yield plain
+  }
   if (hash.digest('hex') !== snapshot.sha256) throw damagedError("it isn't the expected snapshot")
 }

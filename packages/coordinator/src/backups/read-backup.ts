@@ -1,27 +1,18 @@
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../context/context.ts'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
-import type { BackupFile } from '../store/backups.ts'
 import { damageReasonOf, recordBackupCheck } from './verify-backups.ts'
-import { backupDecryptionKeys } from './backup-keys.ts'
-import { decryptBackupFrames } from './decrypt-backup.ts'
+import { openBackup } from './open-backup.ts'
 
-type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups'>
+type Deps = ChangeDeps & Pick<Context, 'keys'>
 
 /**
- * Yields the decrypted frames of a stored backup. Damage found while reading is recorded and thrown as
+ * Yields the datastore in a stored backup. Damage found while reading is recorded and thrown as
  * `copy.damaged`.
  */
-export async function* readBackup(
-  context: Deps,
-  backup: CachedBackup & BackupFile,
-): AsyncGenerator<Uint8Array> {
-  const { snapshot, uid } = backup
+export async function* readBackup(context: Deps, backup: CachedBackup): AsyncGenerator<Uint8Array> {
   try {
-    yield* decryptBackupFrames(
-      await context.backups.read({ ...snapshot, uid }, 'whole'),
-      await backupDecryptionKeys(context, snapshot),
-    )
+    yield* openBackup(context, backup)
   } catch (error) {
     const damage = damageReasonOf(error)
     if (damage === null) throw error

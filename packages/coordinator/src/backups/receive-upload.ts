@@ -8,27 +8,24 @@ import {
   type Snapshot,
 } from '@drover/protocol'
 import { encodeBackupHeader } from '@drover/protocol/node'
-import type { ChangeDeps, Context } from '../context/context.ts'
 import { intactBackupOf } from '../state/backups.ts'
-import { finalizeBackupUpload } from './finalize-upload.ts'
+import { finalizeBackupUpload, type FinalizeDeps as Deps } from './finalize-upload.ts'
 
-type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads'>
-
-/** Returns the size of a snapshot's encrypted backup, in bytes. */
+/** Returns the size of a snapshot's upload, in bytes. */
 export const encryptedSizeOf = (snapshot: Snapshot): number =>
   backupLayout(encodeBackupHeader(snapshot).length, snapshot.bytes).total
 
 /** Whether a complete backup of exactly this snapshot is stored and not known to be damaged. */
-export const hasCompleteBackup = ({ state }: Deps, snapshot: Snapshot): boolean =>
+const hasCompleteBackup = ({ state }: Deps, snapshot: Snapshot): boolean =>
   intactBackupOf(state, snapshot) !== null
 
-/** Returns how much of a backup has been uploaded. Throws `copy.space` if the rest doesn't fit. */
+/** Returns how much of a backup has been uploaded. Throws `copy.space` unless the rest and its archive fit. */
 export const uploadProgressOf = async (context: Deps, snapshot: Snapshot): Promise<BackupUploadStatus> => {
   const total = encryptedSizeOf(snapshot)
   if (hasCompleteBackup(context, snapshot)) return { bytes: total, total, whole: true }
   // If all bytes arrived but the coordinator stopped before verifying them, request the last byte again.
   const bytes = Math.min(total - 1, await context.backups.uploadedBytes(snapshot))
-  await context.backups.requireSpace(total - bytes)
+  await context.backups.requireSpace(total - bytes + snapshot.bytes)
   return { bytes, total, whole: false }
 }
 

@@ -35,7 +35,7 @@ export const removeBackup = (
     })
     if (withdrawn === null) return
     try {
-      await context.backups.remove(backup.snapshot, 'whole')
+      await context.backups.remove(withdrawn)
     } catch (error) {
       await context.withLock(async () => patchState(state, { backups: [withdrawn] }))
       throw error

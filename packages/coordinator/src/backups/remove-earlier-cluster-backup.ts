@@ -1,6 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { commitHostReport } from '../context/commit.ts'
 import type { CommitDeps, Context } from '../context/context.ts'
+import { backupOfClusterUid } from '../state/backups.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
@@ -16,7 +17,7 @@ export const removeEarlierClusterBackup = (
 ): Promise<void> =>
   context.uploads.withBackupLock(backup.snapshot, async () => {
     const { snapshot, uid } = backup
-    await context.backups.remove({ ...snapshot, uid }, 'whole')
+    await context.backups.remove(backupOfClusterUid(context.state, uid, snapshot) ?? backup)
     const why = `${by} deleted this backup of an earlier cluster of that name`
     const message = createMessage('snapshot.copy-dropped', {
       cluster: snapshot.cluster,

@@ -36,3 +36,6 @@ export const withStorageErrorHints = async <T>(folder: string, work: () => Promi
     clearTimeout(timer)
   }
 }
+
+export const isDiskFullError = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')

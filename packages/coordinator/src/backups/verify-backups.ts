@@ -1,14 +1,15 @@
+import { stat } from 'node:fs/promises'
 import { DroverError, createMessage } from '@drover/protocol'
+import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import { commitHostReport } from '../context/commit.ts'
 import type { ChangeDeps, Context } from '../context/context.ts'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
 import { currentBackupEntry } from '../state/backups.ts'
 import { patchState } from '../state/patch-state.ts'
-import { backupDecryptionKeys } from './backup-keys.ts'
-import { verifyBackupContent } from './decrypt-backup.ts'
+import { readCompanionFiles, verifyBackup } from './open-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
 
-type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups'>
+type Deps = ChangeDeps & Pick<Context, 'keys'>
 
 const HOUR_MS = 3_600_000
 const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
@@ -18,7 +19,8 @@ const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
  * EMFILE.
  */
 export const damageReasonOf = (error: unknown): string | null => {
-  if (error instanceof DroverError) return error.code === 'copy.damaged' ? error.message : null
+  if (error instanceof DroverError)
+    return ['copy.damaged', 'backup.key'].includes(error.code) ? error.message : null
   const code = error instanceof Error && 'code' in error ? error.code : null
   if (code === 'ENOENT') return 'the backup file is missing'
   return code === 'EIO' ? "the backup file can't be read from disk" : null
@@ -36,11 +38,19 @@ export const recordBackupCheck = (
 ): Promise<void> =>
   context.withLock(async () => {
     const current = currentBackupEntry(context.state, backup)
-    if (current === undefined) return
+    // An archive that was written again meanwhile is another file.
+    if (current === undefined || current.archive?.path !== backup.archive?.path) return
     const { damage: before, ...rest } = current
     const at = context.now()
     patchState(context.state, {
-      backups: [{ ...rest, checkedAt: at, ...(damage === null ? {} : { damage }) }],
+      backups: [
+        {
+          ...rest,
+          lacksToken: backup.lacksToken === true,
+          checkedAt: at,
+          ...(damage === null ? {} : { damage }),
+        },
+      ],
     })
     if (damage === null || before !== undefined) return
     const { cluster, name } = backup.snapshot
@@ -49,42 +59,30 @@ export const recordBackupCheck = (
     context.wake(cluster)
   })
 
-const hasRightSize = ({ backups }: Deps, { snapshot }: CachedBackup): Promise<boolean> =>
-  backups.read(snapshot, 'whole').then(
-    ({ bytes }) => bytes === encryptedSizeOf(snapshot),
+const hasRightSize = ({ snapshot, archive, legacyPath = '' }: CachedBackup): Promise<boolean> =>
+  stat(archive?.path ?? legacyPath).then(
+    ({ size }) => size === (archive?.manifest.bytes ?? encryptedSizeOf(snapshot)),
     () => false,
   )
 
 const isDue = async (context: Deps, backup: CachedBackup): Promise<boolean> => {
   const age = context.now() - (backup.checkedAt ?? -Infinity)
   if (backup.damage !== undefined) return age >= RECHECK_MS.damaged
-  return age >= RECHECK_MS.intact || !(await hasRightSize(context, backup))
+  return age >= RECHECK_MS.intact || !(await hasRightSize(backup))
 }
 
-async function* untilAborted<T>(chunks: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
-  for await (const chunk of chunks) {
-    signal.throwIfAborted()
-    yield chunk
-  }
-}
+const lacksToken = async (context: Deps, { archive }: CachedBackup): Promise<boolean> =>
+  archive !== undefined &&
+  (await readCompanionFiles(context, archive)).every(({ path }) => path !== CLUSTER_ARCHIVE_FILES.token)
 
-const findDamage = async (
-  context: Deps,
-  { snapshot }: CachedBackup,
-  signal: AbortSignal,
-): Promise<string | null> => {
+const check = async (context: Deps, backup: CachedBackup, signal: AbortSignal): Promise<void> => {
   try {
-    const { bytes, data } = await context.backups.read(snapshot, 'whole')
-    await verifyBackupContent(
-      { bytes, data: untilAborted(data, signal) },
-      await backupDecryptionKeys(context, snapshot),
-      snapshot,
-    )
-    return null
+    await verifyBackup(context, backup, signal)
+    await recordBackupCheck(context, { ...backup, lacksToken: await lacksToken(context, backup) }, null)
   } catch (error) {
     const damage = damageReasonOf(error)
     if (damage === null) throw error
-    return damage
+    await recordBackupCheck(context, backup, damage)
   }
 }
 
@@ -97,8 +95,7 @@ export const verifyBackups = async (context: Deps, signal: AbortSignal): Promise
   for (const backup of [...context.state.backups.values()].toSorted((a, b) => b.since - a.since)) {
     signal.throwIfAborted()
     try {
-      if (await isDue(context, backup))
-        await recordBackupCheck(context, backup, await findDamage(context, backup, signal))
+      if (await isDue(context, backup)) await check(context, backup, signal)
     } catch (error) {
       errors.push(error)
     }

@@ -45,12 +45,17 @@ export const ARGUMENT_PARSERS = {
   serve: (args: Args): void => void parseCommandArguments(args, {}),
   promote: (args: Args): void => void parseCommandArguments(args, {}),
   init: (args: Args) => {
-    const { advertise, listen, owner } = parseCommandArguments(args, {
+    const { values } = parseCommandArguments(args, {
       advertise: { type: 'string', multiple: true },
       listen: { type: 'string' },
       owner: OWNER_OPTION,
-    }).values
-    return { advertise: advertise ?? refuseCommand(ADVERTISE_HINT), listen, owner }
+      'recovery-key-file': { type: 'string' },
+      'no-recovery-key': { type: 'boolean', default: false },
+    })
+    const { advertise, listen, owner, 'recovery-key-file': file, 'no-recovery-key': isSkipped } = values
+    if (isSkipped && file !== undefined) refuseCommand('--recovery-key-file contradicts --no-recovery-key')
+    const recoveryKey = isSkipped ? null : { file }
+    return { advertise: advertise ?? refuseCommand(ADVERTISE_HINT), listen, owner, recoveryKey }
   },
   recover: (args: Args) => {
     const { owner, role } = parseCommandArguments(args, {
@@ -81,12 +86,13 @@ export const ARGUMENT_PARSERS = {
   rotate: (args: Args) => {
     const { values, positionals } = parseCommandArguments(
       args,
-      { without: { type: 'string', multiple: true, default: [] } },
+      { without: { type: 'string', multiple: true, default: [] }, now: { type: 'boolean', default: false } },
       1,
     )
     const key = (['tls', 'signing'] as const).find((one) => one === positionals[0])
     return {
       without: values.without,
+      now: values.now,
       key: key ?? refuseCommand('which key? drover-coordinator rotate tls, or rotate signing'),
     }
   },

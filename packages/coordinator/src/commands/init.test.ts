@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
+import { parseRecoveryKey } from '../archives/recovery-key.ts'
 import { dataDirAt, readSettings } from '../system/data-dir.ts'
 import { runInitCommand } from './init.ts'
 
@@ -27,4 +28,33 @@ it.each(['8443', '[::]', 'fd00::1:8443:x'])('init rejects the invalid listen add
   await expect(listens('--advertise', 'https://10.0.0.1:8443', '--listen', listen)).rejects.toThrow(
     'add at least one address',
   )
+})
+
+const initIn = (name: string) => {
+  const [dataDir, shown] = [dataDirAt(join(folder, name)), [] as string[]]
+  const run = (...flags: readonly string[]) =>
+    runInitCommand(
+      ['--advertise', 'https://10.0.0.1:8443', ...flags],
+      { dataDir, now: 1 },
+      (text) => void shown.push(text),
+    )
+  return { dataDir, shown, run }
+}
+
+it("init shows a recovery key once, with the coordinator's key, and doesn't store or output it", async () => {
+  const { dataDir, shown, run } = initIn('shown')
+  const output = await run()
+  await run()
+  expect(shown).toEqual([expect.stringContaining(`# coordinator: ${output.key}`)])
+  const { identities, coordinatorKeys } = await parseRecoveryKey(shown.join())
+  expect([identities.length, coordinatorKeys.length]).toEqual([1, 1])
+  expect(JSON.stringify(output) + readFileSync(dataDir.database, 'latin1')).not.toContain('AGE-SECRET')
+})
+
+it('init writes the recovery key only to a new, private file', async () => {
+  const [{ dataDir, shown, run }, file] = [initIn('written'), join(folder, 'key.txt')]
+  await expect(run('--recovery-key-file', dataDir.kek)).rejects.toThrow('no recovery key was created')
+  await run('--recovery-key-file', file)
+  expect(readFileSync(file, 'utf8')).toMatch(/^(?:#.*\n)+AGE-SECRET-KEY-1\w+\n$/)
+  expect([statSync(file).mode & 0o777, shown.join().includes('AGE-SECRET')]).toEqual([0o600, false])
 })

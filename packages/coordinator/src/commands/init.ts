@@ -1,8 +1,10 @@
-import { chownSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs'
+import { chownSync, existsSync, lstatSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ApiRole } from '@drover/protocol'
+import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../api/middleware/authenticate.ts'
+import { generateRecoveryKey } from '../archives/recovery-key.ts'
 import {
   type DataDir,
   initDataDir,
@@ -14,6 +16,8 @@ import {
 import { openDatabase } from '../startup/open-database.ts'
 import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
+import { readRecoveryKeys, recoveryKeysSetting } from '../store/recovery-keys.ts'
+import { writeSetting } from '../store/settings.ts'
 import { ADVERTISE_HINT, ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 
 const DAY_MS = 86_400_000
@@ -35,17 +39,58 @@ export type DatabaseCommandContext = {
   readonly now: number
 }
 
-/** Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. */
+/**
+ * Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. A
+ * new recovery key goes to `show`, not into the output, which is often piped into `drover login`.
+ */
 export const runInitCommand = async (
   argv: readonly string[],
   target: DatabaseCommandContext,
+  show: (text: string) => void = () => undefined,
 ): Promise<InitOutput> => {
-  const { advertise, listen, owner } = ARGUMENT_PARSERS.init(argv)
+  const { advertise, listen, owner, recoveryKey } = ARGUMENT_PARSERS.init(argv)
   const settings = settingsFrom(advertise, listen)
   await initDataDir(target.dataDir, settings)
-  const output = await newApiToken(target, { owner, role: 'admin' })
-  chownToDataDirOwner(target.dataDir.root)
-  return output
+  try {
+    if (recoveryKey !== null) await ensureRecoveryKey(target, { ...recoveryKey, owner, show })
+    return await newApiToken(target, { owner, role: 'admin' })
+  } finally {
+    chownToDataDirOwner(target.dataDir.root)
+  }
+}
+
+type NewKeyOptions = {
+  readonly file: string | undefined
+  readonly owner: string
+  readonly show: (text: string) => void
+}
+
+const writeKeyFile = (file: string, text: string): void => {
+  try {
+    writeFileSync(file, text, { flag: 'wx', mode: 0o600, flush: true })
+  } catch (error) {
+    refuseCommand(
+      `no recovery key was created: can't write ${file} (${String((error as NodeJS.ErrnoException).code)}). Run this again with a new file, in a folder that the coordinator's user can write to.`,
+    )
+  }
+}
+
+/** Creates a recovery key if there is none. Its file is written first, so that no key is in use but lost. */
+const ensureRecoveryKey = async (
+  target: DatabaseCommandContext,
+  { file, owner, show }: NewKeyOptions,
+): Promise<void> => {
+  const { signing } = await readKeys(target.dataDir)
+  const { db, close } = await openDatabase(target.dataDir, target)
+  try {
+    if ((await readRecoveryKeys(db)).length > 0) return
+    const { recipient, text } = await generateRecoveryKey(signing.publicKey)
+    if (file !== undefined) writeKeyFile(file, text)
+    await writeSetting(db, recoveryKeysSetting([{ recipient, addedAt: target.now, by: owner }]))
+    show(formatNewRecoveryKey(file === undefined ? { text } : { file }))
+  } finally {
+    await close()
+  }
 }
 
 /** Listens on both IP families if any advertised address is IPv6. */

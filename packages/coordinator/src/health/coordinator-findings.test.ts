@@ -1,12 +1,14 @@
 import { remedyFor, type Message } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
 import { emitEarlyWarnings } from '../tasks/emit-early-warnings.ts'
 import { readEvents } from '../store/events.ts'
 
 const DAY_MS = 86_400_000
 const site = useSite()
+
+beforeEach(() => callApi(site.coordinator, 'POST /api/v1/recovery-keys', { token: site.admin }))
 
 const found = async (): Promise<readonly (readonly [string, string, string | null])[]> => {
   const { json } = await callApi(site.coordinator, 'GET /api/v1/findings', { token: site.admin })

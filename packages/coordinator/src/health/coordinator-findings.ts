@@ -1,13 +1,15 @@
 import { X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../state/recovery.ts'
+import { readRecipients } from '../store/recovery-keys.ts'
 import { formatUtcDate } from '../system/format-date.ts'
 import { POLICY_TASKS } from '../state/tasks.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'wallTime'>
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 
 const DAY_MS = 86_400_000
 const TOKEN_WARNING_MS = 14 * DAY_MS
@@ -61,15 +63,30 @@ const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   ]
 }
 
+const findMissingRecoveryKey = async ({ db }: Deps): Promise<Finding[]> =>
+  (await readRecipients(db)).length > 0
+    ? []
+    : [{ level: 'asks', said: createMessage('finding.no-recovery-key'), on: [] }]
+
+const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
+  if (existsSync(dataDir.stagedSigning))
+    return [{ level: 'note', said: createMessage('finding.signing-key-staged'), on: [] }]
+  return existsSync(dataDir.nextSigning)
+    ? [{ level: 'asks', said: createMessage('finding.signing-key-ready'), on: [] }]
+    : []
+}
+
 /**
  * Returns the problems of the coordinator itself: a database restore that awaits confirmation, an expiring
- * certificate or API token, and failing background tasks.
+ * certificate or API token, a missing recovery key, an unused new signing key, and failing background tasks.
  */
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findSuperseded(context.state),
   ...findUnconfirmedDbRestore(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),
+  ...(await findMissingRecoveryKey(context)),
+  ...findUnusedSigningKey(context),
   ...findFailingTasks(context.state, context.now()),
 ]
 

@@ -5,7 +5,6 @@ import { type Order, RequestIdSchema, type Snapshot } from '@drover/protocol'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { encryptBackupFile } from '@drover/test/kit/coordinator/backup-order.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { createMemoryBackupStore } from '@drover/test/kit/coordinator/memory-backup-store.ts'
 import { disconnectHost, FAKE_SNAPSHOT_CONTENT } from '@drover/test/kit/coordinator/scripted-host.ts'
 import {
   connectAllHosts,
@@ -85,8 +84,7 @@ const advanceSeconds = async (seconds: number): Promise<void> => {
 
 beforeEach(async () => {
   fixture.brings = true
-  // The in-memory store shows that backups only go through the store interface, never straight to a folder.
-  fixture.coordinator = await startTestCoordinator({ backups: () => createMemoryBackupStore() })
+  fixture.coordinator = await startTestCoordinator()
   fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   await approve(await post('clusters/home/forecast', { spec: SMALL_SPEC }))

@@ -7,7 +7,7 @@ import { commit } from '../context/commit.ts'
 import type { Context } from '../context/context.ts'
 import { assignBackupOwners } from '../backups/assign-owners.ts'
 import { withDefaultClusterUid } from '../backups/by-cluster-name.ts'
-import type { BackupStore } from '../backups/backup-store.ts'
+import { loadCoordinatorBackups } from '../archives/coordinator-backups.ts'
 import { createFolderBackupStore } from '../backups/folder-store.ts'
 import { createUploadTracker } from '../backups/uploads.ts'
 import { freeDiskBytes } from '../system/free-space.ts'
@@ -23,8 +23,9 @@ import { createSpecThread } from '../specs/spec-thread.ts'
 import { openDatabase } from './open-database.ts'
 import { openRevocations, type Revocations } from '../context/revocations.ts'
 import { readRevokedIds, reapplyRevocations } from '../store/revocations.ts'
-import { incrementEpoch } from '../store/settings.ts'
+import { incrementEpoch, readSetting } from '../store/settings.ts'
 import type { OpenedDatabase, OpenDatabaseOptions } from '../store/sqlite/open.ts'
+import { activateNextSigningKey } from '../system/next-signing-key.ts'
 import { createLock } from '../system/lock.ts'
 import { loadFleetState } from '../state/load.ts'
 
@@ -40,8 +41,6 @@ export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
   readonly wallTime?: () => number
   /** This machine's IP addresses. Empty if unknown. */
   readonly addresses?: readonly string[]
-  /** Storage for snapshot backups. Defaults to a folder in the data directory. */
-  readonly backups?: BackupStore
   /** Returns the free disk space at a path. Defaults to querying the file system. */
   readonly freeBytes?: Context['freeBytes']
   /** HTTP proxies for fetching k3s releases. Defaults to none. */
@@ -73,15 +72,15 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     proxies,
     addresses = [],
     freeBytes = freeDiskBytes,
-    backups = createFolderBackupStore(dataDir.snapshots, freeBytes),
   } = options
   const settings = readSettings(dataDir)
-  const keys = await readKeys(dataDir)
-  const opened = await openDatabase(dataDir, { ...options, now: now() })
+  const { opened, keys } = await openDataDir({ ...options, now: now() })
   const { db } = opened
+  const backups = createFolderBackupStore(dataDir.snapshots, { keys, log, freeBytes })
   const removals = await syncRevocations(opened, { dataDir, now: now() })
   await assignBackupOwners({ db, keys, log, backups })
   const state = await loadFleetState(db, now(), backups)
+  await loadCoordinatorBackups({ state, dataDir, keys, log })
   const epoch = await incrementEpoch(db)
   const events = createEventBus()
   await loadDatabaseRestoreState({ db, state, removals, now, log, ...events })
@@ -123,6 +122,18 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     },
   }
   return { context, loop, opened, setHub: (hub) => void (hubRef.hub = hub) }
+}
+
+/** Opens the database and reads the keys, after activating a new signing key that is ready. */
+const openDataDir = async (
+  options: OpenDatabaseOptions & { readonly dataDir: DataDir },
+): Promise<Pick<Context, 'keys'> & { readonly opened: OpenedDatabase }> => {
+  const { dataDir } = options
+  // Damaged keys must be reported before a migration changes the database.
+  await readKeys(dataDir)
+  const opened = await openDatabase(dataDir, options)
+  await activateNextSigningKey(dataDir, ((await readSetting<number>(opened.db, 'epoch')) ?? 0) + 1)
+  return { opened, keys: await readKeys(dataDir) }
 }
 
 /**

@@ -11,6 +11,20 @@ type WithBackups = Pick<FleetState, 'backups'>
 export const backupsOfCluster = ({ backups }: WithBackups, cluster: ClusterRow): readonly CachedBackup[] =>
   [...backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
+/** Returns the UID of the cluster that has a name or had it last, or a placeholder if none is known. */
+export const backupOwnerOf = ({ backupOwners }: Pick<FleetState, 'backupOwners'>, cluster: string): string =>
+  backupOwners.get(cluster) ?? `${cluster}.deleted`
+
+/** Returns the backup with a snapshot's name that belongs to the cluster with this UID, current or earlier. */
+export const backupOfClusterUid = (
+  { backups, backupOwners, earlierBackups }: FleetState,
+  uid: string,
+  { cluster, name }: Snapshot,
+): CachedBackup | undefined =>
+  (backupOwners.get(cluster) ?? uid) === uid
+    ? backups.get(backupKey(cluster, name))
+    : earlierBackups.get(backupKey(uid, name))
+
 /** Returns a backup's current entry, or undefined if it was removed or replaced meanwhile. */
 export const currentBackupEntry = (
   { backups }: WithBackups,

@@ -118,6 +118,15 @@ export const patchState = (state: FleetState, changes: Changes): void => {
   for (const { id } of changes.hosts ?? []) for (const watcher of state.hostWatchers) watcher(id)
 }
 
+/** Sets a backup of the cluster with this UID, which may be an earlier cluster of its name. */
+export const putBackup = (state: FleetState, uid: string, backup: ChangeRows['backups']): void => {
+  const { backups, backupOwners, earlierBackups } = asMutable(state)
+  const { cluster, name } = backup.snapshot
+  if (!backupOwners.has(cluster)) backupOwners.set(cluster, uid)
+  if (backupOwners.get(cluster) === uid) backups.set(backupKey(cluster, name), backup)
+  else earlierBackups.set(backupKey(uid, name), { ...backup, uid })
+}
+
 /** Evicts orders that are no longer needed from memory. They stay in the database. */
 export const evictOrders = (state: FleetState, isOver: (order: OrderRow) => boolean): void => {
   const { orders } = asMutable(state)

@@ -6,7 +6,9 @@ import type { Db } from './db.ts'
  * A complete backup in the backup store, with its snapshot and when it arrived. Backups stored by an older
  * release have no UID until they are assigned one.
  */
-export type BackupFile = Pick<CachedBackup, 'snapshot' | 'since'> & { readonly uid?: string }
+export type BackupFile = Pick<CachedBackup, 'snapshot' | 'since' | 'archive' | 'legacyPath'> & {
+  readonly uid?: string
+}
 
 /** A backup of a deleted cluster whose name has since been reused. */
 export type EarlierClusterBackup = CachedBackup & { readonly uid: string }

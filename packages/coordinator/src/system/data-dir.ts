@@ -58,8 +58,11 @@ export const dataDirAt = (root: string) => ({
   backups: join(root, 'backups'),
   artifacts: join(root, 'artifacts'),
   snapshots: join(root, 'snapshots'),
+  coordinatorBackups: join(root, 'coordinator-backups'),
   keys: join(root, 'keys'),
   signing: join(root, 'keys', 'coordinator.key'),
+  stagedSigning: join(root, 'keys', 'staged.key'),
+  nextSigning: join(root, 'keys', 'next.key'),
   kek: join(root, 'keys', 'kek'),
   succession: join(root, 'keys', 'succession'),
   tlsKey: join(root, 'keys', 'tls.key'),
@@ -182,7 +185,7 @@ const readSecretFile = (path: string): string => {
   return readFileSync(path, 'utf8').trim()
 }
 
-const read32ByteKey = (path: string): Uint8Array => {
+export const read32ByteKey = (path: string): Uint8Array => {
   const text = readSecretFile(path)
   if (!/^[0-9a-f]{64}$/.test(text)) throw dataFileError(path, "isn't a 32-byte key", RESTORE_KEYS_HINT)
   return new Uint8Array(Buffer.from(text, 'hex'))
@@ -215,14 +218,18 @@ const namesKey = (record: string, publicKey: Uint8Array): boolean =>
 
 /**
  * Replaces the signing key, and has the old key sign a record that names the new one. `serial` is the epoch
- * of the next startup.
+ * of the first start with it.
  */
-export const replaceSigningKey = (home: DataDir, keys: CoordinatorKeys, serial: number): void => {
-  const next = generateSigningPair()
+export const replaceSigningKey = (
+  home: DataDir,
+  keys: CoordinatorKeys,
+  { seed, serial }: { readonly seed: Uint8Array; readonly serial: number },
+): void => {
+  const next = signingKeyFromSeed(seed)
   const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
   const records = [...keys.succession, signKeyRotationRecord(record, keys.signing)]
   writeFileDurably(home.succession, `${records.join('\n')}\n`)
-  writeFileDurably(home.signing, Buffer.from(next.secret).toString('hex'))
+  writeFileDurably(home.signing, Buffer.from(seed).toString('hex'))
 }
 
 const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {

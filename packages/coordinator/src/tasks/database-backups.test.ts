@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { dataDirAt } from '../system/data-dir.ts'
-import { backUpDatabase, backUpDatabaseHourly } from './database-backups.ts'
+import { backUpDatabase, isDatabaseBackupDue } from './database-backups.ts'
 
 const store = useTestDatabase()
 const fixture = { root: '', hour: 0, disk: 0 }
@@ -34,7 +34,7 @@ const backUpAnHourLater = async (): Promise<void> => {
 
 describe('hourly database backups', () => {
   it('backs up at startup unless the newest backup is less than an hour old', async () => {
-    const startAfter = (minutes: number) => {
+    const startAfter = async (minutes: number) => {
       const now = () => Date.now() + minutes * 60_000
       const context = {
         dataDir: dataDirAt(fixture.root),
@@ -43,7 +43,8 @@ describe('hourly database backups', () => {
         wallTime: now,
         freeBytes: async () => fixture.disk,
       }
-      return backUpDatabaseHourly(context, async (file) => writeFileSync(file, ''))
+      if (await isDatabaseBackupDue(context))
+        await backUpDatabase(context, async (file) => writeFileSync(file, ''))
     }
     const counts = []
     for (const minutes of [0, 1, 59, 61]) {

@@ -17,12 +17,13 @@ const listBackups = async (dataDir: Context['dataDir']): Promise<string[]> =>
 
 /**
  * Writes a database backup and retains the newest 24. Old backups are deleted first, and more of them if disk
- * space is short, but never the newest one. Throws `storage.full` if there is still too little space.
+ * space is short, but never the newest one. Throws `storage.full` if there is still too little space. Returns
+ * the file's path.
  */
 export const backUpDatabase = async (
   { dataDir, db, freeBytes, now }: BackupContext,
   backup: WriteDatabaseBackup,
-): Promise<void> => {
+): Promise<string> => {
   const old = await listBackups(dataDir)
   const remove = (name: string): Promise<void> => rm(join(dataDir.backups, name))
   for (const name of old.splice(0, old.length - (MAX_BACKUPS - 1))) await remove(name)
@@ -34,8 +35,10 @@ export const backUpDatabase = async (
   while (old.length > 1 && (await spaceShortage()) !== null) await remove(old.shift() ?? '')
   const shortage = await spaceShortage()
   if (shortage !== null) throw new DroverError('storage.full', shortage)
-  await backup(join(dataDir.backups, nextBackupFileName(old.at(-1), now())))
+  const file = join(dataDir.backups, nextBackupFileName(old.at(-1), now()))
+  await backup(file)
   await clearOldRequestAnswers(db, now() - HOUR_MS)
+  return file
 }
 
 const backupFileName = (at: number): string =>
@@ -52,14 +55,14 @@ const nextBackupFileName = (newest: string | undefined, now: number): string => 
 }
 
 /**
- * Backs the database up unless the newest backup is less than an hour old. Going by the file's age means that
- * frequent restarts neither prevent backups nor push the older ones out.
+ * Whether the newest database backup is an hour old. Going by the file's age means that frequent restarts
+ * neither prevent backups nor push the older ones out.
  */
-export const backUpDatabaseHourly = async (
-  context: BackupContext & Pick<Context, 'wallTime'>,
-  backup: WriteDatabaseBackup,
-): Promise<void> => {
-  const newest = (await listBackups(context.dataDir)).at(-1)
-  const writtenAt = newest === undefined ? 0 : (await stat(join(context.dataDir.backups, newest))).mtimeMs
-  if (Math.abs(context.wallTime() - writtenAt) >= HOUR_MS) await backUpDatabase(context, backup)
+export const isDatabaseBackupDue = async ({
+  dataDir,
+  wallTime,
+}: Pick<Context, 'dataDir' | 'wallTime'>): Promise<boolean> => {
+  const newest = (await listBackups(dataDir)).at(-1)
+  const writtenAt = newest === undefined ? 0 : (await stat(join(dataDir.backups, newest))).mtimeMs
+  return Math.abs(wallTime() - writtenAt) >= HOUR_MS
 }

@@ -12,7 +12,7 @@ import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
 import { addonsView } from '../views/addons.ts'
 
-type Deps = CommitDeps & Pick<Context, 'keys' | 'wallTime' | 'withLock'>
+type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
 /** Key of the setting that lists the warnings that were already emitted and still apply. */
 const EMITTED_SETTING_KEY = 'foretold'

@@ -1,8 +1,8 @@
 import type { ChangeDeps, Context } from '../context/context.ts'
-import { reencryptLegacyBackups } from '../backups/reencrypt-backups.ts'
 import { createEarlyWarningTask } from './emit-early-warnings.ts'
 import { createAuditHashSender } from '../sessions/audit-witnesses.ts'
-import { type WriteDatabaseBackup, backUpDatabaseHourly } from './database-backups.ts'
+import { createCoordinatorBackupTask } from './coordinator-backups.ts'
+import type { WriteDatabaseBackup } from './database-backups.ts'
 import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
 import { currentConditions } from '../conditions/current.ts'
@@ -64,13 +64,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     everyMs: 10 * SECOND_MS,
     run: createAuditHashSender(context),
   },
-  {
-    name: 'back-up-database',
-    summary: 'Backs up the database when its newest backup is an hour old',
-    everyMs: MINUTE_MS,
-    atStart: true,
-    run: () => backUpDatabaseHourly(context, backup),
-  },
+  createCoordinatorBackupTask(backup),
   {
     name: 'warn-ahead',
     summary: 'Records an event for what will soon expire or fill up',
@@ -84,16 +78,5 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     atStart: true,
     heldAfterRestore: true,
     run: pruneHistory,
-  },
-  {
-    name: 'reencrypt-backups',
-    summary: 'Gives snapshot backups of the first release a key of their own',
-    everyMs: 24 * HOUR_MS,
-    atStart: true,
-    run: async (_context, signal) => {
-      const count = await reencryptLegacyBackups(context, signal)
-      if (count > 0)
-        context.log.info({}, `re-encrypted ${String(count)} snapshot backups, each with its own key`)
-    },
   },
 ]

@@ -1,4 +1,5 @@
 import { verifyBackups } from '../backups/verify-backups.ts'
+import { CONVERT_BACKUPS_TASK, convertBackups } from '../backups/convert-backups.ts'
 import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from '../backups/deletion-queue.ts'
 import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from '../backups/prune-backups.ts'
 import type { Task } from './task.ts'
@@ -18,6 +19,7 @@ export const BACKUP_TASKS: readonly Task[] = [
     summary: 'Removes snapshot backups that newer ones have replaced',
     everyMs: TEN_MINUTES_MS,
     heldAfterRestore: true,
+    heldWhenSuperseded: true,
     isDue: (context, cluster) => prunableBackups(context, cluster).length > 0,
     perCluster: pruneBackups,
   },
@@ -27,6 +29,15 @@ export const BACKUP_TASKS: readonly Task[] = [
     everyMs: TEN_MINUTES_MS,
     atStart: true,
     heldAfterRestore: true,
+    heldWhenSuperseded: true,
     run: deleteQueuedBackups,
+  },
+  {
+    name: CONVERT_BACKUPS_TASK,
+    summary: 'Converts the backups of older releases, and re-encrypts backups for a new recovery key',
+    everyMs: TEN_MINUTES_MS,
+    atStart: true,
+    heldWhenSuperseded: true,
+    run: convertBackups,
   },
 ]

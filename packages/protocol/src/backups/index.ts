@@ -13,4 +13,5 @@ export {
   MAX_MANIFEST_BYTES,
   type SignedManifest,
 } from './manifest.ts'
+export { formatNewRecoveryKey, MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from './recovery-keys.ts'
 export { type RetentionPolicy, RetentionPolicySchema } from './retention-policy.ts'

@@ -266,6 +266,10 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'on the coordinator, create the next one with sudo drover-coordinator recover --owner {name}',
   'finding.task-failing':
     'fix the cause, and Drover retries within ten minutes; drover get tasks shows the last error',
+  'finding.no-recovery-key': 'create one with drover backup key create',
+  'finding.signing-key-staged':
+    'wait for the backup, or on the coordinator, skip it with sudo drover-coordinator rotate signing --now',
+  'finding.signing-key-ready': 'on the coordinator, run sudo systemctl restart drover-coordinator',
   'finding.own-certificate-ends':
     'on the coordinator, run sudo drover-coordinator rotate tls and restart the service',
   'finding.flapping':

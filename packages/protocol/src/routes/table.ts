@@ -1,5 +1,6 @@
 import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
+import { ARCHIVE_ROUTES } from './archive-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'
@@ -19,6 +20,7 @@ const TABLE = {
   ...PLAN_ROUTES,
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,
+  ...ARCHIVE_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,10 +9,10 @@ import {
   type BackupUploadOrder,
   listenOnLoopback,
   orderBackupUpload,
-  encryptBackupFile,
   snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { readStoredBackup } from '@drover/test/kit/coordinator/stored-backups.ts'
 import { absolutePath } from '../path.ts'
 import { getUploadStatus, uploadFile } from './upload.ts'
 
@@ -67,8 +67,6 @@ const upload = (
     },
     signal,
   )
-const storedBackup = (): Buffer =>
-  readFileSync(join(fixture.coordinator.context.dataDir.snapshots, 'home', `${SNAPSHOT.name}.copy`))
 
 /** Resolves when the coordinator has received at least half of the forwarded bytes. */
 const arrived = (passed: number): Promise<void> =>
@@ -112,7 +110,7 @@ describe('uploadFile', () => {
     expect(await upload({ onBytes: (bytes) => progress.push(bytes) })).toEqual({
       sent: fixture.order.sealer.layout.total,
     })
-    expect(storedBackup().equals(encryptBackupFile(fixture.order.sealer, PLAIN))).toBe(true)
+    expect((await readStoredBackup(fixture.coordinator, SNAPSHOT)).equals(PLAIN)).toBe(true)
     expect([progress[0], progress.at(-1)]).toEqual([0, fixture.order.sealer.layout.total])
     expect(await getUploadStatus(target(), signal)).toMatchObject({ whole: true })
     expect(await upload()).toEqual({ sent: 0 })
@@ -121,7 +119,7 @@ describe('uploadFile', () => {
   it('an interrupted backup upload resumes from what the coordinator has, not from the start', async () => {
     const base = await startCuttingProxy(2_000_000, 1)
     const { sent } = await upload({ base })
-    expect(storedBackup().equals(encryptBackupFile(fixture.order.sealer, PLAIN))).toBe(true)
+    expect((await readStoredBackup(fixture.coordinator, SNAPSHOT)).equals(PLAIN)).toBe(true)
     const { total } = fixture.order.sealer.layout
     expect(sent).toBeGreaterThan(total)
     expect(sent).toBeLessThan(2 * total - 1_000_000)

@@ -16,7 +16,7 @@ import {
   snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { createFolderBackupStore } from '../../backups/folder-store.ts'
+import { readStoredBackup } from '@drover/test/kit/coordinator/stored-backups.ts'
 import { readEvents } from '../../store/events.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { patchState } from '../../state/patch-state.ts'
@@ -37,7 +37,7 @@ const fixture = {} as {
 beforeEach(async () => {
   fixture.free = AMPLE_FREE_BYTES
   fixture.coordinator = await startTestCoordinator({
-    backups: (folder) => createFolderBackupStore(folder, async () => fixture.free),
+    freeBytes: async () => fixture.free,
   })
   fixture.host = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11' })
   await enrolHost(fixture.coordinator, fixture.host)
@@ -98,6 +98,7 @@ const api = (line: 'GET' | 'DELETE', token = fixture.admin): Promise<TestRespons
   callApi(fixture.coordinator, `${line} /api/v1/clusters/home/snapshots/${SNAPSHOT.name}/copy`, { token })
 const folder = (): string => join(fixture.coordinator.context.dataDir.snapshots, 'home')
 const files = (): string[] => (existsSync(folder()) ? readdirSync(folder()) : [])
+const archivePath = (): string => join(folder(), files().find((name) => name.endsWith('.tar.age')) ?? '')
 const total = (): number => fixture.sealed.length
 const completeStatus = (): TestResponse['json'] => ({ bytes: total(), total: total(), whole: true })
 
@@ -123,11 +124,9 @@ describe('backup upload', () => {
   it('an uploaded backup is verified, stored with mode 0600, announced by an event and listed', async () => {
     expect((await getUploadStatus()).json).toEqual({ bytes: 0, total: total(), whole: false })
     expect((await put()).json).toEqual(completeStatus())
-    expect(files()).toEqual([`${SNAPSHOT.name}.copy`])
-    expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(fixture.sealed)).toBe(true)
-    expect(
-      [folder(), join(folder(), `${SNAPSHOT.name}.copy`)].map((path) => statSync(path).mode & 0o777),
-    ).toEqual([0o700, 0o600])
+    expect(files()).toEqual([expect.stringMatching(/\.manifest$/), expect.stringMatching(/\.tar\.age$/)])
+    expect((await readStoredBackup(fixture.coordinator, SNAPSHOT)).equals(PLAIN)).toBe(true)
+    expect([folder(), archivePath()].map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600])
     expect(
       (await readEvents(fixture.coordinator.context.db, 0, 200)).map(({ said: message }) => message.code),
     ).toContain('snapshot.copied')
@@ -179,7 +178,7 @@ describe('backup upload', () => {
     fixture.coordinator = await startTestCoordinator({ root, clock })
     fixture.url = await listenOnLoopback(fixture.coordinator)
     expect((await put({ from: 700_000 })).json).toEqual(completeStatus())
-    expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(fixture.sealed)).toBe(true)
+    expect((await readStoredBackup(fixture.coordinator, SNAPSHOT)).equals(PLAIN)).toBe(true)
   })
 
   it('an upload that was fully written but not yet verified completes on the next attempt', async () => {
@@ -336,7 +335,7 @@ describe('invalid uploads', () => {
     fixture.free = 268_000_000
     const answer = await getUploadStatus()
     expect(answer).toMatchObject({ status: 507, json: { code: 'copy.space' } })
-    expect(String(answer.json['message'])).toMatch(/ has 255 MB free .* needs 25[78] MB/)
+    expect(String(answer.json['message'])).toMatch(/ has 255 MB free .* needs 259 MB/)
     expect((await put()).status).toBe(507)
     expect(files()).toEqual([])
   })
@@ -369,14 +368,14 @@ const download = (
 
 it("the download of a backup that is corrupted on the coordinator's disk is aborted", async () => {
   await put()
-  const path = join(folder(), `${SNAPSHOT.name}.copy`)
+  const path = archivePath()
   const bytes = readFileSync(path)
   writeFileSync(path, Buffer.from(bytes.map((byte, at) => (at === bytes.length - 30 ? byte ^ 1 : byte))))
   const got = await download(
     `/api/v1/clusters/home/snapshots/${SNAPSHOT.name}/copy`,
     `Bearer ${fixture.admin}`,
   )
-  expect([got.isWhole, got.bytes.equals(PLAIN.subarray(0, 1_048_576))]).toEqual([false, true])
+  expect([got.isWhole, got.bytes.equals(PLAIN.subarray(0, got.bytes.length))]).toEqual([false, true])
 })
 
 describe('a host fetching a backup', () => {

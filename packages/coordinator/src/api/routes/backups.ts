@@ -33,7 +33,7 @@ export const backupHandlers: Handlers<'copy'> = {
     const { order, snapshot } = requireTicket(context, request, 'snapshot.copy')
     const { raw, headers, body } = request
     // Once the upload is complete, disable the socket's idle timeout, because no data flows while the
-    // coordinator reads the backup back to verify it.
+    // coordinator verifies the upload and writes its archive.
     const onWhole = (): void => void raw.socket.setTimeout(0)
     return context.uploads.runExclusive(snapshot, raw, () =>
       receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onWhole }),
@@ -60,7 +60,7 @@ export const backupHandlers: Handlers<'copy'> = {
 }
 
 /**
- * Sends a backup, decrypting it frame by frame. The first frame is read before the response starts, so a
+ * Sends a backup, decrypting it chunk by chunk. The first chunk is read before the response starts, so a
  * missing or truncated file gives a proper error. Later corruption closes the connection.
  */
 const sendBackup = async (context: Deps, reply: FastifyReply, backup: FoundBackup): Promise<FastifyReply> => {

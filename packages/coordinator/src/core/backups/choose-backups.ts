@@ -31,6 +31,10 @@ export type CachedBackup = {
   readonly word: BackupProvenance
   /** Omitted for a backup in the format of Drover 0.4 and earlier. */
   readonly archive?: SignedManifest & { readonly path: string }
+  /** The backup's file in that older format. It stays beside the archive for a while, for a rollback. */
+  readonly legacyPath?: string
+  /** Set once the archive is known to lack the server token, which the coordinator didn't have. */
+  readonly lacksToken?: boolean
   /** When the backup was last read in full. Omitted if it hasn't been since the coordinator started. */
   readonly checkedAt?: Time
   /**

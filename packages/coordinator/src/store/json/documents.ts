@@ -121,6 +121,8 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   'is-backup': z.boolean(),
   'copies-have-own-keys': z.boolean(),
   'copies-reencrypt-after': number,
+  'legacy-backups-until': number,
+  'recovery-keys': z.array(z.looseObject({ recipient: text, addedAt: number, by: text })),
   'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
   boots: z.looseObject({ seen: StringListSchema, at: number }),
   foretold: StringListSchema,

@@ -12,6 +12,7 @@ import { NODE_MESSAGES } from './node-messages.ts'
 import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
+import { RECOVERY_KEY_MESSAGES } from './recovery-key-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
 import { RESTORE_ONTO_MESSAGES } from './restore-onto-messages.ts'
 import { ROLE_CHANGE_MESSAGES } from './role-messages.ts'
@@ -38,6 +39,7 @@ export const MESSAGES = {
   ...NODE_MESSAGES,
   ...PORT_MESSAGES,
   ...HOST_CHECK_MESSAGES,
+  ...RECOVERY_KEY_MESSAGES,
   ...RECOVERY_MESSAGES,
   ...RUN_MESSAGES,
   ...EVENT_MESSAGES,

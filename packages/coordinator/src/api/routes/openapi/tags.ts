@@ -33,6 +33,8 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   run: RUNS,
   snapshot: SNAPSHOTS,
   copy: SNAPSHOTS,
+  archive: SNAPSHOTS,
+  'recovery-key': SNAPSHOTS,
   firing: SNAPSHOTS,
   token: ACCESS,
   access: ACCESS,

@@ -1,0 +1,40 @@
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
+import { refuseExistingFile, saveDownload } from '../actions/download-snapshot.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+import { formatSize } from '../render/text/units.ts'
+
+const cannotWrite = (path: string) => (error: NodeJS.ErrnoException) => {
+  throw new CliError(2, `can't write ${path}: ${fileErrorText(error)}`)
+}
+
+/** `drover backup download CLUSTER NAME --to DIR` */
+export const backupDownload: CliCommand = (group, io) => {
+  group
+    .command('download')
+    .description('download a backup as it is stored: an age-encrypted tar and its signed manifest')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<name>', 'name of the snapshot', snapshotArgument)
+    .requiredOption('--to <folder>', 'the folder for the two files')
+    .action(async (cluster: string, name: string, { to }: { to: string }) => {
+      const params = { name: cluster, snapshot: name }
+      const { id, bytes, sha256, recipients, text } = await io.client().call('archive.manifest', { params })
+      const [archive, manifest] = [join(to, id + ARCHIVE_SUFFIX), join(to, id + MANIFEST_SUFFIX)]
+      await mkdir(to, { recursive: true }).catch(cannotWrite(to))
+      for (const file of [archive, manifest]) await refuseExistingFile(file)
+      await saveDownload(() => io.client().open('archive.download', { params }), archive, {
+        name,
+        bytes,
+        sha256,
+      })
+      await writeFile(manifest, text, { flag: 'wx', mode: 0o600, flush: true }).catch(cannotWrite(manifest))
+      const next =
+        recipients.length === 0
+          ? 'Only the coordinator can open it. Run drover backup key create, then download it again.'
+          : `To open it: age -d -i KEY-FILE ${archive} | tar x`
+      io.out(`Saved ${archive} (${formatSize(bytes)}) and its manifest.\n${next}\n`)
+    })
+}

@@ -1,0 +1,14 @@
+import type { CliCommand } from '../command.ts'
+import { backupDownload } from './backup-download.ts'
+import { backupKey } from './backup-key.ts'
+
+/** Each registers itself with the `backup` command, as a top-level command does with the program. */
+const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupDownload]
+
+/** `drover backup SUB` */
+export const backup: CliCommand = (program, io) => {
+  const group = program
+    .command('backup')
+    .description('manage backups and the keys that open them; to list backups: drover get backups')
+  for (const register of SUBCOMMANDS) register(group, io)
+}

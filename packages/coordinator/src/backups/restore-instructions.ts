@@ -1,0 +1,85 @@
+import type { ClusterSpec, K3sConfig, Snapshot } from '@drover/protocol'
+import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
+import { k3sOptionsFor } from '../core/spec/options/options.ts'
+
+const SERVER = '/var/lib/rancher/k3s/server'
+const DROP_INS = '/etc/rancher/k3s/config.yaml.d'
+const TOKEN_FILE = '/etc/rancher/k3s/restore-token'
+/** A host reports the version, so other text must not reach a file of commands. */
+const K3S_VERSION = /^v[\w.+-]+$/
+
+/** The options that decide how k3s reads the data, or what it installs into the cluster. */
+const MUST_MATCH =
+  /^(?:secrets-encryption.*|cluster-dns|cluster-domain|service-node-port-range|flannel-backend|disable(?:-network-policy|-helm-controller|-cloud-controller|-kube-proxy)?)$/
+
+const settingsOf = (spec: ClusterSpec): K3sConfig => ({
+  'cluster-cidr': spec.network.pods,
+  'service-cidr': spec.network.services,
+  ...Object.fromEntries(
+    Object.entries(k3sOptionsFor(spec, 'server')).filter(([key]) => MUST_MATCH.test(key)),
+  ),
+})
+
+const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
+
+const restoreCommands = ({ datastore }: Snapshot, spec: ClusterSpec | null): readonly string[] => {
+  const config = {
+    'token-file': TOKEN_FILE,
+    ...(datastore === 'etcd' ? { 'cluster-init': true } : {}),
+    ...(spec === null ? {} : settingsOf(spec)),
+  }
+  const lines = Object.entries(config).map(([key, value]) => quote(`${key}: ${JSON.stringify(value)}`))
+  return [
+    `mkdir -p ${SERVER} ${DROP_INS}`,
+    `mkdir -m 700 ${SERVER}/db`,
+    `install -m 600 ${FILES.token} ${TOKEN_FILE}`,
+    `install -m 600 ${FILES.token} ${SERVER}/token`,
+    [String.raw`printf '%s\n'`, ...lines, `> ${DROP_INS}/90-restore.yaml`].join(' \\\n      '),
+    datastore === 'etcd'
+      ? `k3s server --cluster-reset --cluster-reset-restore-path="$PWD/${FILES.etcd}"`
+      : `install -m 600 ${FILES.sqlite} ${SERVER}/db/state.db`,
+  ]
+}
+
+type Subject = { readonly snapshot: Snapshot; readonly spec: ClusterSpec | null; readonly hasToken: boolean }
+
+const missingParts = ({ snapshot, spec, hasToken }: Subject): string =>
+  (hasToken
+    ? ''
+    : `
+The coordinator didn't have the server token of this snapshot. Copy /etc/rancher/k3s/drover-server-token
+from a server of that time to the file "${FILES.token}". Its SHA-256 starts with ${snapshot.token}.
+`) +
+  (spec === null
+    ? `
+The coordinator didn't have the cluster's spec. Add its cluster-cidr, service-cidr and secrets-encryption
+to the settings in step 1, if they weren't the defaults of k3s.
+`
+    : '')
+
+/** Returns the RESTORE.txt of a cluster's backup. Its indented lines, in order, form a shell script. */
+export const clusterRestoreInstructions = (subject: Subject): string => {
+  const { name, cluster, at, datastore, version, objects, sha256 } = subject.snapshot
+  return `Restore the k3s cluster ${cluster} without Drover
+
+This is snapshot ${name}, taken ${new Date(at).toISOString()}, with ${String(objects)} objects.
+It has all Secrets of the cluster, but not the contents of volumes.
+The SHA-256 of ${FILES[datastore]} is ${sha256}.
+
+You need a Linux machine with the binary of k3s ${K3S_VERSION.test(version) ? version : 'in the version of the cluster'}; an older one won't do.
+Stop k3s on all old servers. If this machine was one, move ${SERVER} away.
+Run the commands as root, in the folder where you unpacked the backup.
+${missingParts(subject)}
+1. Put the data in place. The networks and secrets-encryption must be those of the old cluster.
+
+    ${restoreCommands(subject.snapshot, subject.spec).join(' &&\n    ')}
+
+2. Start k3s and wait for its API. Later, run "k3s server" as a service instead.
+
+    nohup k3s server > k3s.log 2>&1 < /dev/null &
+    until k3s kubectl get nodes; do sleep 2; done
+
+3. Remove each Node that no longer exists with "k3s kubectl delete node NAME". Other machines join with
+the token in the file "${FILES.token}".${subject.spec === null ? '' : ` The cluster's other settings are in ${FILES.spec}.`}
+`
+}
