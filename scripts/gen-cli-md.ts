@@ -3,18 +3,21 @@ import { buildProgram } from '../packages/cli/src/program.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { writeGenerated } from './generated.ts'
 
-const program = buildProgram(createFakeIo({ columns: 100 }))
-const visible = program.commands.filter(
-  (command) => !command.name().startsWith('__') && command.name() !== 'help',
-)
-const sections = visible.map((command) => `## drover ${command.name()}\n\n${helpOf(command)}`)
+type Command = ReturnType<typeof buildProgram>
 
-function helpOf(command: { outputHelp: () => void; name: () => string }): string {
-  const io = createFakeIo({ columns: 100 })
-  const found = buildProgram(io).commands.find((one) => one.name() === command.name())
-  found?.outputHelp()
-  return `\`\`\`\n${io.said.out.trimEnd()}\n\`\`\`\n`
-}
+const io = createFakeIo({ columns: 100 })
+
+/** Returns a section for each subcommand, at every depth. */
+const sectionsOf = (parent: Command, path: string): readonly string[] =>
+  parent.commands
+    .filter((command) => !command.name().startsWith('__') && command.name() !== 'help')
+    .flatMap((command) => {
+      const [name, printed] = [`${path} ${command.name()}`, io.said.out.length]
+      command.outputHelp()
+      const help = io.said.out.slice(printed).trimEnd()
+      return [`## ${name}\n\n\`\`\`\n${help}\n\`\`\`\n`, ...sectionsOf(command, name)]
+    })
+const sections = sectionsOf(buildProgram(io), 'drover')
 
 writeGenerated(
   'docs/reference/cli.md',

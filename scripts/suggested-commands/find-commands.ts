@@ -57,7 +57,8 @@ const PROSE = new Set(
 )
 
 /** Texts that only look like commands: labels for hashes and key derivation, and a zsh completion tag. */
-const NOT_A_COMMAND = /^drover (?:text\b|found$|(?:adoption|copy|snapshot copy|upload ticket) 1\b)/
+const NOT_A_COMMAND =
+  /^drover (?:text\b|found$|(?:adoption|age identity|copy|installation|snapshot copy|upload ticket) 1\b)/
 
 /** Finds the `drover` and `drover-coordinator` commands in a text, each as its words. */
 export const findCommands = (text: string): readonly (readonly string[])[] =>

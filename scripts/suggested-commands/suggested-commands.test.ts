@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
-import { buildProgram } from '../../packages/cli/src/program.ts'
+import { buildProgram, subcommandsOf } from '../../packages/cli/src/program.ts'
 import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/commands/arguments.ts'
 import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
 
@@ -15,7 +15,7 @@ const isPlaceholder = (word: string): boolean => /[A-Z]{2}/.test(word)
 /** Runs the CLI's parser and its preAction checks, but no action. Placeholders pass as any value. */
 const parseCli = async (args: readonly string[]): Promise<void> => {
   const program = buildProgram(createFakeIo())
-  for (const command of program.commands) {
+  for (const command of subcommandsOf(program)) {
     command.action(() => undefined)
     for (const input of [...command.options, ...command.registeredArguments]) {
       const { parseArg } = input

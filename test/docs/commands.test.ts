@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { buildProgram } from '../../packages/cli/src/program.ts'
+import { buildProgram, subcommandsOf } from '../../packages/cli/src/program.ts'
 import type { Io } from '../../packages/cli/src/io.ts'
 import { codeBlocksOf, inlineCodeOf, readPages } from './pages.ts'
 
@@ -40,7 +40,7 @@ const callsOf = (line: string): readonly (readonly string[])[] =>
 /** Returns the CLI's parse error for these arguments, or null if they are valid. */
 const parseErrorOf = async (args: readonly string[]): Promise<string | null> => {
   const program = buildProgram(noopIo)
-  for (const command of program.commands) command.action(() => undefined)
+  for (const command of subcommandsOf(program)) command.action(() => undefined)
   try {
     await program.parseAsync([...args], { from: 'user' })
     return null

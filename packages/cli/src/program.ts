@@ -29,7 +29,7 @@ export const buildProgram = (io: Io): Command => {
     })
     .addHelpText('after', '\nExit codes: 0 done, 1 failed, 2 usage, 3 waiting for approval or refused.')
   for (const command of COMMANDS) command(program, io)
-  for (const command of program.commands)
+  for (const command of subcommandsOf(program))
     for (const option of command.options) {
       rejectAmbiguousOption(command, option)
       if (Array.isArray(option.defaultValue))
@@ -37,6 +37,10 @@ export const buildProgram = (io: Io): Command => {
     }
   return program
 }
+
+/** Returns a command's subcommands at every depth. */
+export const subcommandsOf = ({ commands }: Command): readonly Command[] =>
+  commands.flatMap((command) => [command, ...subcommandsOf(command)])
 
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {

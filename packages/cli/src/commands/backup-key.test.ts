@@ -24,3 +24,7 @@ it('`drover backup key add` neither sends nor repeats a secret key', async () =>
   const { code, sent, said } = await run('add', 'AGE-SECRET-KEY-1EXAMPLE')
   expect([code, sent, said.err.includes('EXAMPLE')]).toEqual([2, [], false])
 })
+
+it('the subcommands of `drover backup` are completed', async () => {
+  expect((await runCliCommand(['__complete', '--', 'backup', 'key', 'cr'])).said.out).toMatch(/^create\b/)
+})

@@ -31,7 +31,8 @@ export const completeCommandLine = async (
       visible.map((command) => ({ word: command.name(), description: command.description() })),
     )
   const command = visible.find((one) => one.name() === first || one.aliases().includes(first))
-  return command === undefined ? [] : completeInCommand(command, rest, names)
+  if (command === undefined) return []
+  return (command.commands.length > 0 ? completeCommandLine : completeInCommand)(command, rest, names)
 }
 
 /** Drops the `=` word, because bash splits `--output=j` into `--output`, `=` and `j`. */

@@ -59,13 +59,13 @@ describe('an archive', () => {
   })
 
   it("opens with the recovery key and the coordinator's key, and no other", async () => {
-    expect((await open(bytes))['state.db'].equals(data)).toBe(true)
-    expect(String((await open(bytes, coordinatorAgeIdentity(keys.kek))).token)).toBe('secret\n')
+    expect((await open(bytes))['state.db']?.equals(data)).toBe(true)
+    expect(String((await open(bytes, coordinatorAgeIdentity(keys.kek)))['token'])).toBe('secret\n')
     await expect(open(bytes, await generateIdentity())).rejects.toMatchObject({ code: 'backup.key' })
   })
 
   const flipped = Buffer.from(bytes)
-  flipped[100_000] ^= 1
+  flipped.writeUInt8(flipped.readUInt8(100_000) ^ 1, 100_000)
   it.each([
     ['truncated', () => bytes.subarray(0, 150_000)],
     ['bit-flipped', () => flipped],
@@ -82,7 +82,7 @@ describe('an archive', () => {
 })
 
 describe('a manifest', () => {
-  const pinOf = ({ signing }: typeof keys) => [toVerifyKey(signing.publicKey)]
+  const pinOf = ({ signing }: typeof keys) => [toVerifyKey(signing.publicKey) ?? []].flat()
 
   it('is rejected if it was edited or another coordinator signed it', () => {
     expect(verifyManifest(archive.text, pinOf(keys)).manifest).toEqual(archive.manifest)

@@ -39,7 +39,7 @@ This is its state at ${new Date(now()).toISOString()}: keys, settings, and the d
 Whoever has these files controls all its hosts. The backups of the clusters are separate files.
 
 Make sure that the old coordinator stays off. Install Drover ${version} or newer on a machine that hosts
-reach at ${settings.advertise.join(' or ')}, and don't run "drover init".
+reach at ${settings.advertise.join(' or ')}, but don't initialise it.
 Then run as root, in the folder where you unpacked the backup:
 
     mkdir -p ${HOME} &&
@@ -48,7 +48,7 @@ Then run as root, in the folder where you unpacked the backup:
     find . -maxdepth 1 \\( -name config.json -o -name proxy.env -o -name removed \\) -exec cp -p {} ${HOME} \\; &&
     install -d -m 700 ${HOME} ${HOME}/backups ${HOME}/artifacts &&
     chown -R drover:drover ${HOME} &&
-    drover-coordinator restore --yes "$PWD/drover.db" &&
+    drover-coordinator restore drover.db --yes &&
     systemctl start drover-coordinator &&
     drover-coordinator recover | drover login
 

@@ -148,8 +148,7 @@ describe('backups of an older release', () => {
     const { uploads, state } = context()
     const { withBackupLock } = uploads
     vi.spyOn(uploads, 'withBackupLock').mockImplementationOnce(async (snapshot, run) => {
-      for (const backup of [...state.backups.values()])
-        await removeBackup(context(), backup, { why: 'deleted' })
+      for (const backup of state.backups.values()) await removeBackup(context(), backup, { why: 'deleted' })
       return withBackupLock(snapshot, run)
     })
     await convertBackups(context(), signal)

@@ -24,7 +24,8 @@ const start = async (options: Parameters<typeof startTestCoordinator>[0]): Promi
   fixture.coordinator = await startTestCoordinator({ ...options, freeBytes: async () => fixture.free })
   fixture.task = createCoordinatorBackupTask(async (file) => {
     const { backup, close } = await openDatabase(context().dataDir, { now: 0 })
-    await backup(file).finally(close)
+    await backup(file)
+    await close()
     utimesSync(file, new Date(context().wallTime()), new Date(context().wallTime()))
     fixture.copies += 1
   })
