@@ -22,6 +22,7 @@ Installs, upgrades or removes the Drover coordinator and the drover command.
 
   --uninstall   stop and remove the coordinator and the drover command; clusters keep running, the data is kept
   --purge       with --uninstall: also delete the data and keys; hosts will not accept a new coordinator
+  --for-restore leave out the first steps, because a restore follows
   --help        this text
 
 Run it again to upgrade or repair: the data stays, and the database is backed up first.
@@ -36,11 +37,12 @@ die() { code=$1; shift; warn "drover: $*"; exit "$code"; }
 main() {
   umask 022
   export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
-  MODE=install PURGE=no
+  MODE=install PURGE=no FOR_RESTORE=no
   for argument in "$@"; do
     case $argument in
       --uninstall) MODE=uninstall ;;
       --purge) PURGE=yes ;;
+      --for-restore) FOR_RESTORE=yes ;;
       --help | -h) usage; exit 0 ;;
       *) die 2 "unknown argument $argument; see --help" ;;
     esac
@@ -276,6 +278,7 @@ remove_old_releases() {
 }
 
 tell_next() {
+  if [ "$FOR_RESTORE" = yes ]; then return; fi
   if [ -f "$DATA/config.json" ]; then
     say "Done. Coordinator $VERSION is running."
     return

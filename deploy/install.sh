@@ -20,6 +20,7 @@ CURRENT=/opt/drover/current
 UNIT=/etc/systemd/system/drover-agent.service
 PROXY_FILE=/etc/drover/proxy.env
 RESTART_MARK=/run/drover-install.restart
+RECOVERY_COMMAND=/usr/local/bin/drover-coordinator
 LOCK=/run/drover-install.lock
 COPY_LINE="copy the whole command that 'drover join-command' printed"
 
@@ -547,6 +548,7 @@ uninstall() {
   fi
   may_go
   say "Removing the Drover agent: its service, /opt/drover, $CONFIG_DIR/agent.json, and its state and keys in $STATE_DIR."
+  if [ -d "$STATE_DIR/backups" ]; then say "The copies of backups in $STATE_DIR/backups are removed too."; fi
   if [ "$KEEP_K3S" = yes ]; then say 'k3s keeps running.'; fi
   # Stopped, it takes no order over; what it took over since the first look still counts.
   systemctl --quiet stop drover-agent.service 2>/dev/null || true
@@ -560,6 +562,7 @@ uninstall() {
   systemctl reset-failed drover-agent.service 2>/dev/null || true
   rm -rf "$CURRENT" "$RELEASES" "$RUN_DIR" "$RESTART_MARK" "$CONFIG_DIR/agent.json" "$PROXY_FILE"
   [ -L /opt/drover ] || rm -rf /opt/drover
+  remove_recovery_command
   remove_state
   if [ -e "$CONFIG_DIR/firewall/active.json" ]; then
     say "The firewall rules stay in force, also after a reboot. To remove them: systemctl disable --now drover-firewall, nft delete table inet drover, rm -r $CONFIG_DIR/firewall /etc/systemd/system/drover-firewall.service"
@@ -577,10 +580,20 @@ may_go() {
 }
 
 # A step is a unit of its own and goes on without the agent; its journal must not be taken away under it.
+# Copies of backups arrive at any time, so a step gets a few seconds to end.
 no_step_runs() {
-  units=$(systemctl list-units --plain --no-legend --state=active,activating,deactivating 'drover-step-*') || die 1 'systemd does not report whether a step is running'
-  steps=$(printf %s "$units" | awk '{ print $1 }' | tr '\n' ' ')
-  [ -z "$steps" ] || die 3 "a step is running ($steps); try again when it has ended"
+  for pause in 1 2 2 0; do
+    units=$(systemctl list-units --plain --no-legend --state=active,activating,deactivating 'drover-step-*') || die 1 'systemd does not report whether a step is running'
+    steps=$(printf %s "$units" | awk '{ print $1 }' | tr '\n' ' ')
+    if [ -z "$steps" ]; then return; fi
+    sleep "$pause"
+  done
+  die 3 "a step is running ($steps); try again when it has ended"
+}
+
+# The real command of a coordinator on this host stays.
+remove_recovery_command() {
+  if grep -qsxF '# Written by the Drover agent for a recovery.' "$RECOVERY_COMMAND"; then rm -f "$RECOVERY_COMMAND"; fi
 }
 
 # Files that an administrator brought are not ours to delete.
@@ -602,7 +615,7 @@ is_ours() {
   case $1 in
     boot.json | claim.json | enrolment.json | fences.json | firewall | fsync-probe.json | import | join-token* | journal*) ;;
     k3s-installed.json | k3s-started.json | k3s-was-active | keys | previous | schedules*.json | snapshots) ;;
-    coordinator.json* | sysctl-before.json | undo | .*.drover-tmp) ;;
+    backups | coordinator-release | coordinator.json* | sysctl-before.json | undo | .*.drover-tmp) ;;
     *) return 1 ;;
   esac
 }

@@ -56,7 +56,8 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
     const folder = join(out, `release-linux-${arch}`)
     await writeReleaseFolder(folder, {
       root: places.root,
-      arches: [arch],
+      // A host of the other architecture can recover the coordinator from its copy of this release.
+      arches: options.arches,
       version,
       runtime: nodeRuntimeFor(arch, places),
       coordinator: programs.coordinator,

@@ -86,7 +86,17 @@ export {
   type RunState,
   type Run,
 } from './plan.ts'
-export { OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
+export {
+  copyPathSchema,
+  HOST_COPY_FILES_PATH,
+  HOST_COPY_LAYOUT,
+  type HostCopyList,
+  MAX_HOST_COPIES,
+  type ReleaseFile,
+  renderReleaseChecksums,
+} from './backups/host-copies.ts'
+export { type BackupHosts, type BackupHostsBody } from './resources/backup-hosts.ts'
+export { NO_CLUSTER, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
 export { type Datastore } from './datastore.ts'
 export {
   SnapshotNameSchema,

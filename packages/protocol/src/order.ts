@@ -14,6 +14,9 @@ import { isStepKind, STEPS, type StepKind, type StepParams } from './steps/index
 /** 32 raw bytes as base64url without padding. */
 export const Base64Url32BytesSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
 
+/** Takes the place of the cluster in an order that concerns none. No cluster can have this name. */
+export const NO_CLUSTER = 'local'
+
 /**
  * An order is one signed step for one host. Its exact bytes are signed and journaled, and are never
  * re-serialised.
@@ -22,7 +25,7 @@ export const OrderSchema = z.strictObject({
   id: OrderIdSchema.refine((id) => id.startsWith('ord-'), 'is of a firing, which no order may be'),
   run: RunIdSchema.nullable(),
   request: RequestIdSchema.nullable(),
-  cluster: ClusterNameSchema,
+  cluster: z.union([ClusterNameSchema, z.literal(NO_CLUSTER).brand<'ClusterName'>()]),
   audience: HostIdSchema,
   kind: z.string().max(64),
   params: JsonSchema,

@@ -31,6 +31,13 @@ export type StepDefinition<K extends string, P, R> = {
   readonly result: z.ZodType<R>
   readonly class: (params: P) => StepClass
   readonly consent: RequiredHostConsent
+  /** No plan contains the step. It needs no approval, and the planner doesn't wait for it. */
+  readonly background?: true
+  /**
+   * The background step has nothing to do with the host's cluster, so its orders are for `NO_CLUSTER`. A host
+   * runs them whatever its claim, beside its other steps.
+   */
+  readonly anyHost?: true
   /**
    * Returns the values that must match the approved plan, for a step whose host or params may change during a
    * run. By default the host and all params must match.

@@ -32,6 +32,7 @@ import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
 import { writeCorruptAdoptedConfig, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
+import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 
 /** The host that all step test cases run on. */
 export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
@@ -126,6 +127,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'k3s.release': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
   'snapshot.copy': { snapshot: OLDER_SNAPSHOT },
+  ...COPY_STEP_PARAMS,
   'snapshot.delete': { name: 'older', cluster: CLUSTER },
   'snapshot.tidy': { cluster: CLUSTER, keep: 1, days: 7 },
   'k3s.restore': {
@@ -224,6 +226,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
   'snapshot.take': RUNNING,
   'snapshot.copy': [],
+  ...COPY_STEP_PREREQUISITES,
   'snapshot.delete': [...RUNNING, 'snapshot.take'],
   'snapshot.tidy': [...RUNNING, 'snapshot.take'],
   'k3s.restore': RUNNING,
@@ -294,7 +297,7 @@ export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${textDigest(MANIFEST)}`)) return new TextEncoder().encode(MANIFEST)
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
-  return url.endsWith('.tar.zst') ? IMAGE : null
+  return url.endsWith('.tar.zst') ? IMAGE : fakeCopyDownload(url)
 }
 
 /** Use tmpfs if possible. These tests kill processes but never cut power, so a real disk adds nothing. */
@@ -366,6 +369,7 @@ const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {
 const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
+  ...COPY_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,

@@ -48,6 +48,7 @@ export const FORGED_FACTS: {
   latePods: () => [],
   drift: () => ({ binary: { hasRun: true }, files: ['/etc/passwd'], datastore: 'missing', start: 'old' }),
   nodePassword: () => 'missing',
+  backupCopies: () => 'invented',
   health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>
     Array.from({ length: 12 }, (_, index) => ({

@@ -188,7 +188,12 @@ const readUnitLog = (root: string, name: string, after: string): LogLines => {
 export const createFakeHost = (options: FakeHostOptions): HostWriter => {
   const { root } = options
   mkdirSync(root, { recursive: true })
-  const files = { ...createFileReader(root), ...createFileWriter(root), freeBytes: async () => 10 ** 12 }
+  const files = {
+    ...createFileReader(root),
+    ...createFileWriter(root),
+    freeBytes: async () => 10 ** 12,
+    diskBytes: async () => 2 * 10 ** 12,
+  }
   const loopback = loopbackOf(options)
   return createHostFromSubsystems({
     files,
@@ -231,6 +236,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       uploaded: async ({ url }) => uploadStatusOf(root, url),
       download: async (wanted) => download(options, wanted),
       upload: async (wanted) => upload(root, wanted),
+      send: async () => undefined,
     },
     pause: async () => undefined,
   })

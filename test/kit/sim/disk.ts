@@ -123,6 +123,7 @@ export const diskReader = (disk: SimDisk): FilesReader => ({
     return file?.kind === 'file' ? hashOf(file) : null
   },
   freeBytes: async () => 10 ** 12,
+  diskBytes: async () => 2 * 10 ** 12,
 })
 
 const put = (disk: SimDisk, path: string, file: File): void => {

@@ -195,7 +195,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       kubectl: async (args) => runSimulatedKubectl(sim, { machine, by }, args),
       changeShared: notSimulated,
     },
-    net: { ...createSimUploads({ state: sim, machine, caller }), download: notSimulated },
+    net: { ...createSimUploads({ state: sim, machine, caller }), download: notSimulated, send: notSimulated },
     pause: (ms) => sim.timeline.pause(caller.work, ms, caller.signal),
   }
   return createHostFromSubsystems(whileAlive(parts, caller))

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { type JournalRecord, decodeRecords } from '@drover/agent'
-import type { StepKind } from '@drover/protocol'
+import { NO_CLUSTER, type StepKind } from '@drover/protocol'
 import * as z from 'zod'
 import { cgroupPids } from '../cgroups.ts'
 import type { Host } from '../host.ts'
@@ -14,7 +14,7 @@ export type StepJournal = {
   readonly records: readonly JournalRecord[]
 }
 
-const OrderSchema = z.object({ kind: z.string(), attempt: z.number() })
+const OrderSchema = z.object({ kind: z.string(), attempt: z.number(), cluster: z.string() })
 
 const readJournal = (path: string): StepJournal[] => {
   const { records } = decodeRecords(readFileSync(path))
@@ -24,13 +24,15 @@ const readJournal = (path: string): StepJournal[] => {
       { kind: received.kind, attempt: Number(/-(\d+)\.jnl$/.exec(path)?.[1]), at: received.at, records },
     ]
   if (received?.type !== 'RECEIVED') return []
-  const order = OrderSchema.parse(JSON.parse(Buffer.from(received.order, 'base64url').toString('utf8')))
-  return [{ ...order, at: received.at, records }]
+  const { cluster, ...order } = OrderSchema.parse(
+    JSON.parse(Buffer.from(received.order, 'base64url').toString('utf8')),
+  )
+  return cluster === NO_CLUSTER ? [] : [{ ...order, at: received.at, records }]
 }
 
 /**
  * Reads the journals of the steps that a host has received since a Unix time in ms, oldest first. Also works
- * while the host is off.
+ * while the host is off. The steps for copies of backups are left out, because they arrive at any time.
  */
 export const readStepJournals = (host: Host, since: number): StepJournal[] => {
   const folder = join(host.root, 'var/lib/drover/journal')

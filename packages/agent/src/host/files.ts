@@ -26,10 +26,12 @@ export type FilesReader = {
   readonly readLink: (path: AbsolutePath) => Promise<string | null>
   /** Resolves all symlinks in a path. Returns null if it doesn't exist. */
   readonly realPath: (path: AbsolutePath) => Promise<AbsolutePath | null>
-  /** SHA-256 of a regular file as hex. */
-  readonly sha256: (path: AbsolutePath) => Promise<string | null>
+  /** SHA-256 of a regular file as hex. A `prefix` is hashed before the file's bytes. */
+  readonly sha256: (path: AbsolutePath, prefix?: string) => Promise<string | null>
   /** Bytes free for root on the file system that holds the path or its nearest existing parent. */
   readonly freeBytes: (path: AbsolutePath) => Promise<number>
+  /** The size of that file system. */
+  readonly diskBytes: (path: AbsolutePath) => Promise<number>
 }
 
 /** Read and write access to a host's files. Each change is durable once its promise resolves. */

@@ -61,10 +61,13 @@ export type NetWriter = NetReader & {
    * connection. Resolves with the bytes sent. Throws DroverError copy.unreached, or the coordinator's error.
    */
   readonly upload: (upload: UploadRequest) => Promise<{ readonly sent: number }>
+  /** Uploads a file as it is, in one request. Throws like `upload`. */
+  readonly send: (file: UploadTarget & { readonly from: AbsolutePath }) => Promise<void>
 }
 
 /** The mutating methods of `host.net`. */
 export const NET_MUTATIONS: HostSubsystem<NetReader, NetWriter> = {
   download: ({ to }) => to,
   upload: ({ from }) => from,
+  send: ({ from }) => from,
 }

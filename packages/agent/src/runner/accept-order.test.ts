@@ -1,5 +1,5 @@
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { ClusterNameSchema, type Order } from '@drover/protocol'
+import { ClusterNameSchema, NO_CLUSTER, type Order, OrderSchema } from '@drover/protocol'
 import { newOrderKeys, sealAndSign, OTHER_HOST_ID } from '@drover/test/kit/orders/sign-order.ts'
 import {
   removeFakeHostDir,
@@ -118,6 +118,14 @@ describe('acceptOrder', () => {
     claim('{"cluster":"home","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}')
     expect(await accept()).toMatchObject({ ok: true })
     expect(await accept({ cluster: ClusterNameSchema.parse('other') })).toMatchObject({ code: 'order.claim' })
+  })
+
+  it('accepts an order for no cluster whatever the claim, but only for a step that any host may run', async () => {
+    claim('damaged')
+    const cluster = OrderSchema.shape.cluster.parse(NO_CLUSTER)
+    const { kind, params } = orderForCase('copies.store')
+    expect(await accept({ cluster, kind, params } as Partial<Order>)).toMatchObject({ ok: true })
+    expect(await accept({ cluster })).toMatchObject({ code: 'order.claim' })
   })
 
   it('refuses an order when the VETO file exists', async () => {

@@ -1,8 +1,10 @@
 import {
   type ErrorCode,
   type HostId,
+  NO_CLUSTER,
   type Order,
   OrderSchema,
+  STEPS,
   type TypedOrder,
   toTypedOrder,
 } from '@drover/protocol'
@@ -44,7 +46,9 @@ export const verifyOrder = (signed: SignedOrderText, keys: CoordinatorSigningKey
   return null
 }
 
-const claimFault = async (host: HostWriter, order: Order): Promise<string | null> => {
+const claimFault = async (host: HostWriter, order: TypedOrder): Promise<string | null> => {
+  if (order.cluster === NO_CLUSTER)
+    return STEPS[order.kind].anyHost === true ? null : `${order.kind} needs a cluster`
   const claim = await readClaimFile(host)
   if (claim === 'damaged') return 'claim.json is damaged'
   if (claim === null) return null
@@ -62,7 +66,7 @@ const FENCE_MESSAGES = {
 /**
  * Decides whether this host may run a correctly signed step order. The order must be:
  *
- * - for this host and its cluster
+ * - for this host, and for its cluster or none
  * - not superseded, and not expired by the coordinator's clock
  * - of a known kind, with valid params
  * - allowed by policy.json and the VETO file An accepted order's sequence counters (epoch and fence) are saved
@@ -90,7 +94,7 @@ export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Pr
     return refuse('order.kind', `this version doesn't know ${order.kind} with these parameters`)
   const denial = await checkOrderPolicy(host, typed)
   if (denial !== null) return refuse(denial.code, denial.message)
-  const claim = await claimFault(host, order)
+  const claim = await claimFault(host, typed)
   if (claim !== null) return refuse('order.claim', claim)
   await raiseFences(host, order)
   return { ok: true, order: typed }

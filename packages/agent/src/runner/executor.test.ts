@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import { type OrderReport, OrderReportSchema } from '@drover/protocol'
+import { NO_CLUSTER, type Order, type OrderReport, OrderReportSchema } from '@drover/protocol'
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import {
@@ -99,6 +99,25 @@ describe('createExecutor', () => {
     expect(executor.pending().map(({ order }) => order)).toEqual([config.id])
     expect(executor.open()).toBe(0)
     expect(await readJournalHead(fakeHostAt(current().root))).toMatchObject({ count: 2 })
+  })
+
+  it("a transfer of a backup that never ends doesn't delay the cluster's orders, also after a restart", async () => {
+    const transfer = { ...orderForCase('copies.store'), cluster: NO_CLUSTER } as Order
+    const real = launcher([])
+    const stuck: Launcher = {
+      ...real,
+      isRunning: async (id) => id.order === transfer.id || real.isRunning(id),
+    }
+    const first = executorOf(stuck)
+    await first.submit(await sealAndSign(keys, transfer, STEP_TEST_SECRETS))
+    await first.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
+    await ended(1)
+    first.stop()
+    const second = executorOf(stuck)
+    second.start()
+    await second.submit(await sealAndSign(keys, config, STEP_TEST_SECRETS))
+    await ended(2)
+    expect(results()).toEqual([`${install.id} done`, `${config.id} done`])
   })
 
   it('answers a duplicate order with the recorded result and does not run it again', async () => {

@@ -1,6 +1,7 @@
 import {
   DroverError,
   type ErrorCode,
+  NO_CLUSTER,
   type ScheduledJob,
   type Order,
   type OrderReport,
@@ -53,7 +54,8 @@ export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
 
 /**
  * Accepts orders, runs them one at a time in child processes, and keeps their results until they are
- * acknowledged.
+ * acknowledged. Orders that concern no cluster have a queue of their own, so that a long transfer of a backup
+ * doesn't delay the others.
  */
 export type Executor = {
   /** Resumes the orders left by an earlier process, then handles new ones. */
@@ -71,7 +73,10 @@ export type Executor = {
   readonly acknowledge: (ended: AttemptId) => void
   /** Reports of finished orders that haven't been acknowledged. */
   readonly pending: () => readonly OrderReport[]
-  /** The number of queued or running orders. Every heartbeat calls this, so it reads no journal. */
+  /**
+   * The number of queued or running orders for the cluster. Every heartbeat calls this, so it reads no
+   * journal.
+   */
   readonly open: () => number
   /** Stops polling. Running steps continue in their own units. */
   readonly stop: () => void
@@ -89,6 +94,8 @@ type ExecutorState = {
   readonly options: ExecutorOptions
   readonly book: JournalStore
   readonly queue: AttemptQueue
+  /** The queue of the orders that concern no cluster. */
+  readonly sideQueue: AttemptQueue
   /** The promise chain that serializes submissions. */
   submissions: Promise<void>
   /** Attempts with a corrupt journal. Each is reported once and never modified. */
@@ -103,14 +110,17 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
     book: openJournalStore(options.dir, options.hook),
     isStopped: () => stopped,
   }
-  const queue = createAttemptQueue({
-    execute: (id) => superviseAttempt(supervisor, id),
-    backOff: (id, options) => reportAndBackOff(supervisor, id, options),
-  })
+  const createQueue = (): AttemptQueue =>
+    createAttemptQueue({
+      execute: (id) => superviseAttempt(supervisor, id),
+      backOff: (id, options) => reportAndBackOff(supervisor, id, options),
+    })
+  const [queue, sideQueue] = [createQueue(), createQueue()]
   const state: ExecutorState = {
     options,
     book: supervisor.book,
     queue,
+    sideQueue,
     submissions: Promise.resolve(),
     corrupt: new Set(),
   }
@@ -122,7 +132,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       )
       for (const entry of state.book.all().toSorted(byArrival)) {
         if (entry.corrupt !== null) reportCorruptJournal(state, entry)
-        else if (isAttemptUnfinished(entry)) queue.push(entry.id)
+        else if (isAttemptUnfinished(entry)) requeue(state, entry)
       }
     },
     submit: (signed) => serialized(state, () => submit(state, signed)),
@@ -140,8 +150,17 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
     stop: () => {
       stopped = true
       queue.stop()
+      sideQueue.stop()
     },
   }
+}
+
+const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
+  order?.cluster === NO_CLUSTER ? sideQueue : queue
+
+const requeue = (state: ExecutorState, { id, records: [first] }: JournaledAttempt): void => {
+  const order = first?.type === 'RECEIVED' ? verifyOrder(first, state.options.coordinatorKey()) : null
+  queueOf(state, order).push(id)
 }
 
 const reportCorruptJournal = (state: ExecutorState, entry: JournaledAttempt): void => {
@@ -218,7 +237,7 @@ const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<vo
  */
 const resumeKnownOrder = (state: ExecutorState, entry: JournaledAttempt): void => {
   state.options.onReport(finalReportOf(entry) ?? { ...entry.id, state: 'received' })
-  if (isAttemptUnfinished(entry)) state.queue.push(entry.id)
+  if (isAttemptUnfinished(entry)) requeue(state, entry)
 }
 
 /**
@@ -235,7 +254,7 @@ const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOr
       { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: nextArrivalTime(state) },
     ])
     options.onReport({ ...id, state: 'received' })
-    return state.queue.push(id)
+    return queueOf(state, order).push(id)
   }
   const { code, message } = accepted
   if (code !== 'order.audience') book.append(id, [{ type: 'REFUSED', code, message }])

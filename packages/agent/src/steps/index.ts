@@ -1,4 +1,8 @@
 import type { StepKind } from '@drover/protocol'
+import { copiesStoreStep } from './copies-store.ts'
+import { copiesReadStep } from './copies-read.ts'
+import { archiveReadStep } from './archive-read.ts'
+import { releaseStoreStep } from './release-store.ts'
 import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
@@ -78,6 +82,10 @@ const STEP_MODULES = {
   'firewall.members': firewallMembersStep,
   'firewall.remove': firewallRemoveStep,
   'firewall.replace': firewallReplaceStep,
+  'copies.store': copiesStoreStep,
+  'copies.read': copiesReadStep,
+  'archive.read': archiveReadStep,
+  'release.store': releaseStoreStep,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
 /**

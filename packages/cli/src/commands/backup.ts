@@ -1,9 +1,10 @@
 import type { CliCommand } from '../command.ts'
 import { backupDownload } from './backup-download.ts'
+import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
 
 /** Each registers itself with the `backup` command, as a top-level command does with the program. */
-const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupDownload]
+const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupHosts, backupDownload]
 
 /** `drover backup SUB` */
 export const backup: CliCommand = (program, io) => {

@@ -4,6 +4,7 @@ import { archiveHandlers } from './routes/archives.ts'
 import { recoveryKeyHandlers } from './routes/recovery-keys.ts'
 import { artifactHandlers } from './routes/artifacts.ts'
 import { auditHandlers } from './routes/audit.ts'
+import { backupHostHandlers } from './routes/backup-hosts.ts'
 import { clusterHandlers } from './routes/clusters.ts'
 import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
@@ -38,6 +39,7 @@ export const HANDLERS: Handlers<string> = {
   ...backupHandlers,
   ...archiveHandlers,
   ...recoveryKeyHandlers,
+  ...backupHostHandlers,
   ...findingHandlers,
   ...recoveryHandlers,
   ...eventHandlers,

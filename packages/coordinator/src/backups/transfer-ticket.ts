@@ -33,18 +33,23 @@ const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
 /** A verified ticket, which authorizes the transfer of one backup for one order. */
 export type TransferTicket = { readonly order: OrderRow; readonly snapshot: Snapshot }
 
+type Deps = Pick<Context, 'state' | 'keys'>
+
 /**
- * Verifies the backup transfer ticket in an Authorization header. Throws `copy.ticket` unless the step that
- * it was issued for is still in progress.
+ * Returns the order that the ticket in an Authorization header was issued for. Throws `copy.ticket` unless it
+ * is still in progress. The route must check that the order is for what is requested.
  */
-export const verifyTransferTicket = (
-  { state, keys }: Pick<Context, 'state' | 'keys'>,
-  header: string | undefined,
-): TransferTicket => {
+export const verifyOrderTicket = ({ state, keys }: Deps, header: string | undefined): OrderRow => {
   const order = state.orders.get(verifiedOrderId(keys.kek, header ?? ''))
-  const snapshot = order?.endedAt === null ? snapshotOf(order) : null
-  if (order === undefined || snapshot === null)
-    throw new DroverError('copy.ticket', 'the order behind this ticket has ended')
+  if (order?.endedAt !== null) throw new DroverError('copy.ticket', 'the order behind this ticket has ended')
+  return order
+}
+
+/** Like {@link verifyOrderTicket}, for the upload or download of a snapshot. */
+export const verifyTransferTicket = (context: Deps, header: string | undefined): TransferTicket => {
+  const order = verifyOrderTicket(context, header)
+  const snapshot = snapshotOf(order)
+  if (snapshot === null) throw new DroverError('copy.ticket', 'the ticket is for another request')
   return { order, snapshot }
 }
 

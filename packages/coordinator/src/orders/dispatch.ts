@@ -1,4 +1,4 @@
-import { type Action, type ToAgentBody, createMessage } from '@drover/protocol'
+import { type Action, type ToAgentBody, createMessage, NO_CLUSTER } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
 import type { CommitDeps, Context, PlanningDeps } from '../context/context.ts'
 import { isOrderStarted, transitionOrder } from '../core/run/order.ts'
@@ -8,12 +8,13 @@ import { readPlanHash } from '../store/plans.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RunRow } from '../store/runs.ts'
 import { type Fence, readFence } from '../store/settings.ts'
+import { isClusterOrder } from '../state/background-orders.ts'
 import { orderIncarnation } from '../state/host-incarnation.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { patchState } from '../state/patch-state.ts'
 import { isCloned } from '../state/fleet-state.ts'
 import { isSuperseded } from '../state/recovery.ts'
-import { createOrder, encodeOrder } from './create-order.ts'
+import { createOrder, encodeOrder, type OrderInput } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
 import { supersedeOrder } from './supersede-orders.ts'
 
@@ -27,10 +28,10 @@ const OBSERVE_PACE: ToAgentBody<'observe'> = { everyMs: 1000, forMs: 120_000 }
 
 /**
  * The approved steps to sign and send to hosts. `run` is null for steps outside any run, such as a requested
- * snapshot or routine maintenance.
+ * snapshot or routine maintenance. `cluster` is null for steps that any host runs (`anyHost`).
  */
 export type OrderBatch = {
-  readonly cluster: Pick<ClusterRow, 'name' | 'settled'>
+  readonly cluster: Pick<ClusterRow, 'name' | 'settled'> | null
   readonly run: RunRow | null
   readonly actions: readonly Action[]
   readonly by: string
@@ -38,6 +39,15 @@ export type OrderBatch = {
 
 const planHashOf = async ({ db }: Deps, run: RunRow | null): Promise<string | null> =>
   run === null ? null : readPlanHash(db, run.forecast)
+
+const claimOf = (
+  { state }: Deps,
+  cluster: OrderBatch['cluster'],
+  { host }: Action,
+): Pick<OrderInput, 'cluster' | 'incarnation'> =>
+  cluster === null
+    ? { cluster: NO_CLUSTER, incarnation: 1 }
+    : { cluster: cluster.name, incarnation: orderIncarnation(state, cluster, host) }
 
 /**
  * Newly signed step orders and their hosts' incremented sequence numbers (fences), which must be committed
@@ -61,8 +71,7 @@ export const createOrders = async (context: Deps, options: OrderBatch): Promise<
     fences.set(resource, fence)
     const order = await createOrder(context, {
       action,
-      cluster: cluster.name,
-      incarnation: orderIncarnation(context.state, cluster, action.host),
+      ...claimOf(context, cluster, action),
       run: run?.id ?? null,
       forecast: plan,
       attempt: run?.attempts[action.key]?.sent ?? 1,
@@ -109,7 +118,7 @@ export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> =
   const written = session.send('order', encodeOrder(order))
   Promise.all([
     written,
-    isFastReporting(context, order.host) ? null : session.send('observe', OBSERVE_PACE),
+    needsFreshFacts(context, order) ? session.send('observe', OBSERVE_PACE) : null,
   ]).catch((error: unknown) => {
     context.log.warn(
       { host: order.host, order: order.id, error },
@@ -118,13 +127,16 @@ export const sendOrder = async (context: Deps, order: OrderRow): Promise<void> =
   })
 }
 
+const needsFreshFacts = (context: Deps, order: OrderRow): boolean =>
+  isClusterOrder(order) && !isFastReporting(context, order.host)
+
 /**
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
  * containers on one machine.
  */
 export const hostBootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
 
-/** Commits an order's state together with an event. */
+/** Commits an order's state, together with an event if it concerns a cluster. */
 const commitOrderState = (
   context: Deps,
   order: OrderRow,
@@ -133,7 +145,7 @@ const commitOrderState = (
   const { kind, cluster, run } = order
   const host = hostNameOf(context.state, order.host)
   const events = [{ at: context.now(), cluster, host, run, said: createMessage(code, { kind, host }) }]
-  return commit(context, { orders: [order], events })
+  return commit(context, { orders: [order], events: isClusterOrder(order) ? events : [] })
 }
 
 /**

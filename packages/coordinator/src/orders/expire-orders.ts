@@ -7,6 +7,7 @@ import { hostsSkippedByRestore } from '../core/planner/cluster-state/old-members
 import { orderDeadline } from '../core/run/order-deadline.ts'
 import { ABANDON_REASONS, type AbandonReason, transitionOrder } from '../core/run/order.ts'
 import type { OrderRow } from '../store/orders.ts'
+import { isClusterOrder } from '../state/background-orders.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { openRequests, type FleetState } from '../state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
@@ -31,14 +32,17 @@ export const isDeclaredLost = (state: FleetState, name: string, host: HostId): b
   ].includes(host)
 }
 
+const canMove = (order: OrderRow): boolean => order.run === null && !isDisruptive(order.class)
+
 /** Returns why to stop waiting for the host of a step order, or null to keep waiting. */
 const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {
   if (!state.hosts.has(order.host)) return 'removed'
   const live = state.live.get(order.host)
   if (live === undefined || live.online) return null
-  if (isDeclaredLost(state, order.cluster, order.host)) return 'lost'
-  const canMove = order.run === null && !isDisruptive(order.class)
-  return canMove && now() - (live.lastMessageAt ?? live.onlineAt) > UNREACHABLE_MS ? 'unreachable' : null
+  if (isClusterOrder(order) && isDeclaredLost(state, order.cluster, order.host)) return 'lost'
+  return canMove(order) && now() - (live.lastMessageAt ?? live.onlineAt) > UNREACHABLE_MS
+    ? 'unreachable'
+    : null
 }
 
 /**
@@ -65,14 +69,15 @@ export const expireOrders = async (context: Deps): Promise<void> => {
   if (unfinishedOrders(fleet).length === 0) return
   await context.withLock(async () => {
     const orders = unfinishedOrders(fleet).flatMap((order) => abandonIfDue(context, order))
-    const events = orders.flatMap(({ kind, cluster, run, state, host: id }) => {
+    const ofClusters = orders.filter(isClusterOrder)
+    const events = ofClusters.flatMap(({ kind, cluster, run, state, host: id }) => {
       if (state.kind !== 'abandoned') return []
       const host = hostNameOf(fleet, id)
       const message = createMessage('order.abandoned', { kind, host, why: ABANDON_REASONS[state.reason] })
       return [{ at: state.at, cluster, host, run, said: message }]
     })
     await commit(context, { orders, events })
-    for (const { cluster } of orders) context.wake(cluster)
+    for (const { cluster } of ofClusters) context.wake(cluster)
     // Resend expired orders that are still open: a connected host replies with the result or a refusal, which
     // closes them. Also send orders that are still queued, which happens if the disk was full when they
     // should have been sent.

@@ -2,6 +2,7 @@ import type { ClusterResponse, HostId, ClusterOverview, Message } from '@drover/
 import { isRunActive } from '../core/run/run.ts'
 import { describeStep } from '../views/plan.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { isClusterOrder } from '../state/background-orders.ts'
 import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 import type { HostMembership } from './host-entry.ts'
@@ -30,6 +31,7 @@ const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
 export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, Message> =>
   new Map(
     [...orders.values()]
+      .filter(isClusterOrder)
       .filter(({ endedAt, state }) => endedAt === null && state.kind !== 'abandoned')
       .map((order) => [order.host, describeStep(order.kind, stepParamsOf(order))]),
   )

@@ -16,7 +16,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { OrderRow } from '../store/orders.ts'
 import { wakeTask } from '../state/tasks.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from '../state/reported-snapshots.ts'
-import { isBackupUploadOrder, type FleetState } from '../state/fleet-state.ts'
+import type { FleetState } from '../state/fleet-state.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
 
 type Deps = CommitDeps &
@@ -74,7 +74,7 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
   const missing = snapshotsToBackUp(input)
   pruneUploadAttempts(context, cluster.name, new Set(missing.map(keyOf)))
   const isBusy = [...state.orders.values()].some(
-    (order) => order.cluster === cluster.name && isBackupUploadOrder(order) && order.endedAt === null,
+    (order) => order.cluster === cluster.name && order.kind === 'snapshot.copy' && order.endedAt === null,
   )
   if (isBusy) return
   const next = missing.find((one) => isBackupRetryDue(state.backupAttempts.get(keyOf(one)), context.now()))

@@ -21,7 +21,9 @@ import { type OrderRow, readOrder } from '../store/orders.ts'
 import { readRun, type RunRow } from '../store/runs.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { patchState } from '../state/patch-state.ts'
-import { isBackupUploadOrder } from '../state/fleet-state.ts'
+import { isClusterOrder } from '../state/background-orders.ts'
+import { HOST_COPIES_TASK } from '../state/host-copies.ts'
+import { wakeTask } from '../state/tasks.ts'
 import { retrySnapshotOnOtherServer } from './retry-snapshot.ts'
 import { recordScheduledJob } from './record-scheduled-job.ts'
 
@@ -51,6 +53,10 @@ export const handleOrderReport = (context: Deps, host: HostId, report: OrderRepo
  * request that it served.
  */
 const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
+  if (!isClusterOrder(order)) {
+    await commit(context, { orders: [order] })
+    return wakeTask(context.state, HOST_COPIES_TASK)
+  }
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
   const updatedRun = run === null ? null : advanceRun(run, { order, said: message, now: context.now() })
@@ -67,7 +73,7 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
   })
   if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
   await storeReportedTokens(context, order)
-  if (isCurrent && isBackupUploadOrder(order)) recordUploadResult(context.state, order)
+  if (isCurrent && order.kind === 'snapshot.copy') recordUploadResult(context.state, order)
   context.wake(order.cluster)
 }
 

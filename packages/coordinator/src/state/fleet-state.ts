@@ -25,6 +25,8 @@ import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
 import type { BackupLocation, LocalArchive } from './archives.ts'
+import { isBackgroundOrder } from './background-orders.ts'
+import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
@@ -88,6 +90,7 @@ export type FleetState = {
   readonly coordinatorBackups: Map<string, LocalArchive>
   /** The hosts and targets that hold copies of backups, by `host/ID` and `target/NAME`. */
   readonly backupLocations: Map<string, BackupLocation>
+  readonly hostCopies: HostCopyState
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
   /** The host that each open round-trip probe was sent to, by probe id. */
@@ -187,6 +190,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   earlierBackups: new Map(),
   coordinatorBackups: new Map(),
   backupLocations: new Map(),
+  hostCopies: emptyHostCopyState(),
   backupAttempts: new Map(),
   backupErrors: new Map(),
   backupRefusals: new Map(),
@@ -261,9 +265,6 @@ export const hostByName = (state: FleetState, name: string): HostRow | null => {
   return host === undefined || host.state === 'revoked' ? null : host
 }
 
-/** Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them. */
-export const isBackupUploadOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
-
 /**
  * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely
  * read.
@@ -287,9 +288,7 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
  */
 export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
   [...fleet.orders.values()]
-    .filter(
-      (order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackupUploadOrder(order),
-    )
+    .filter((order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackgroundOrder(order))
     .filter(
       ({ endedAt, state, host }) =>
         endedAt === null ||

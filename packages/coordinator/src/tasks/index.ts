@@ -9,6 +9,7 @@ import { currentConditions } from '../conditions/current.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
+import { createHostCopyTasks } from './host-copies.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import { TAKEOVER_TASKS } from '../takeover/tasks.ts'
@@ -26,6 +27,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
   ...TAKEOVER_TASKS,
+  ...createHostCopyTasks(),
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

@@ -1,5 +1,6 @@
 import type * as z from 'zod'
 import type { DeepReadonly } from '../frozen.ts'
+import { backupCopiesFact } from './backup-copies.ts'
 import { k3sBinaryFact } from './binary.ts'
 import { clusterClaimFact } from './claim.ts'
 import { k3sConfigFact } from './config.ts'
@@ -47,6 +48,7 @@ export const HOST_FACTS = {
   health: healthFact,
   drift: driftFact,
   nodePassword: nodePasswordFact,
+  backupCopies: backupCopiesFact,
 } as const
 
 type Facts = typeof HOST_FACTS

@@ -27,6 +27,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'condition.mute': 'mute the condition #',
   'condition.unmute': 'unmute the condition #',
   'condition.check': null,
+  'backup-host.set': 'change the hosts that store backups',
   'forecast.approve': 'approve plan #',
   'forecast.discard': 'discard plan #',
   'run.cancel': 'stop #',

@@ -2,6 +2,7 @@ import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
 import { ARCHIVE_ROUTES } from './archive-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
+import { BACKUP_HOST_ROUTES } from './backup-host-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
@@ -21,6 +22,7 @@ const TABLE = {
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,
   ...ARCHIVE_ROUTES,
+  ...BACKUP_HOST_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,

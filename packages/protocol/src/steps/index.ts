@@ -1,4 +1,8 @@
 import type * as z from 'zod'
+import { copiesStoreStep } from './copies-store.ts'
+import { copiesReadStep } from './copies-read.ts'
+import { archiveReadStep } from './archive-read.ts'
+import { releaseStoreStep } from './release-store.ts'
 import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
@@ -76,6 +80,10 @@ export const STEPS = {
   'firewall.replace': firewallReplaceStep,
   'tokens.read': tokensReadStep,
   'etcd.discard': etcdDiscardStep,
+  'copies.store': copiesStoreStep,
+  'copies.read': copiesReadStep,
+  'archive.read': archiveReadStep,
+  'release.store': releaseStoreStep,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

@@ -13,6 +13,7 @@ export const snapshotCopyStep = defineStep({
   result: () => z.strictObject({ bytes: z.int().min(0).describe('bytes sent by the last attempt') }),
   class: () => 'prepare',
   consent: 'allow',
+  background: true,
   describe: ({ snapshot }) =>
     createMessage('step.snapshot.copy', { name: snapshot.name, cluster: snapshot.cluster }),
   touches: () => [],

@@ -1,4 +1,5 @@
 import type { SelfReportedFactName } from '@drover/protocol'
+import { readBackupCopies } from './backup-copies.ts'
 import { createK3sBinaryReader, readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
 import { readK3sConfigFact } from './config.ts'
@@ -47,6 +48,7 @@ export const FACT_READERS: FactReaders = {
   installable: readInstallablePackages,
   drift: createDriftReader(inspectBinary),
   nodePassword: readNodePassword,
+  backupCopies: readBackupCopies,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
 }

@@ -91,8 +91,8 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
  * Returns a file's SHA-256, reading through one reused buffer. A stream would use more memory on a large
  * file, because its chunks are garbage-collected late.
  */
-const hashOf = async (path: string): Promise<string> => {
-  const hash = createHash('sha256')
+const hashOf = async (path: string, prefix = ''): Promise<string> => {
+  const hash = createHash('sha256').update(prefix)
   const file = await open(path, 'r')
   try {
     const buffer = new Uint8Array(HASH_BUFFER_BYTES)
@@ -114,16 +114,17 @@ export const createFileReader = (root: string): FilesReader => {
     const stats = await nullIfMissing(lstat(at(path)))
     return stats === null ? null : toFileStat(stats)
   }
-  const freeBytes = async (path: AbsolutePath): Promise<number> => {
+  const bytesIn = async (path: AbsolutePath, blocks: 'bavail' | 'blocks'): Promise<number> => {
     const space = await nullIfMissing(statfs(at(path)))
-    if (space !== null) return space.bavail * space.bsize
-    return path === '/' ? 0 : freeBytes(parentFolderOf(path))
+    if (space !== null) return space[blocks] * space.bsize
+    return path === '/' ? 0 : bytesIn(parentFolderOf(path), blocks)
   }
   const read: FilesReader['read'] = (path, maxBytes = MIB) =>
     nullIfMissing(readEntireFile(at(path), maxBytes))
   return {
     stat,
-    freeBytes,
+    freeBytes: (path) => bytesIn(path, 'bavail'),
+    diskBytes: (path) => bytesIn(path, 'blocks'),
     read,
     text: async (path) => {
       const bytes = await read(path)
@@ -139,6 +140,6 @@ export const createFileReader = (root: string): FilesReader => {
       if (real !== top && !real.startsWith(`${top}/`)) throw new Error(`${path} leads out of ${root}`)
       return absolutePath(real.slice(top.length) || '/')
     },
-    sha256: async (path) => ((await stat(path))?.kind === 'file' ? hashOf(at(path)) : null),
+    sha256: async (path, prefix) => ((await stat(path))?.kind === 'file' ? hashOf(at(path), prefix) : null),
   }
 }

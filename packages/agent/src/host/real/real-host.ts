@@ -17,7 +17,7 @@ import { killProcess, readMounts, readProcesses } from './processes.ts'
 import { createFileReader } from './read-files.ts'
 import { setSysctl } from './set-sysctl.ts'
 import { runUnitVerb, readUnitLog, readUnitState, reloadUnits, runTool } from './systemd.ts'
-import { getUploadStatus, uploadFile } from './upload.ts'
+import { getUploadStatus, sendFile, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 
 /** Creates the host implementation for this machine. `signal` aborts pauses and downloads. */
@@ -64,6 +64,7 @@ export const createRealHost = (signal: AbortSignal = new AbortController().signa
         return downloadFile('', wanted, signal)
       },
       upload: (wanted) => uploadFile('', wanted, signal),
+      send: (wanted) => sendFile('', wanted, signal),
     },
     pause: (ms) => wait(ms, undefined, { signal }).catch(() => undefined),
   })

@@ -1,4 +1,5 @@
-import { type FileHandle, open } from 'node:fs/promises'
+import { createReadStream } from 'node:fs'
+import { type FileHandle, open, stat } from 'node:fs/promises'
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import {
@@ -96,6 +97,26 @@ export const getUploadStatus = async (
   const sent = await openRequest(target, { method: 'GET', headers: {}, signal })
   sent.end()
   return responseOf(target, sent)
+}
+
+/** Uploads a file under `root` as it is. */
+export const sendFile = async (
+  root: string,
+  file: UploadTarget & { readonly from: string },
+  signal: AbortSignal,
+): Promise<void> => {
+  const path = `${root}${file.from}`
+  const { size } = await stat(path)
+  const headers = { 'content-type': 'application/octet-stream', 'content-length': String(size) }
+  const sent = await openRequest(file, { method: 'PUT', headers, signal })
+  const source = createReadStream(path).on('error', (error) => sent.destroy(error))
+  source.pipe(sent)
+  try {
+    await responseOf(file, sent)
+  } finally {
+    source.destroy()
+    sent.destroy()
+  }
 }
 
 /** Yields the encrypted backup from an offset, frame by frame. */

@@ -8,7 +8,7 @@ import {
   parseCidr,
 } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
-import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
+import { verifyOrderTicket } from '../../backups/transfer-ticket.ts'
 import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
@@ -92,7 +92,7 @@ const createAuthorizer = (
  */
 const principalFromTicket = (context: Context, header: string | undefined): Principal => ({
   ...ANONYMOUS,
-  name: `host ${verifyTransferTicket(context, header).order.host}`,
+  name: `host ${verifyOrderTicket(context, header).host}`,
 })
 
 /**

@@ -6,6 +6,7 @@ import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
+import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
@@ -48,6 +49,7 @@ export const MESSAGES = {
   ...ROLE_CHANGE_MESSAGES,
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,
+  ...HOST_COPY_MESSAGES,
   ...LOG_MESSAGES,
   ...PLAN_SUMMARY_MESSAGES,
 } as const

@@ -35,6 +35,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   copy: SNAPSHOTS,
   archive: SNAPSHOTS,
   'recovery-key': SNAPSHOTS,
+  'backup-host': SNAPSHOTS,
   firing: SNAPSHOTS,
   token: ACCESS,
   access: ACCESS,

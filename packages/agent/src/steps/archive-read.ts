@@ -1,0 +1,24 @@
+import { HOST_COPY_FILES_PATH } from '@drover/protocol'
+import { archiveFileOf } from './copies/stored-copies.ts'
+import { blocked, type StepModule } from './shared/step.ts'
+import { sendTicketRequest } from './snapshots/backup-request.ts'
+
+/** Uploads a copy as it is. The coordinator checks the bytes against their manifest. */
+export const archiveReadStep: StepModule<'archive.read'> = {
+  kind: 'archive.read',
+  check: async (host, { params: { path, bytes } }) =>
+    (await host.files.stat(archiveFileOf(path)))?.bytes === bytes
+      ? { is: 'needed', said: 'the coordinator asks for it' }
+      : blocked('copy.damaged', `${archiveFileOf(path)} is missing or has the wrong size`),
+  note: () => Promise.resolve(null),
+  apply: async (host, { params: { path, sha256 }, settings, secrets }) => {
+    await sendTicketRequest(
+      { path: `${HOST_COPY_FILES_PATH}/${sha256}`, settings, ticket: secrets['ticket'] },
+      'copy.unreached',
+      (target) => host.net.send({ ...target, from: archiveFileOf(path) }),
+    )
+    return null
+  },
+  verify: () => Promise.resolve({}),
+  undo: 'nothing-to-undo',
+}

@@ -1,0 +1,166 @@
+import type { HostId } from '@drover/protocol'
+import { COORDINATOR_SERIES } from '@drover/protocol/backups'
+
+const HOLDERS_PER_SERIES = 2
+/** How many hosts a cluster compares when it may use any. Host ids are hashes, so this is a random sample. */
+const SAMPLE_SIZE = 64
+/** The labels of failure domains, widest first. A cluster's `servers.spread` comes before them. */
+const DOMAIN_LABELS = ['site', 'topology.kubernetes.io/region', 'topology.kubernetes.io/zone']
+
+/** Why a host can't store copies, starting with what is easiest to fix. */
+const OBSTACLES = ['unreachable', 'old-agent', 'excluded'] as const
+export type Obstacle = (typeof OBSTACLES)[number]
+
+export type PlacementHost = {
+  readonly id: HostId
+  readonly labels: Readonly<Record<string, string>>
+  readonly obstacle: Obstacle | null
+  /**
+   * An offline host without an obstacle went offline only recently. It keeps its copies, and gets no new
+   * duty.
+   */
+  readonly isOnline: boolean
+}
+
+export type PlacementCluster = {
+  readonly series: string
+  readonly roles: Readonly<Record<string, string>>
+  readonly spread: string | undefined
+}
+
+export type PlacementInput = {
+  /** The active hosts, except those on the coordinator's machine. */
+  readonly hosts: readonly PlacementHost[]
+  /** The hosts on the coordinator's machine. */
+  readonly localHosts: readonly Pick<PlacementHost, 'id' | 'labels'>[]
+  readonly clusters: readonly PlacementCluster[]
+  /** An admin has chosen the hosts, so a cluster's backups may leave its own. */
+  readonly isChosenByAdmin: boolean
+  readonly previous: (series: string) => readonly HostId[]
+  /** A failing host is used only if there is no other. */
+  readonly isFailing: (host: HostId, series: string) => boolean
+}
+
+/** The hosts that store a series. If there is none, `blocked` names a host that could, unless none exists. */
+export type SeriesPlacement = {
+  readonly holders: readonly HostId[]
+  readonly blocked: { readonly host: HostId; readonly obstacle: Obstacle } | null
+}
+
+type Labels = PlacementHost['labels']
+
+type Choice = {
+  readonly series: string
+  readonly candidates: readonly PlacementHost[]
+  readonly roles: PlacementCluster['roles']
+  readonly domainLabels: readonly string[]
+  /** The holders of the series that this one should be stored with. */
+  readonly companions: readonly HostId[]
+}
+
+/** Returns 0 if two hosts differ in the widest domain, and the highest number if no label separates them. */
+const closeness = (keys: readonly string[], a: Labels, b: Labels): number => {
+  const index = keys.findIndex((key) => a[key] !== undefined && b[key] !== undefined && a[key] !== b[key])
+  return index === -1 ? keys.length : index
+}
+
+const compareRanks = (a: readonly number[], b: readonly number[]): number =>
+  a.reduce((order, value, index) => order || value - (b[index] ?? 0), 0)
+
+const positionIn = (hosts: readonly HostId[], id: HostId): number =>
+  hosts.includes(id) ? hosts.indexOf(id) : HOLDERS_PER_SERIES
+
+/** Lower is better, and each criterion only decides among the hosts that are equal in those before it. */
+const rankOf = (
+  input: PlacementInput,
+  { series, roles, domainLabels, companions }: Choice,
+  { host, chosen }: { readonly host: PlacementHost; readonly chosen: readonly PlacementHost[] },
+): readonly number[] => {
+  const closenessTo = (others: readonly { readonly labels: Labels }[]): number =>
+    Math.max(0, ...others.map(({ labels }) => closeness(domainLabels, host.labels, labels)))
+  const stays = positionIn(input.previous(series), host.id)
+  const joins = Number(!companions.includes(host.id))
+  return [
+    Number(input.isFailing(host.id, series)),
+    closenessTo(chosen),
+    // The coordinator's copies follow those of a cluster, never the reverse, so the two can't chase each other.
+    ...(series === COORDINATOR_SERIES ? [joins, stays] : [stays, joins]),
+    Number(roles[host.id] === undefined),
+    closenessTo(input.localHosts),
+    Number(roles[host.id] === 'server'),
+  ]
+}
+
+const blockedBy = (hosts: readonly PlacementHost[]): SeriesPlacement['blocked'] => {
+  const stuck = hosts.map(({ id, obstacle }) => ({ host: id, obstacle: obstacle ?? 'unreachable' }))
+  return OBSTACLES.flatMap((obstacle) => stuck.find((one) => one.obstacle === obstacle) ?? [])[0] ?? null
+}
+
+const choose = (input: PlacementInput, choice: Choice): SeriesPlacement => {
+  const previous = input.previous(choice.series)
+  const usable = choice.candidates.filter(
+    ({ id, obstacle, isOnline }) => obstacle === null && (isOnline || previous.includes(id)),
+  )
+  const chosen: PlacementHost[] = []
+  while (chosen.length < Math.min(HOLDERS_PER_SERIES, usable.length)) {
+    const ranked = usable
+      .filter((host) => !chosen.includes(host))
+      .map((host) => ({ host, rank: rankOf(input, choice, { host, chosen }) }))
+    chosen.push(ranked.reduce((best, one) => (compareRanks(one.rank, best.rank) < 0 ? one : best)).host)
+  }
+  const holders = chosen.map(({ id }) => id)
+  return { holders, blocked: holders.length > 0 ? null : blockedBy(choice.candidates) }
+}
+
+const hashOf = (text: string): number =>
+  Array.from(text).reduce(
+    (hash, letter) => Math.imul(hash ^ letter.charCodeAt(0), 16_777_619) >>> 0,
+    2_166_136_261,
+  )
+
+/** Returns a function that picks the hosts which a series compares when it may use any. */
+const createSampler = (hosts: readonly PlacementHost[]): ((series: string) => readonly PlacementHost[]) => {
+  const usable = hosts.filter(({ obstacle, isOnline }) => obstacle === null && isOnline)
+  // Enough of the others to say why none is usable, even if one of them is the cluster's own host.
+  const stuck = [null, ...OBSTACLES].flatMap((obstacle) =>
+    hosts.filter((host) => host.obstacle === obstacle && (obstacle !== null || !host.isOnline)).slice(0, 2),
+  )
+  return (series) => {
+    const start = hashOf(series) % Math.max(1, usable.length)
+    const sample = usable.slice(start, start + SAMPLE_SIZE)
+    return [...sample, ...usable.slice(0, Math.min(start, SAMPLE_SIZE - sample.length)), ...stuck]
+  }
+}
+
+const domainLabelsOf = (cluster: PlacementCluster | undefined): readonly string[] =>
+  cluster?.spread === undefined ? DOMAIN_LABELS : [cluster.spread, ...DOMAIN_LABELS]
+
+/**
+ * Chooses the hosts that store each cluster's backups and the coordinator's, by series. Given its own result
+ * as `previous`, it returns the same again. A cluster on the coordinator's machine would be lost with it, so
+ * the two are stored together, and one surviving host can recover both.
+ */
+export const placeCopies = (input: PlacementInput): ReadonlyMap<string, SeriesPlacement> => {
+  const { hosts, clusters, localHosts, previous } = input
+  const byId = new Map<string, PlacementHost>(hosts.map((host) => [host.id, host]))
+  const hostsOf = (ids: readonly string[]): PlacementHost[] => ids.flatMap((id) => byId.get(id) ?? [])
+  const sample = createSampler(hosts)
+  const local = clusters.find(({ roles }) => localHosts.some(({ id }) => Object.hasOwn(roles, id)))
+  const placements = new Map<string, SeriesPlacement>()
+  for (const cluster of clusters) {
+    const { series, roles } = cluster
+    const members = Object.keys(roles)
+    const staysHome = members.length > 1 && !input.isChosenByAdmin
+    const companions = staysHome || cluster === local ? previous(COORDINATOR_SERIES) : []
+    const candidates = staysHome
+      ? hostsOf(members)
+      : [...new Set([...hostsOf([...previous(series), ...companions]), ...sample(series)])].filter(
+          ({ id }) => members.length > 1 || !members.includes(id),
+        )
+    const domainLabels = domainLabelsOf(cluster)
+    placements.set(series, choose(input, { series, candidates, roles, domainLabels, companions }))
+  }
+  const companions = placements.get(local?.series ?? '')?.holders ?? []
+  const choice = { candidates: hosts, roles: {}, domainLabels: domainLabelsOf(local), companions }
+  return placements.set(COORDINATOR_SERIES, choose(input, { ...choice, series: COORDINATOR_SERIES }))
+}
