@@ -19,6 +19,7 @@ import { measurePlanner } from './planner.ts'
 import { measureQuietCluster } from './quiet-cluster.ts'
 import { measureHostReplacement } from './replace-host.ts'
 import type { BenchOptions, BenchRow } from './row.ts'
+import { measureS3Upload } from './s3-upload.ts'
 import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
@@ -44,6 +45,7 @@ const BENCHES = [
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
+  { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '4 min', measure: measureAgentSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },

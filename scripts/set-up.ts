@@ -1,7 +1,10 @@
-// Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. It
-// prints the list first. Set DROVER_SET_UP=no to skip the installation.
+// Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. With
+// micromamba, it also installs S3 servers for the tests. It prints what it installs.
+// Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { findS3Tool, rcloneServesS3, S3_TOOLS_CACHE } from '../test/kit/s3/s3-tools.ts'
 
 const PACKAGES = {
   'ca-certificates curl xz-utils binutils': 'packaging',
@@ -44,4 +47,50 @@ if (missing.length > 0 && process.getuid?.() === 0 && process.env['DROVER_SET_UP
   console.log(
     `set-up: these Debian packages are missing: ${missing.join(' ')}; as root they are installed here`,
   )
+}
+
+const S3_SERVERS = [
+  { tool: 'weed', conda: 'seaweedfs', tests: 'the tests of S3 targets' },
+  { tool: 'rclone', conda: 'rclone', tests: 'the slow tests on rclone serve s3' },
+] as const
+
+const mayInstall = process.env['DROVER_SET_UP'] !== 'no'
+const install = (program: string, args: readonly string[]): void =>
+  void spawnSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] })
+
+const debianRcloneServesS3 = (): boolean => {
+  const { stdout } = spawnSync('apt-cache', ['policy', 'rclone'], {
+    encoding: 'utf8',
+    env: { ...process.env, LC_ALL: 'C' },
+  })
+  return rcloneServesS3(/Candidate: (\S+)/.exec(stdout)?.[1] ?? '')
+}
+
+const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => {
+  if (tool === 'rclone' && isDebian && process.getuid?.() === 0 && debianRcloneServesS3()) {
+    console.log('set-up: installing the Debian package rclone')
+    return install('apt-get', ['install', '-y', '-qq', '--no-install-recommends', 'rclone'])
+  }
+  if (spawnSync('micromamba', ['--version']).status !== 0) return
+  const folder = join(S3_TOOLS_CACHE, tool)
+  console.log(`set-up: installing conda-forge's ${conda} in ${folder}`)
+  install('micromamba', [
+    'create',
+    '-y',
+    '-q',
+    '-p',
+    folder,
+    '--override-channels',
+    '-c',
+    'conda-forge',
+    conda,
+  ])
+}
+
+for (const server of process.argv.includes('--lab-only') ? [] : S3_SERVERS) {
+  if (mayInstall && findS3Tool(server.tool) === null) installS3Server(server)
+  if (findS3Tool(server.tool) === null)
+    console.log(
+      `set-up: ${server.tool} is missing, so ${server.tests} are skipped; with micromamba it is installed here`,
+    )
 }

@@ -1,4 +1,9 @@
-import { request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http'
+import {
+  type ClientRequest,
+  request as httpRequest,
+  type IncomingMessage,
+  type RequestOptions,
+} from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { connect as connectTls } from 'node:tls'
@@ -11,8 +16,23 @@ export type HttpRequestOptions = {
   readonly headers: Readonly<Record<string, string>>
   readonly timeoutMs: number
   readonly signal: AbortSignal
-  /** If set, the request is a POST. */
-  readonly body?: string
+  /** By default POST if there is a body, and otherwise GET. */
+  readonly method?: string
+  /** Each chunk is sent before the next is requested, so the source may reuse its buffer. */
+  readonly body?: string | Chunks
+  /** The certificates to trust instead of the default ones, in PEM format. */
+  readonly ca?: string
+}
+
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+
+const sendChunks = async (request: ClientRequest, chunks: Chunks): Promise<void> => {
+  const closed = new Promise((resolve) => request.once('close', resolve))
+  for await (const chunk of chunks) {
+    await Promise.race([new Promise((resolve) => request.write(chunk, resolve)), closed])
+    if (request.destroyed) return
+  }
+  request.end()
 }
 
 /**
@@ -20,16 +40,17 @@ export type HttpRequestOptions = {
  * not followed.
  */
 export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
-  const { timeoutMs, signal, body } = options
-  const method = body === undefined ? 'GET' : 'POST'
+  const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
   const { way, headers } =
     url.protocol === 'https:' ? await httpsTransport(url, options) : httpTransport(url, options)
   return new Promise((resolve, reject) => {
     const begin = (way.protocol ?? url.protocol) === 'https:' ? httpsRequest : httpRequest
-    const sent = begin(url, { ...way, method, headers, timeout: timeoutMs, signal }, resolve)
+    const sent = begin(url, { ...way, method, headers, ca, timeout: timeoutMs, signal }, resolve)
+    sent.setTimeout(timeoutMs) // The option doesn't reach the socket of a tunnel.
     sent.on('timeout', () => sent.destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)))
     sent.on('error', reject)
-    sent.end(body)
+    if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
+    else sent.end(body)
   })
 }
 
@@ -40,12 +61,16 @@ type Transport = {
 
 const httpsTransport = async (
   url: URL,
-  { proxies, headers, signal }: HttpRequestOptions,
+  { proxies, headers, signal, timeoutMs, ca }: HttpRequestOptions,
 ): Promise<Transport> => {
-  const socket = await tunnelIfProxied(url, proxies, signal)
+  const socket = await tunnelIfProxied(
+    url,
+    proxies,
+    AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+  )
   if (socket === null) return { way: { agent: false }, headers }
   const host = url.hostname.replace(/^\[|\]$/g, '')
-  const secured = connectTls({ socket, host, ...(isIP(host) === 0 ? { servername: host } : {}) })
+  const secured = connectTls({ socket, host, ca, ...(isIP(host) === 0 ? { servername: host } : {}) })
   return { way: { createConnection: () => secured }, headers }
 }
 

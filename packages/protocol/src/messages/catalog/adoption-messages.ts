@@ -2,7 +2,9 @@
 export const ADOPTION_MESSAGES = {
   'finding.adopt.differs': 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
   'finding.adopt.s3':
-    "{host} stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
+    "Drover's backups replace the S3 uploads of k3s on {host} at its next start, and k3s's flags name no bucket for them",
+  'finding.adopt.s3-target':
+    "Drover's backups replace the S3 uploads of k3s on {host} at its next start; add {url} as a backup target to keep using it",
   'finding.adopt.snapshots':
     "Drover's snapshots replace those of k3s on {host}: schedule {schedule}, keep {keep}",
   'finding.adopt.snapshots-differ':
@@ -29,7 +31,9 @@ const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
 export const ADOPTION_FIXES = {
   'finding.adopt.differs': `approve if that is fine; to undo it later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
   'finding.adopt.s3':
-    'Drover backs up snapshots to the coordinator; copy them off-site from there. What is in S3 stays, and the S3 settings are kept in /etc/rancher/k3s/before-drover',
+    'take the settings from the Secret that etcd-s3-config-secret names, and after the adoption run drover backup target add NAME s3://BUCKET/PREFIX --endpoint URL --credentials-file FILE. What is in S3 stays',
+  'finding.adopt.s3-target':
+    'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {url} --cluster {cluster} {options}',
   'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
   'finding.adopt.snapshots-differ':
     'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',

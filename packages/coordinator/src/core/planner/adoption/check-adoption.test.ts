@@ -98,11 +98,16 @@ describe('checkAdoption', () => {
     ])
   })
 
-  it("warns that S3 uploads stop, and lists the snapshot settings that the spec doesn't keep", () => {
-    const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['48'], 'etcd-snapshot-dir': ['/srv'] }
+  it("offers a backup target for the S3 uploads, and lists the snapshot settings that the spec doesn't keep", () => {
+    const flags = {
+      'etcd-s3': ['true'],
+      'etcd-s3-bucket': ['etcd'],
+      'etcd-snapshot-retention': ['48'],
+      'etcd-snapshot-dir': ['/srv'],
+    }
     const plan = input({ ...server, datastore: 'etcd', flags }, agent)
     expect(findingsOf(plan)).toEqual([
-      "asks one stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
+      "asks Drover's backups replace the S3 uploads of k3s on one at its next start; add s3://etcd as a backup target to keep using it",
       "asks Drover's snapshots replace those of k3s on one, and don't follow these settings: etcd-snapshot-dir=/srv, etcd-snapshot-retention=48",
       "note Drover's snapshots replace those of k3s on one: schedule 0 */6 * * * (UTC), keep 8",
     ])

@@ -7,6 +7,7 @@ import {
   k3sUnitOf,
 } from '@drover/protocol'
 import type { SettingChange } from '../../adoption/running-settings.ts'
+import { s3TargetFromFlags } from '../../adoption/s3-target.ts'
 import { findLostSnapshotSettings } from '../../adoption/snapshot-settings.ts'
 import { diffK3sSettingsOnHost } from './adopt-existing.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -21,8 +22,18 @@ const text = (values: readonly string[]): string => (values.length === 0 ? 'not 
 const entryIfAny = (names: readonly string[], entry: (list: string) => Entry): readonly Entry[] =>
   names.length === 0 ? [] : [entry(names.join(', '))]
 
+const s3Entry = (host: string, cluster: string, { flags }: ExistingK3s): Entry => {
+  const target = s3TargetFromFlags(flags)
+  return [
+    'asks',
+    target === null
+      ? createMessage('finding.adopt.s3', { host })
+      : createMessage('finding.adopt.s3-target', { host, cluster, ...target }),
+  ]
+}
+
 const snapshotEntries = (
-  { spec: { snapshots } }: PlannerInput,
+  { spec: { snapshots, cluster } }: PlannerInput,
   host: string,
   existing: ExistingK3s,
 ): readonly Entry[] => {
@@ -33,7 +44,7 @@ const snapshotEntries = (
       ? { schedule: 'none', keep: 0 }
       : { schedule: `${snapshots.schedule} (${snapshots.timeZone})`, keep: snapshots.keep }
   return [
-    ...(losses.uploadsToS3 ? [['asks', createMessage('finding.adopt.s3', { host })] as const] : []),
+    ...(losses.uploadsToS3 ? [s3Entry(host, cluster, existing)] : []),
     ...entryIfAny(losses.flags, (options) => [
       'asks',
       createMessage('finding.adopt.snapshots-differ', { host, options }),

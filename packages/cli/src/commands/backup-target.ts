@@ -1,0 +1,98 @@
+import type { Command } from 'commander'
+import { targetKindOf, type TargetResponse } from '@drover/protocol/backups'
+import type { CliCommand } from '../command.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
+import type { Io } from '../io.ts'
+import { formatRetention, targetListing } from '../render/resources/backup-targets.ts'
+import { renderList } from '../render/text/list-output.ts'
+import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+
+const EXAMPLES = `
+Examples:
+  drover backup target add offsite s3://backups/drover --endpoint s3.example.com --credentials-file s3.env
+  drover backup target add nas /mnt/nas/drover --keep-monthly 12`
+
+const printLines = (io: Io, lines: readonly string[]): void =>
+  io.out(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+
+const scopeOf = ({ clusters, retention }: TargetResponse): string =>
+  `It gets the backups of ${clusters?.join(', ') ?? 'all clusters'} and of the coordinator, and keeps: ${formatRetention(retention)}.`
+
+const addCommand = (group: Command, io: Io): void =>
+  void addTargetOptions(
+    group
+      .command('add')
+      .description(
+        'test a bucket or folder by writing, reading and deleting a file, then upload backups to it',
+      )
+      .argument('<name>', 'name for the target', nameArgument)
+      .argument('<url>', "s3://BUCKET/PREFIX, or a folder that is mounted on the coordinator's machine"),
+  )
+    .addHelpText('after', EXAMPLES)
+    .action(async (name: string, url: string, options: TargetOptions) => {
+      const body = await newTargetOf(io, { name, url }, options)
+      printLines(io, [`Testing ${url} …`])
+      const { target, notes } = await io.client().call('target.add', { body })
+      printLines(io, [
+        `Added the ${targetKindOf(url) === 's3' ? 'S3' : 'folder'} target ${name}. ${scopeOf(target)}`,
+        ...notes,
+        'To follow the uploads: drover backup target list',
+      ])
+    })
+
+const updateCommand = (group: Command, io: Io): void =>
+  void addTargetOptions(
+    group
+      .command('update')
+      .description("change a target's settings or credentials; what you leave out stays")
+      .argument('<name>', 'name of the target', nameArgument),
+  )
+    .option('--credentials-from-env', 'replace the credentials with those in the AWS_* variables')
+    .option('--all-clusters', 'upload the backups of all clusters again')
+    .action(async (name: string, options: TargetOptions) => {
+      const body = await targetChangeOf(io, options)
+      const { target, notes } = await io.client().call('target.update', { params: { name }, body })
+      printLines(io, [`Updated the target ${name}. ${scopeOf(target)}`, ...notes])
+    })
+
+/** `drover backup target add|list|update|test|remove` */
+export const backupTarget: CliCommand = (backup, io) => {
+  const group = backup
+    .command('target')
+    .description('manage the S3 buckets and folders to which backups are uploaded')
+  addCommand(group, io)
+  group
+    .command('list')
+    .description('list the targets, what they hold, and why any is failing')
+    .addOption(outputOption())
+    .action(async ({ output }: { readonly output: 'text' | 'json' }) => {
+      const targets = await io.client().call('target.list')
+      if (output === 'json') return io.out(renderList(targets, targetListing(io.now()), 'json'))
+      io.out(sanitizeText(renderList(targets, targetListing(io.now()), 'table')))
+      printLines(
+        io,
+        targets.flatMap(({ name, error }) => (error === null ? [] : ['', `${name}: ${error}`])),
+      )
+    })
+  updateCommand(group, io)
+  group
+    .command('test')
+    .description('write, read and delete a file in a target')
+    .argument('<name>', 'name of the target', nameArgument)
+    .action(async (name: string) => {
+      printLines(io, [`Testing ${name} …`])
+      const { target, notes } = await io.client().call('target.test', { params: { name } })
+      printLines(io, [`${name} (${target.url}) works.`, ...notes])
+    })
+  group
+    .command('remove')
+    .description('stop uploading to a target and forget its credentials; the backups in it stay')
+    .argument('<name>', 'name of the target', nameArgument)
+    .action(async (name: string) => {
+      const { url } = await io.client().call('target.remove', { params: { name } })
+      printLines(io, [
+        `Removed the target ${name}. The backups in ${url} stay there, and are no longer pruned.`,
+      ])
+    })
+}

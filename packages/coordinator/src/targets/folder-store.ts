@@ -1,0 +1,200 @@
+import { createHash } from 'node:crypto'
+import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { DroverError } from '@drover/protocol'
+import { fsyncPath } from '@drover/protocol/node'
+import { folderErrorOf } from './folder-errors.ts'
+import { type StoredFile, storedWrongly, type TargetStore, unusable } from './target-store.ts'
+import { createThrottle, damagedUpload, hasChecksum, type Throttle, type Upload } from './upload.ts'
+
+/** The file that tells a mounted target from the empty mount point beneath it. */
+const MARKER = '.drover-target'
+const PARTIAL = '.part'
+const CHUNK_BYTES = 1_048_576
+const STALL_MS = 120_000
+
+type Folder = {
+  readonly root: string
+  readonly run: <T>(operation: () => Promise<T>) => Promise<T>
+}
+
+/**
+ * Runs a folder's file operations one at a time, with a time limit. A call on a dead network mount never
+ * returns, and several of them would use up the threads that all of Node's file operations share.
+ */
+const openFolder = (root: string, stallMs = STALL_MS): Folder => {
+  let last: Promise<unknown> = Promise.resolve()
+  const run = <T>(operation: () => Promise<T>): Promise<T> =>
+    new Promise((resolve, reject) => {
+      let isLate = false
+      const timer = setTimeout(() => {
+        isLate = true
+        reject(new DroverError('target.unreachable', `${root} doesn't respond: check its mount`))
+      }, stallMs).unref()
+      last = last
+        .then(async () => (isLate ? undefined : resolve(await operation())))
+        .catch((error: unknown) => reject(folderErrorOf(error, root)))
+        .finally(() => clearTimeout(timer))
+    })
+  return { root, run }
+}
+
+const nullOn =
+  (...codes: readonly string[]) =>
+  (error: NodeJS.ErrnoException): null => {
+    if (codes.includes(error.code ?? '')) return null
+    throw error
+  }
+
+const statOf = ({ root, run }: Folder, path: string) =>
+  run(() => stat(join(root, path)).catch(nullOn('ENOENT', 'ENOTDIR')))
+
+const requireFolder = async (folder: Folder): Promise<void> => {
+  if ((await statOf(folder, '.'))?.isDirectory() === true) return
+  const hint = /^\/(?:home|root|tmp|var\/tmp)\//.test(folder.root)
+    ? ', and that its service can see, unlike /home and /tmp'
+    : ''
+  throw unusable(`there is no folder ${folder.root}: use one that exists on the coordinator's machine${hint}`)
+}
+
+const requireMarker = async (folder: Folder): Promise<void> => {
+  if ((await statOf(folder, MARKER)) !== null) return
+  throw unusable(
+    `${folder.root} isn't mounted: its file ${MARKER} is missing. Mount it; for a new disk, remove the target and add it again`,
+  )
+}
+
+/** Marks an existing folder as a target, and returns the number of the device that it is on. */
+export const markFolder = async (root: string): Promise<number> => {
+  const folder = openFolder(root)
+  await requireFolder(folder)
+  const text = 'Drover writes backups to this folder only while this file is here.\n'
+  await folder.run(() => writeFile(join(root, MARKER), text, { flush: true }))
+  return (await folder.run(() => stat(root))).dev
+}
+
+const fileAt = async (folder: Folder, path: string): Promise<readonly StoredFile[]> => {
+  const found = await statOf(folder, path)
+  return found === null
+    ? []
+    : [{ path, bytes: found.size, modifiedAt: found.mtimeMs, version: null, etag: '' }]
+}
+
+const walk = async (folder: Folder, prefix: string): Promise<readonly StoredFile[]> => {
+  const parent = prefix.slice(0, prefix.lastIndexOf('/') + 1)
+  const skipped = parent.endsWith('lost+found/') ? ['ENOENT', 'EACCES'] : ['ENOENT']
+  const entries = await folder.run(() =>
+    readdir(join(folder.root, parent), { withFileTypes: true }).catch(nullOn(...skipped)),
+  )
+  const files: StoredFile[] = []
+  for (const entry of (entries ?? []).filter(({ name }) => (parent + name).startsWith(prefix))) {
+    if (entry.isDirectory()) files.push(...(await walk(folder, `${parent}${entry.name}/`)))
+    if (entry.isFile()) files.push(...(await fileAt(folder, parent + entry.name)))
+  }
+  return files
+}
+
+async function* readFile(
+  { root, run }: Folder,
+  path: string,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const file = await run(() => open(join(root, path)))
+  try {
+    for (;;) {
+      signal.throwIfAborted()
+      const { buffer, bytesRead } = await run(() => file.read(Buffer.allocUnsafe(CHUNK_BYTES)))
+      if (bytesRead === 0) return
+      yield buffer.subarray(0, bytesRead)
+    }
+  } finally {
+    await run(() => file.close())
+  }
+}
+
+type Write = {
+  readonly path: string
+  readonly upload: Upload
+  readonly throttle: Throttle
+  readonly signal: AbortSignal
+}
+
+/** Appends what a partial file lacks, and returns the hash of the complete upload. */
+const append = async (folder: Folder, { path, upload, throttle, signal }: Write): Promise<string> => {
+  const { root, run } = folder
+  const hash = createHash('sha256')
+  const written = Math.min(upload.bytes, (await statOf(folder, path))?.size ?? 0)
+  for await (const chunk of upload.read(0, written)) hash.update(chunk)
+  const file = await run(() => open(join(root, path), 'a', 0o600))
+  try {
+    let unsynced = 0
+    for await (const chunk of throttle(upload.read(written, upload.bytes), signal)) {
+      signal.throwIfAborted()
+      hash.update(chunk)
+      await run(() => file.appendFile(chunk))
+      unsynced += chunk.length
+      if (unsynced < 16 * CHUNK_BYTES) continue
+      unsynced = 0
+      await run(() => file.datasync()) // One sync of a large file could exceed the time limit.
+    }
+    await run(() => file.sync())
+  } finally {
+    await run(() => file.close())
+  }
+  return hash.digest('hex')
+}
+
+const writeVerified = async (folder: Folder, write: Write): Promise<StoredFile> => {
+  const { root, run } = folder
+  const { path, upload, signal } = write
+  const [partial, final] = [path + PARTIAL, join(root, path)]
+  await run(() => mkdir(dirname(final), { recursive: true, mode: 0o700 }))
+  const isSourceIntact = (await append(folder, { ...write, path: partial })) === upload.sha256
+  if (!isSourceIntact || !(await hasChecksum(readFile(folder, partial, signal), upload))) {
+    await run(() => rm(join(root, partial), { force: true }))
+    throw isSourceIntact ? storedWrongly(path) : damagedUpload("doesn't have the checksum in its manifest")
+  }
+  await run(() => rename(join(root, partial), final))
+  await run(() => fsyncPath(dirname(final)).catch(nullOn('EINVAL', 'ENOTSUP')))
+  const [file] = await fileAt(folder, path)
+  if (file === undefined) throw storedWrongly(path)
+  return file
+}
+
+export type FolderOptions = {
+  readonly url: string
+  readonly bandwidth: number | null
+  /** Lists a folder without a marker too, such as a copy of a target. */
+  readonly isUnmarked?: boolean
+  readonly stallMs?: number
+}
+
+export const createFolderStore = ({
+  url,
+  bandwidth,
+  isUnmarked = false,
+  stallMs,
+}: FolderOptions): TargetStore => {
+  const [folder, throttle] = [openFolder(url, stallMs), createThrottle(bandwidth)]
+  const unlink = (path: string) => folder.run(() => rm(join(url, path), { force: true }))
+  return {
+    list: async (prefix) => {
+      await (isUnmarked ? requireFolder(folder) : requireMarker(folder))
+      return (await walk(folder, prefix)).filter(({ path }) => !path.endsWith(PARTIAL))
+    },
+    read: ({ path }, signal) => readFile(folder, path, signal),
+    write: async (path, upload, signal) => {
+      await requireMarker(folder)
+      return writeVerified(folder, { path, upload, throttle, signal })
+    },
+    remove: async (paths) => {
+      await requireMarker(folder)
+      for (const path of paths) await unlink(path)
+      return true
+    },
+    discardPartial: async (prefix, keep) => {
+      for (const { path } of await walk(folder, prefix))
+        if (path.endsWith(PARTIAL) && !keep.has(path.slice(0, -PARTIAL.length))) await unlink(path)
+    },
+  }
+}

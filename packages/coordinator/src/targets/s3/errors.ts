@@ -1,0 +1,103 @@
+import type { IncomingHttpHeaders } from 'node:http'
+import { DroverError } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { textOf } from './xml.ts'
+
+export type S3Response = {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly text: string
+}
+
+type Circumstances = {
+  readonly host: string
+  readonly bucket: string
+  readonly region: string
+  readonly now: number
+  /** What was tried, such as `list the bucket`. */
+  readonly action: string
+  /** Values to remove from the server's message. */
+  readonly secrets: readonly string[]
+}
+
+const MAX_SKEW_MS = 600_000
+const WRONG_CREDENTIALS =
+  /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized)$/
+const FULL = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
+const TRANSIENT = /^(?:RequestTimeout|SlowDown|InternalError|BadDigest|IncompleteBody)$/
+
+export const errorCodeOf = ({ text }: S3Response): string => textOf(text, 'Code')
+
+const isFull = ({ status, text }: S3Response): boolean =>
+  status === 507 || FULL.test(`${textOf(text, 'Code')} ${textOf(text, 'Message')}`)
+
+/** Whether the same request may succeed if it is sent again. */
+export const isTransient = (response: S3Response): boolean => {
+  const { status } = response
+  if (status === 501 || isFull(response)) return false
+  return status >= 500 || status === 429 || TRANSIENT.test(errorCodeOf(response))
+}
+
+const quote = (response: S3Response, secrets: readonly string[]): string =>
+  secrets
+    .reduce(
+      (text, secret) => text.replaceAll(secret, '[secret]'),
+      `${String(response.status)} ${errorCodeOf(response)} ${textOf(response.text, 'Message')}`,
+    )
+    .replaceAll(/[^\x21-\x7e]+/g, ' ')
+    .slice(0, 200)
+    .trim()
+
+const clockFault = (response: S3Response, { host, now }: Circumstances): string | null => {
+  const skew = Math.abs(Date.parse(response.headers.date ?? '') - now)
+  const isSkewed = skew > MAX_SKEW_MS && [400, 403].includes(response.status)
+  if (!isSkewed && errorCodeOf(response) !== 'RequestTimeTooSkewed') return null
+  const amount = isSkewed ? `by ${formatDuration(skew)}` : 'too much'
+  return `the clocks of ${host} and the coordinator's machine differ ${amount}: on the one that is wrong, run sudo timedatectl set-ntp true`
+}
+
+const bucketFault = (response: S3Response, { host, bucket, region }: Circumstances): string | null => {
+  const actual = String(response.headers['x-amz-bucket-region'] ?? textOf(response.text, 'Region'))
+  if (/^[\w-]{1,64}$/.test(actual) && actual !== region && response.status !== 403)
+    return `the bucket ${bucket} is in the region ${actual}, not ${region}: use --region ${actual}`
+  if (/Redirect|Region|AuthorizationHeaderMalformed/.test(errorCodeOf(response)))
+    return `${host} doesn't serve the bucket ${bucket} in the region ${region}: correct --region or --endpoint`
+  if (errorCodeOf(response) === 'NoSuchBucket')
+    return `there is no bucket ${bucket} at ${host}: create it, or correct its name`
+  return isFull(response) ? `the bucket ${bucket} at ${host} is full: free space, or raise its quota` : null
+}
+
+/** Names the cause of an S3 error response. */
+export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverError => {
+  const { host, action, secrets } = about
+  const [code, answer] = [errorCodeOf(response), quote(response, secrets)]
+  const fault = clockFault(response, about) ?? bucketFault(response, about)
+  if (fault !== null) return new DroverError('target.unusable', fault)
+  if (WRONG_CREDENTIALS.test(code) || response.status === 401)
+    return new DroverError(
+      'target.denied',
+      `the credentials for ${host} are wrong or have expired (${answer})`,
+    )
+  if (response.status === 403)
+    return new DroverError(
+      'target.denied',
+      `the credentials for ${host} aren't allowed to ${action} (${answer})`,
+    )
+  if (isTransient(response))
+    return new DroverError('target.unreachable', `${host} keeps failing to ${action} (${answer})`)
+  const hint = code === '' ? ': check that --endpoint is the address of the S3 API' : ''
+  return new DroverError('target.unusable', `${host} refuses to ${action} (${answer})${hint}`)
+}
+
+/** Names the cause of a request that got no complete response. */
+export const connectionErrorOf = (error: unknown, host: string): DroverError => {
+  const { code = '', message, name } = error as NodeJS.ErrnoException
+  const unreachable = (reason: string): DroverError =>
+    new DroverError('target.unreachable', `${host} can't be reached: ${reason}`)
+  if (name === 'AbortError') return unreachable('it is too slow to respond')
+  if (/CERT|UNABLE_TO_VERIFY/.test(code))
+    return unreachable(`its certificate isn't trusted (${message}); for a private CA, use --ca-file FILE`)
+  if (message.includes('wrong version number'))
+    return unreachable(`it doesn't speak HTTPS; to send requests without TLS, use --endpoint http://${host}`)
+  return unreachable(message.slice(0, 200) || code)
+}

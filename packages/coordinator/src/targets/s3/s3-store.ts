@@ -1,0 +1,142 @@
+import type { BackupTarget } from '@drover/protocol/backups'
+import { type StoredFile, storedWrongly, type TargetStore, unusable } from '../target-store.ts'
+import { createThrottle, hasChecksum, uploadOfBytes } from '../upload.ts'
+import { createS3Client, isSuccess, readPages, type S3Client, type S3Connection } from './client.ts'
+import { abortUpload, listUploads, putObject } from './put-object.ts'
+import { elementsOf, textOf } from './xml.ts'
+
+export type S3Options = S3Connection &
+  Pick<BackupTarget, 'bandwidth' | 'lock'> & { readonly partBytes?: number }
+
+type Version = Pick<StoredFile, 'path' | 'version'>
+type Listed = { readonly files: readonly StoredFile[]; readonly deleteMarkers: readonly Version[] }
+
+const PART_BYTES = 16 * 1_048_576
+const DAY_MS = 86_400_000
+const TEST_LOCK_MS = 120_000
+
+const queryOf = ({ version }: Version) => (version === null ? {} : { versionId: version })
+
+/** Lists versions, or plain objects where the server doesn't offer versions. */
+const listAll = async (client: S3Client, under: string, signal: AbortSignal): Promise<Listed> => {
+  const prefix = client.prefix + under
+  const filesIn = (pages: string, element: string): readonly StoredFile[] =>
+    elementsOf(pages, element)
+      .map((xml) => ({ xml, key: textOf(xml, 'Key') }))
+      // In a URL, a key with dots as a segment would name another object.
+      .filter(({ key }) => key.startsWith(prefix) && !/(?:^|\/)\.\.?(?:\/|$)/.test(key))
+      .map(({ xml, key }) => ({
+        path: key.slice(client.prefix.length),
+        bytes: Number(textOf(xml, 'Size')),
+        modifiedAt: Date.parse(textOf(xml, 'LastModified')) || 0,
+        version: textOf(xml, 'VersionId') || null,
+        etag: textOf(xml, 'ETag'),
+      }))
+  const versions = await readPages(client, {
+    request: { method: 'GET', query: { versions: '', prefix }, signal },
+    root: 'ListVersionsResult',
+    markers: { 'key-marker': 'NextKeyMarker', 'version-id-marker': 'NextVersionIdMarker' },
+  })
+  if (typeof versions === 'string')
+    return { files: filesIn(versions, 'Version'), deleteMarkers: filesIn(versions, 'DeleteMarker') }
+  const objects = await readPages(client, {
+    request: { method: 'GET', query: { 'list-type': '2', prefix }, signal },
+    root: 'ListBucketResult',
+    markers: { 'continuation-token': 'NextContinuationToken' },
+  })
+  if (typeof objects !== 'string') throw objects
+  return { files: filesIn(objects, 'Contents'), deleteMarkers: [] }
+}
+
+const isLocked = async (client: S3Client, file: Version, signal: AbortSignal): Promise<boolean> => {
+  const { headers } = await client.attempt({ method: 'HEAD', path: file.path, query: queryOf(file), signal })
+  const until = Date.parse(String(headers['x-amz-object-lock-retain-until-date']))
+  return until > client.now() || headers['x-amz-object-lock-legal-hold'] === 'ON'
+}
+
+/** Resolves with false if the server refuses because of object lock. */
+const deleteVersion = async (client: S3Client, file: Version, signal: AbortSignal): Promise<boolean> => {
+  const request = { method: 'DELETE', path: file.path, query: queryOf(file), signal } as const
+  const response = await client.attempt(request)
+  if (isSuccess(response) || /NoSuch(?:Key|Version)/.test(textOf(response.text, 'Code'))) return true
+  if (/\block|WORM|retention/i.test(textOf(response.text, 'Message'))) return false
+  if (await isLocked(client, file, signal)) return false
+  throw client.errorOf(request, response)
+}
+
+const lockHeaders = (mode: string, until: number): Readonly<Record<string, string>> => ({
+  'x-amz-object-lock-mode': mode.toUpperCase(),
+  'x-amz-object-lock-retain-until-date': new Date(until).toISOString().replace(/\.\d+/, ''),
+})
+
+export const createS3Store = (options: S3Options): TargetStore => {
+  const { lock, partBytes = PART_BYTES } = options
+  const [client, throttle] = [createS3Client(options), createThrottle(options.bandwidth)]
+  const read: TargetStore['read'] = (file, signal) =>
+    client.download({ method: 'GET', path: file.path, query: queryOf(file), signal }, file.bytes)
+  return {
+    read,
+    list: async (prefix, signal) => (await listAll(client, prefix, signal)).files,
+    write: async (path, upload, signal) => {
+      const headers = lock === null ? {} : lockHeaders(lock.mode, client.now() + lock.days * DAY_MS)
+      const { version, isProved } = await putObject({
+        client,
+        path,
+        upload,
+        headers,
+        throttle,
+        partBytes,
+        signal,
+      })
+      const file = (await listAll(client, path, signal)).files.find(
+        (one) => one.path === path && (one.version ?? version) === (version ?? one.version),
+      )
+      if (file?.bytes === upload.bytes && (isProved || (await hasChecksum(read(file, signal), upload))))
+        return file
+      throw storedWrongly(path)
+    },
+    remove: async (paths, signal) => {
+      const listed = await Promise.all(paths.map((path) => listAll(client, path, signal)))
+      const only = (key: keyof Listed) =>
+        listed.flatMap((one, at) => one[key].filter(({ path }) => path === paths[at]))
+      // Ask first, so that no part of a backup is deleted while another part is locked.
+      for (const file of only('files')) if (await isLocked(client, file, signal)) return false
+      for (const file of [...only('files'), ...only('deleteMarkers')])
+        if (!(await deleteVersion(client, file, signal))) return false
+      return true
+    },
+    discardPartial: async (prefix, keep, signal) => {
+      for (const upload of await listUploads(client, prefix, signal))
+        if (!keep.has(upload.path)) await abortUpload({ client, signal, ...upload })
+    },
+  }
+}
+
+/**
+ * Locks a small file for two minutes and tries to delete it, because some servers accept a lock and ignore
+ * it.
+ */
+export const checkObjectLock = async (
+  options: S3Options,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> => {
+  if (options.lock === null) return
+  const client = createS3Client(options)
+  const headers = lockHeaders(options.lock.mode, client.now() + TEST_LOCK_MS)
+  const [upload, throttle] = [uploadOfBytes(Buffer.from('locked\n')), createThrottle(null)]
+  const noLock = (reason: string) =>
+    unusable(`object lock doesn't work: ${reason}. Use a bucket with object lock enabled, or --lock-days 0`)
+  const { version } = await putObject({
+    client,
+    path,
+    upload,
+    headers,
+    throttle,
+    partBytes: PART_BYTES,
+    signal,
+  }).catch((error: Error) => {
+    throw noLock(error.message)
+  })
+  if (await deleteVersion(client, { path, version }, signal)) throw noLock('the server deleted a locked file')
+}

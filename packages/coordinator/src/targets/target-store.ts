@@ -1,0 +1,38 @@
+import { DroverError } from '@drover/protocol'
+import type { Upload } from './upload.ts'
+
+/** One version of a file in a target. Paths are relative to the target's root. */
+export type StoredFile = {
+  readonly path: string
+  readonly bytes: number
+  readonly modifiedAt: number
+  /** Null if the target keeps no versions. */
+  readonly version: string | null
+  readonly etag: string
+}
+
+/** The files of an S3 bucket or a folder. A fault of the target is thrown as a `target.*` error. */
+export type TargetStore = {
+  /** Lists every version of the files whose path starts with the prefix, also of deleted files. */
+  readonly list: (prefix: string, signal: AbortSignal) => Promise<readonly StoredFile[]>
+  readonly read: (file: StoredFile, signal: AbortSignal) => AsyncIterable<Uint8Array>
+  /**
+   * Writes a file, or continues an interrupted write, and resolves once the target is known to hold the right
+   * bytes. Throws `copy.damaged` if the upload doesn't match its own checksum.
+   */
+  readonly write: (path: string, upload: Upload, signal: AbortSignal) => Promise<StoredFile>
+  /** Deletes all versions of the files, in this order. Resolves with false if object lock protects one. */
+  readonly remove: (paths: readonly string[], signal: AbortSignal) => Promise<boolean>
+  /** Frees what interrupted writes have left under the prefix, except for the paths that will be continued. */
+  readonly discardPartial: (prefix: string, keep: ReadonlySet<string>, signal: AbortSignal) => Promise<void>
+}
+
+export const isDamage = (error: unknown): boolean =>
+  error instanceof DroverError && error.code === 'copy.damaged'
+
+export const unusable = (message: string): DroverError => new DroverError('target.unusable', message)
+
+export const storedWrongly = (path: string): DroverError =>
+  unusable(
+    `the target accepted ${path}, but doesn't hold the bytes that were sent: check its disks and any proxy`,
+  )

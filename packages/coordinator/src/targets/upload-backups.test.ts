@@ -1,0 +1,189 @@
+import { randomBytes } from 'node:crypto'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
+import { newManifestKeys, writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { findBackupsInTarget } from './find-backups.ts'
+import { folderErrorOf } from './folder-errors.ts'
+import { selectUploads } from './select-uploads.ts'
+import { createUploadTask } from './upload-backups.ts'
+import { createThrottle } from './upload.ts'
+
+const fixture = {} as {
+  coordinator: TestCoordinator
+  root: string
+  task: ReturnType<typeof createUploadTask>
+  stop: AbortController
+}
+const { signal } = new AbortController()
+const QUARTER_HOUR_MS = 900_000
+
+const call = async (line: Parameters<typeof callApi>[1], body?: object) =>
+  callApi(fixture.coordinator, line, { token: await fixture.coordinator.token('admin'), body })
+const add = (name: string, more = {}) => {
+  mkdirSync(join(fixture.root, name), { recursive: true })
+  return call('POST /api/v1/backup-targets', { name, url: join(fixture.root, name), ...more })
+}
+const newArchive = async (options: Parameters<typeof writeTestArchive>[2] = {}) => {
+  const { keys, state } = fixture.coordinator.context
+  const archive = await writeTestArchive(join(fixture.root, 'local'), keys, options)
+  state.coordinatorBackups.set(archive.manifest.id, archive)
+  return archive
+}
+const location = () => {
+  const found = fixture.coordinator.context.state.backupLocations.get('target/nas')
+  if (found?.kind !== 'folder') throw new Error('the target has no location')
+  return found
+}
+const idsOf = (...backups: readonly SignedManifest[]) => backups.map(({ manifest }) => manifest.id).toSorted()
+const copyOf = ({ manifest }: SignedManifest, suffix = '.tar.age') =>
+  join(fixture.root, 'nas', backupPathOf(manifest) + suffix)
+/** Runs the task a few times after this delay, and returns the ids of the copies in `nas`. */
+const runAfter = async (ms: number) => {
+  fixture.coordinator.clock.advance(ms)
+  for (let round = 0; round < 5; round += 1) {
+    await fixture.task.run(fixture.coordinator.context, fixture.stop.signal)
+    await fixture.task.idle('nas')
+  }
+  return idsOf(...location().copies.values())
+}
+
+beforeEach(async () => {
+  fixture.coordinator = await startTestCoordinator()
+  fixture.root = mkdtempSync(join(tmpdir(), 'drover-targets-'))
+  fixture.task = createUploadTask()
+  fixture.stop = new AbortController()
+  await add('nas')
+})
+afterEach(async () => {
+  fixture.stop.abort()
+  await fixture.task.idle('a-slow')
+  await fixture.coordinator.remove()
+  rmSync(fixture.root, { recursive: true })
+})
+
+it('neither a slow target nor a damaged archive holds up the others', async () => {
+  await add('a-slow', { bandwidth: 50_000 })
+  const [large, damaged] = [
+    await newArchive({ data: randomBytes(3_000_000) }),
+    await newArchive({ at: 1_770_000_000_000 }),
+  ]
+  writeFileSync(damaged.path, 'junk', { flag: 'r+' })
+  expect(await runAfter(0)).toEqual(idsOf(large))
+  expect(location().error).toContain(`${damaged.manifest.id}: the backup on the coordinator's disk`)
+  const later = await newArchive({ cluster: null })
+  expect(await runAfter(0)).toEqual(idsOf(large, later))
+  const targets = JSON.parse((await call('GET /api/v1/backup-targets')).text) as unknown
+  expect(targets).toMatchObject([
+    { name: 'a-slow' },
+    { backups: 2, pending: 1, retention: { last: 8, monthly: 6 } },
+  ])
+})
+
+it('the newest backup of each series goes first, and other clusters are left out', async () => {
+  const at = (hour: number, cluster: string | null) =>
+    newArchive({ cluster, at: 1_770_000_000_000 + hour * 3_600_000 })
+  const local = [await at(5, 'home'), await at(4, 'home'), await at(3, 'lab'), await at(2, null)]
+  const selected = selectUploads({ clusters: ['home'] as never, retention: { last: 8 } }, local, new Map())
+  expect(selected).toEqual([local[0], local[3], local[1]])
+})
+
+it('damaged copies are uploaded again, and foreign files are neither listed nor deleted', async () => {
+  const all = [await newArchive(), await newArchive(), await newArchive(), await newArchive()] as const
+  const [truncated, replaced, rotten, unsigned] = all
+  await runAfter(0)
+  const foreign = await writeTestArchive(dirname(copyOf(rotten)), newManifestKeys())
+  truncateSync(copyOf(truncated), 100)
+  writeFileSync(copyOf(unsigned, '.manifest'), rotten.text)
+  for (const [archive, seconds] of [
+    [replaced, 4e9],
+    [rotten, 1],
+  ] as const) {
+    writeFileSync(copyOf(archive), 'junk', { flag: 'r+' })
+    utimesSync(copyOf(archive), seconds, seconds)
+  }
+  await expect(buffer(location().read(rotten.manifest, signal))).rejects.toMatchObject({
+    code: 'copy.damaged',
+  })
+  expect(await runAfter(QUARTER_HOUR_MS)).toEqual(idsOf(...all))
+  for (const archive of all) expect(readFileSync(copyOf(archive))).toEqual(readFileSync(archive.path))
+  const found = await findBackupsInTarget({ url: join(fixture.root, 'nas'), env: {} }, signal)
+  expect(found.map(({ text }) => text).toSorted()).toEqual(
+    [...all, foreign].map(({ text }) => text).toSorted(),
+  )
+})
+
+it('nothing is written while the folder is unmounted, and the upload continues after a delay', async () => {
+  await runAfter(0)
+  const [nas, away, archive] = [join(fixture.root, 'nas'), join(fixture.root, 'away'), await newArchive()]
+  mkdirSync(dirname(copyOf(archive)), { recursive: true })
+  writeFileSync(copyOf(archive, '.tar.age.part'), readFileSync(archive.path).subarray(0, 500))
+  renameSync(nas, away)
+  mkdirSync(nas)
+  expect(await runAfter(0)).toEqual([])
+  expect((await call('POST /api/v1/backup-targets/nas/test')).text).toContain("isn't mounted")
+  expect([readdirSync(nas), location().error]).toEqual([[], expect.stringContaining("isn't mounted")])
+  renameSync(away, nas)
+  expect(await runAfter(0)).toEqual([])
+  expect([await runAfter(5000), location().error]).toEqual([idsOf(archive), null])
+  expect(await location().remove(archive.manifest, signal)).toBe(true)
+  expect([readdirSync(dirname(copyOf(archive))), location().copies.size]).toEqual([[], 0])
+})
+
+it('a backup of a newer coordinator is listed, and stops the uploads', async () => {
+  const newer = await newArchive({ epoch: 1_000_000 })
+  await runAfter(0)
+  await newArchive()
+  fixture.task = createUploadTask()
+  fixture.coordinator.context.state.backupLocations.clear()
+  expect([await runAfter(0), location().error]).toEqual([
+    idsOf(newer),
+    expect.stringContaining('newer coordinator'),
+  ])
+})
+
+it('a change reaches the location, a removal leaves the data, and bad settings are refused', async () => {
+  const archive = await newArchive()
+  await runAfter(0)
+  await call('PUT /api/v1/backup-targets/nas', { retention: { daily: 30 } })
+  expect([await runAfter(0), location().retention]).toEqual([
+    idsOf(archive),
+    { last: 8, daily: 30, weekly: 4, monthly: 6 },
+  ])
+  for (const [name, settings, cause] of [
+    ['nas', {}, 'already a backup target'],
+    ['two', { url: join(fixture.root, 'nas/') }, 'already the target nas'],
+    ['two', { url: join(fixture.root, 'absent') }, 'there is no folder'],
+    ['two', { url: join(fixture.coordinator.root, 'keys') }, 'data directory'],
+    ['two', { lock: { mode: 'governance', days: 1 } }, 'a folder has no lock'],
+    ['two', { clusters: ['typo'] }, 'no cluster called typo'],
+    ['two', { retention: { last: 0, daily: 0, weekly: 0, monthly: 0 } }, 'no backup at all'],
+  ] as const)
+    expect((await add(name, settings)).text).toContain(cause)
+  await call('DELETE /api/v1/backup-targets/nas')
+  await expect(runAfter(0)).rejects.toThrow('no location')
+  expect(readFileSync(copyOf(archive, '.manifest'), 'utf8')).toBe(archive.text)
+})
+
+it("a read-only folder's error has the command that opens the sandbox, and a throttle's streams share its rate", async () => {
+  expect(folderErrorOf({ code: 'EROFS' }, '/mnt/my nas').message).toContain('ReadWritePaths="-/mnt/my nas"')
+  const { now, advance } = fixture.coordinator.clock
+  const [throttle, start] = [createThrottle(100_000, { now, wait: async (ms) => advance(ms) }), now()]
+  await Promise.all([1, 2].map(() => buffer(throttle([Buffer.alloc(500_000)], signal))))
+  expect(now() - start).toBe(9950)
+})
