@@ -21,7 +21,11 @@ const appendRandom = (file: string, megabytes: number): void => {
 /** Gives each upload an empty server, so that the disk holds only one at a time. */
 const withServer = async <T>(work: (server: S3Server) => Promise<T>): Promise<T> => {
   const server = await startS3Server('weed')
-  return work(server).finally(server.stop)
+  try {
+    return await work(server)
+  } finally {
+    await server.stop()
+  }
 }
 
 const uploadByHand = async (snapshot: string, { endpoint }: S3Server): Promise<number> => {

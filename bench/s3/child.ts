@@ -19,8 +19,8 @@ const backups = openOwnBackups(createS3Store(options), keys)
 await backups.upload(await writeTestArchive(folder, keys), signal)
 const memory = (): number => readProcessMemory(process.pid).anonymous
 const [before, startedAt] = [memory(), performance.now()]
-let peak = before
-const sampler = setInterval(() => (peak = Math.max(peak, memory())), 20)
+const samples = [before]
+const sampler = setInterval(() => samples.push(memory()), 20)
 const files = [{ path: 'state.db', size: statSync(snapshot).size, data: streamFile(snapshot) }]
 const about = { epoch: 1, drover: 'bench', createdAt: Date.now(), recipients: [], cluster: null }
 const archive = await writeArchive(folder, { ...about, files }, keys)
@@ -30,6 +30,6 @@ clearInterval(sampler)
 const result: S3UploadResult = {
   archiveMs,
   totalMs: performance.now() - startedAt,
-  extraMegabytes: peak - before,
+  extraMegabytes: Math.max(...samples) - before,
 }
 process.stdout.write(JSON.stringify(result))

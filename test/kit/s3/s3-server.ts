@@ -49,11 +49,18 @@ const weedArguments = async (root: string, port: number): Promise<readonly strin
 }
 
 const rcloneArguments = (root: string, port: number): readonly string[] => [
-  ...['serve', 's3', join(root, 'data'), '--addr', `127.0.0.1:${String(port)}`, '--config', '/dev/null'],
-  ...['--auth-key', Object.values(TEST_S3_CREDENTIALS).join()],
+  'serve',
+  's3',
+  join(root, 'data'),
+  '--addr',
+  `127.0.0.1:${String(port)}`,
+  '--config',
+  '/dev/null',
+  '--auth-key',
+  Object.values(TEST_S3_CREDENTIALS).join(),
 ]
 
-/** Starts SeaweedFS or `rclone serve s3`, and resolves once its bucket `plain` accepts a write. */
+/** Starts SeaweedFS or `rclone serve s3`, and resolves once its bucket `plain` accepts writes. */
 export const startS3Server = async (tool: S3Tool): Promise<S3Server> => {
   const program = findS3Tool(tool)
   if (program === null)
@@ -71,13 +78,17 @@ export const startS3Server = async (tool: S3Tool): Promise<S3Server> => {
   child.stderr.on('data', (text: Buffer) => (log = (log + text.toString()).slice(-2000)))
   const endpoint = `http://127.0.0.1:${String(port)}`
   const optionsFor = (url: string): S3Options => ({
-    ...{ url, endpoint, region: null, addressing: null, ca: null, bandwidth: null, lock: null },
-    ...{
-      credentials: TEST_S3_CREDENTIALS,
-      proxies: proxySettingsFromEnv({}),
-      retryMs: 1,
-      partBytes: 5 * 1_048_576,
-    },
+    url,
+    endpoint,
+    region: null,
+    addressing: null,
+    ca: null,
+    bandwidth: null,
+    lock: null,
+    credentials: TEST_S3_CREDENTIALS,
+    proxies: proxySettingsFromEnv({}),
+    retryMs: 1,
+    partBytes: 5 * 1_048_576,
   })
   const { signal } = new AbortController()
   const request: S3Server['request'] = (url, wanted) =>
@@ -89,16 +100,18 @@ export const startS3Server = async (tool: S3Tool): Promise<S3Server> => {
   const stop = async (): Promise<void> => {
     child.kill('SIGKILL')
     await exited
+    // SeaweedFS always puts these in /tmp.
+    for (const [, part, number] of args.join(' ').matchAll(/-(\w+)\.port\.grpc=(\d+)/g))
+      rmSync(`/tmp/seaweedfs-${String(part)}-grpc-${String(number)}.sock`, { force: true })
     rmSync(root, { recursive: true, force: true })
   }
   for (const deadline = performance.now() + START_LIMIT_MS; ; await sleep(100))
     try {
       await createBucket('plain').catch(() => undefined)
-      await createS3Store(optionsFor('s3://plain')).write(
-        'ready',
-        uploadOfBytes(Buffer.from('ready')),
-        signal,
-      )
+      const store = createS3Store(optionsFor('s3://plain'))
+      // SeaweedFS 4.18 accepts one write, and then none until 15 s after its start.
+      for (const name of ['first', 'second'])
+        await store.write(name, uploadOfBytes(Buffer.from(name)), signal)
       return { endpoint, optionsFor, createBucket, request, stop }
     } catch (error) {
       if (child.exitCode === null && performance.now() < deadline) continue

@@ -2,17 +2,23 @@ import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
 const TARGET = {
-  ...{
-    name: 'far',
-    url: 's3://b1/x',
-    endpoint: null,
-    region: null,
-    addressing: null,
-    ca: null,
-    bandwidth: null,
-  },
-  ...{ lock: null, retention: { last: 8, hourly: 0 }, clusters: null, updatedAt: 1 },
-  ...{ backups: 2, bytes: 5_000_000, pending: 1, newestAt: null, checkedAt: 1, error: 'the bucket is full' },
+  name: 'far',
+  url: 's3://b1/x',
+  endpoint: null,
+  region: null,
+  addressing: null,
+  ca: null,
+  bandwidth: null,
+  lock: null,
+  retention: { last: 8, hourly: 0 },
+  clusters: null,
+  updatedAt: 1,
+  backups: 2,
+  bytes: 5_000_000,
+  pending: 1,
+  newestAt: null,
+  checkedAt: 1,
+  error: 'the bucket is full',
 }
 const answers = {
   'POST /api/v1/backup-targets': { target: TARGET, notes: [] },
@@ -30,15 +36,14 @@ it.each([
   [
     'add far s3://b1/x --endpoint s3.example.com --region eu --credentials-file - --bandwidth 40Mbit/s --lock-days 7 --cluster home',
     {
-      ...{
-        name: 'far',
-        url: 's3://b1/x',
-        endpoint: 's3.example.com',
-        region: 'eu',
-        credentials,
-        bandwidth: 5_000_000,
-      },
-      ...{ lock: { mode: 'governance', days: 7 }, clusters: ['home'] },
+      name: 'far',
+      url: 's3://b1/x',
+      endpoint: 's3.example.com',
+      region: 'eu',
+      credentials,
+      bandwidth: 5_000_000,
+      lock: { mode: 'governance', days: 7 },
+      clusters: ['home'],
     },
   ],
   ['add far /mnt/nas --keep-hourly 24', { name: 'far', url: '/mnt/nas', retention: { hourly: 24 } }],

@@ -61,7 +61,9 @@ export async function* readMatchingVersion(
 ): AsyncGenerator<Uint8Array> {
   const candidates = archives.filter(({ bytes }) => bytes === expected.bytes)
   for (const file of candidates)
-    if (file === candidates.at(-1) || (await hasChecksum(store.read(file, signal), expected)))
-      return yield* checkArchiveBytes(store.read(file, signal), expected)
+    if (file === candidates.at(-1) || (await hasChecksum(store.read(file, signal), expected))) {
+      yield* checkArchiveBytes(store.read(file, signal), expected)
+      return
+    }
   throw new DroverError('copy.damaged', 'the target has no archive of the size in the manifest')
 }

@@ -79,7 +79,10 @@ export const createThrottle = (
 ): Throttle => {
   let freeAt = -Infinity
   return async function* (source, signal) {
-    if (bytesPerSecond === null) return yield* source
+    if (bytesPerSecond === null) {
+      yield* source
+      return
+    }
     const sliceBytes = Math.ceil((bytesPerSecond * SLICE_MS) / 1000)
     for await (const chunk of source)
       for (let at = 0; at < chunk.length; at += sliceBytes) {

@@ -42,12 +42,14 @@ const readAssignments = (lines: readonly string[]): readonly Entry[] => {
 
 /** Reads the CSV file that the AWS console offers for a new access key. */
 const readTable = (lines: readonly string[]): readonly Entry[] => {
-  const rows = lines.map((line) =>
-    line.split(/[,;\t|]/).map((cell) => cell.replaceAll(/^[\s"']+|[\s"']+$/g, '')),
-  )
-  const headerAt = rows.findIndex((row) => row.some((cell) => fieldOf(cell) === 'secretAccessKey'))
-  const fields = (rows[headerAt] ?? []).map(fieldOf)
-  return rows.slice(headerAt + 1).flatMap((row) =>
+  const headerAt = lines.findIndex((line) => /secret.*key/i.test(line))
+  const [separator = ','] = /[,;\t|]/.exec(lines[headerAt] ?? '') ?? []
+  const [header = [], ...rows] = lines
+    .slice(headerAt)
+    .filter((line) => line.includes(separator))
+    .map((line) => line.split(separator).map((cell) => cell.replaceAll(/^[\s"']+|[\s"']+$/g, '')))
+  const fields = header.map(fieldOf)
+  return rows.flatMap((row) =>
     row.flatMap((value, column) => {
       const field = fields[column]
       return field === undefined || value === '' ? [] : [{ section: 'default', field, value }]

@@ -32,5 +32,5 @@ it.each([
   const target = s3TargetFromFlags(
     Object.fromEntries(Object.entries(flags).map(([flag, value]) => [`etcd-${flag}`, [value]])),
   )
-  expect(target && `${target.url} ${target.options}`).toBe(command)
+  expect(target).toBe(command)
 })

@@ -28,7 +28,7 @@ const keepLastOf = (flags: K3sFlagValues): string => {
  * Translates k3s's `etcd-s3-*` flags into the URL and options of a backup target, quoted for a shell. Returns
  * null if the flags name no bucket, as with `etcd-s3-config-secret`.
  */
-export const s3TargetFromFlags = (flags: K3sFlagValues): { url: string; options: string } | null => {
+export const s3TargetFromFlags = (flags: K3sFlagValues): string | null => {
   const bucket = valueOf(flags, 's3-bucket')
   if (bucket === undefined) return null
   const folders = (valueOf(flags, 's3-folder') ?? '').split('/').filter((name) => name !== '')
@@ -39,5 +39,5 @@ export const s3TargetFromFlags = (flags: K3sFlagValues): { url: string; options:
     'ca-file': valueOf(flags, 's3-endpoint-ca'),
     'keep-last': keepLastOf(flags),
   }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellWord(value)}`]))
-  return { url: shellWord(`s3://${[bucket, ...folders].join('/')}`), options: options.join(' ') }
+  return [shellWord(`s3://${[bucket, ...folders].join('/')}`), ...options].join(' ')
 }

@@ -93,6 +93,15 @@ const readResponse = async (response: IncomingMessage): Promise<S3Response> => {
   return { status: statusCode === 200 && text.includes('<Error>') ? 500 : statusCode, headers, text }
 }
 
+/** Yields an object from an offset. A server may ignore the range, or answer it with the status 200. */
+async function* bodyFrom(response: IncomingMessage, offset: number): AsyncGenerator<Uint8Array> {
+  let at = Number(/^bytes (\d+)/.exec(response.headers['content-range'] ?? '')?.[1] ?? 0)
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    if (at + chunk.length > offset) yield chunk.subarray(Math.max(0, offset - at))
+    at += chunk.length
+  }
+}
+
 const openRequest = async (
   connection: S3Connection,
   request: S3Request,
@@ -161,7 +170,7 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   const openFrom = async (request: S3Request, offset: number, bytes: number): Promise<IncomingMessage> => {
     const headers = offset === 0 ? {} : { range: `bytes=${String(offset)}-` }
     const opened = await openRequest(connection, { ...request, headers }, bytes - offset)
-    if (opened.statusCode === (offset === 0 ? 200 : 206)) return opened
+    if ([200, 206].includes(opened.statusCode ?? 0)) return opened
     const response = await readResponse(opened)
     throw isTransient(response)
       ? new Error(`it responds with ${String(response.status)}`)
@@ -170,7 +179,7 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   const download = async function* (request: S3Request, bytes: number): AsyncGenerator<Uint8Array> {
     for (let [offset, failures] = [0, 0]; ;)
       try {
-        for await (const chunk of (await openFrom(request, offset, bytes)) as AsyncIterable<Buffer>) {
+        for await (const chunk of bodyFrom(await openFrom(request, offset, bytes), offset)) {
           ;[offset, failures] = [offset + chunk.length, 0]
           yield chunk
         }

@@ -4,7 +4,7 @@ export const ADOPTION_MESSAGES = {
   'finding.adopt.s3':
     "Drover's backups replace the S3 uploads of k3s on {host} at its next start, and k3s's flags name no bucket for them",
   'finding.adopt.s3-target':
-    "Drover's backups replace the S3 uploads of k3s on {host} at its next start; add {url} as a backup target to keep using it",
+    "Drover's backups of {cluster} replace the S3 uploads of k3s on {host} at its next start; to keep using the bucket, add it as a backup target: {target}",
   'finding.adopt.snapshots':
     "Drover's snapshots replace those of k3s on {host}: schedule {schedule}, keep {keep}",
   'finding.adopt.snapshots-differ':
@@ -33,7 +33,7 @@ export const ADOPTION_FIXES = {
   'finding.adopt.s3':
     'take the settings from the Secret that etcd-s3-config-secret names, and after the adoption run drover backup target add NAME s3://BUCKET/PREFIX --endpoint URL --credentials-file FILE. What is in S3 stays',
   'finding.adopt.s3-target':
-    'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {url} --cluster {cluster} {options}',
+    'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {target} --cluster {cluster}',
   'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
   'finding.adopt.snapshots-differ':
     'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',

@@ -107,7 +107,7 @@ describe('checkAdoption', () => {
     }
     const plan = input({ ...server, datastore: 'etcd', flags }, agent)
     expect(findingsOf(plan)).toEqual([
-      "asks Drover's backups replace the S3 uploads of k3s on one at its next start; add s3://etcd as a backup target to keep using it",
+      "asks Drover's backups of home replace the S3 uploads of k3s on one at its next start; to keep using the bucket, add it as a backup target: s3://etcd --keep-last 48",
       "asks Drover's snapshots replace those of k3s on one, and don't follow these settings: etcd-snapshot-dir=/srv, etcd-snapshot-retention=48",
       "note Drover's snapshots replace those of k3s on one: schedule 0 */6 * * * (UTC), keep 8",
     ])

@@ -28,7 +28,7 @@ const s3Entry = (host: string, cluster: string, { flags }: ExistingK3s): Entry =
     'asks',
     target === null
       ? createMessage('finding.adopt.s3', { host })
-      : createMessage('finding.adopt.s3-target', { host, cluster, ...target }),
+      : createMessage('finding.adopt.s3-target', { host, cluster, target }),
   ]
 }
 
