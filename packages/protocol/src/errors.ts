@@ -5,6 +5,7 @@ import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
+import { TARGET_ERRORS } from './errors/targets.ts'
 
 /**
  * All error codes: for failed API requests, steps that a host rejects, and steps that fail. The error
@@ -16,6 +17,7 @@ export const ERRORS = {
   ...AGENT_ERRORS,
   ...STEP_ERRORS,
   ...SNAPSHOT_ERRORS,
+  ...TARGET_ERRORS,
   ...ACCESS_ERRORS,
 } as const
 

@@ -2,9 +2,10 @@ import type { CliCommand } from '../command.ts'
 import { backupDownload } from './backup-download.ts'
 import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
+import { backupTarget } from './backup-target.ts'
 
 /** Each registers itself with the `backup` command, as a top-level command does with the program. */
-const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupHosts, backupDownload]
+const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupTarget, backupHosts, backupDownload]
 
 /** `drover backup SUB` */
 export const backup: CliCommand = (program, io) => {

@@ -8,6 +8,7 @@ import { backupHostHandlers } from './routes/backup-hosts.ts'
 import { clusterHandlers } from './routes/clusters.ts'
 import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
+import { backupTargetHandlers } from './routes/backup-targets.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
@@ -40,6 +41,7 @@ export const HANDLERS: Handlers<string> = {
   ...archiveHandlers,
   ...recoveryKeyHandlers,
   ...backupHostHandlers,
+  ...backupTargetHandlers,
   ...findingHandlers,
   ...recoveryHandlers,
   ...eventHandlers,

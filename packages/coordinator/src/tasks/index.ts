@@ -10,6 +10,7 @@ import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
 import { createHostCopyTasks } from './host-copies.ts'
+import { createUploadTask } from '../targets/upload-backups.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import { TAKEOVER_TASKS } from '../takeover/tasks.ts'
@@ -28,6 +29,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...BACKUP_TASKS,
   ...TAKEOVER_TASKS,
   ...createHostCopyTasks(),
+  createUploadTask(),
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

@@ -15,3 +15,22 @@ export {
 } from './manifest.ts'
 export { formatNewRecoveryKey, MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from './recovery-keys.ts'
 export { type RetentionPolicy, RetentionPolicySchema } from './retention-policy.ts'
+export {
+  s3AddressFromEnv,
+  type S3Credentials,
+  s3CredentialsFrom,
+  S3CredentialsSchema,
+} from './s3-credentials.ts'
+export {
+  type BackupTarget,
+  BackupTargetSchema,
+  DEFAULT_TARGET_RETENTION,
+  NewTargetSchema,
+  S3EndpointSchema,
+  S3RegionSchema,
+  type TargetChange,
+  TargetChangeSchema,
+  targetKindOf,
+  type TargetResponse,
+  TargetUrlSchema,
+} from './target.ts'

@@ -12,6 +12,7 @@ import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
+import { TARGET_ROUTES } from './target-routes.ts'
 
 const TABLE = {
   ...COORDINATOR_ROUTES,
@@ -23,6 +24,7 @@ const TABLE = {
   ...SNAPSHOT_ROUTES,
   ...ARCHIVE_ROUTES,
   ...BACKUP_HOST_ROUTES,
+  ...TARGET_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,

@@ -6,6 +6,7 @@ import {
   type NotificationChannelResponse,
   REQUESTS,
 } from '@drover/protocol'
+import { BackupTargetSchema } from '@drover/protocol/backups'
 import type { Summary } from '@drover/protocol/summary'
 import type { TrackedAlert } from '../../core/notify/alerts.ts'
 import {
@@ -118,6 +119,7 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   epoch: number,
   'epoch-seen': number,
   'api-level': number,
+  'backup-targets': z.array(lenientSchemaOf(BackupTargetSchema, 'filled')),
   'is-backup': z.boolean(),
   'copies-have-own-keys': z.boolean(),
   'copies-reencrypt-after': number,

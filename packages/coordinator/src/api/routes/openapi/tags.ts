@@ -37,6 +37,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,
   firing: SNAPSHOTS,
+  target: SNAPSHOTS,
   token: ACCESS,
   access: ACCESS,
   artifact: FILES,
