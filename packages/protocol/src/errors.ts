@@ -3,6 +3,7 @@ import { ACCESS_ERRORS } from './errors/access.ts'
 import { AGENT_ERRORS } from './errors/agents.ts'
 import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
+import { DRILL_ERRORS } from './errors/drills.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 import { TARGET_ERRORS } from './errors/targets.ts'
@@ -18,6 +19,7 @@ export const ERRORS = {
   ...STEP_ERRORS,
   ...SNAPSHOT_ERRORS,
   ...TARGET_ERRORS,
+  ...DRILL_ERRORS,
   ...ACCESS_ERRORS,
 } as const
 

@@ -85,13 +85,13 @@ const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> 
     : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
-  it('a finished step\'s check returns "satisfied", or "needed" for *.read and node.drain steps', async () => {
+  it('a finished step\'s check returns "satisfied", or "needed" for steps that always run', async () => {
     const root = await fresh(kind)
     const end = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
     const check = await stepModuleOf(stepKindOf(kind)).check(fakeHostAt(root), contextOf(kind))
-    expect(check.is).toBe(kind.endsWith('.read') || kind === 'node.drain' ? 'needed' : 'satisfied')
+    expect(check.is).toBe(/\.(?:read|drain|drill)$/.test(kind) ? 'needed' : 'satisfied')
   })
 
   it('running a step a second time leaves the host unchanged', async () => {

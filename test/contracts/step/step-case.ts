@@ -27,6 +27,7 @@ import {
 import { generateEncryptionKeyPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
 import { createFakeHost, fakeK3sBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
+import { setAvailableMemory } from '../../kit/fake-host/sim-drill.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
 import { writeCorruptAdoptedConfig, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
@@ -58,6 +59,7 @@ export const STEP_TEST_SECRETS = {
   'server-token': 'server-token-of-the-case',
   'agent-token': 'agent-token-of-the-case',
   'snapshot-key': 'A'.repeat(43),
+  'backup-token': 'backup-token-of-the-case',
   ticket: 'ticket-of-the-case',
 } as const
 
@@ -143,6 +145,10 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'etcd.leave': { cluster: CLUSTER, incarnation: 1, ip: '10.0.0.99' },
   'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
+  'backup.drill': {
+    snapshot: { ...OLDER_SNAPSHOT, datastore: 'etcd' },
+    k3s: { arch: 'amd64', sha256: sha(fakeK3sBinary(VERSION)), origin: 'release' },
+  },
   'schedule.set': {
     cluster: CLUSTER,
     schedules: [
@@ -234,6 +240,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'etcd.leave': RUNNING,
   'etcd.discard': RUNNING,
   'snapshot.fetch': RUNNING,
+  'backup.drill': ['binary.install', 'k3s.config'],
   'schedule.set': ['binary.install', 'k3s.config'],
   'manifests.set': RUNNING,
   'vip.set': ['binary.install', 'k3s.config'],
@@ -295,6 +302,7 @@ export const orderForCase = (of: StepTestCase, index = 0): TypedOrder =>
 export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeK3sBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
+  if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${textDigest(MANIFEST)}`)) return new TextEncoder().encode(MANIFEST)
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
   return url.endsWith('.tar.zst') ? IMAGE : fakeCopyDownload(url)
@@ -373,6 +381,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,
+  'backup.drill': setAvailableMemory,
   'tokens.read': writeK3sTokenFiles,
 }
 

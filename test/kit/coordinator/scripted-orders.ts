@@ -2,8 +2,10 @@ import {
   type Action,
   readCapabilityLevel,
   isStepKind,
+  type Json,
   type Order,
   type OrderReport,
+  STEPS,
   type View,
 } from '@drover/protocol'
 import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
@@ -67,6 +69,11 @@ const updateTargetNode = (action: Action, name: string, nodes: ScriptedNodes): v
   if (node === 'absent') Reflect.deleteProperty(nodes, name)
 }
 
+const resultOf = ({ kind, params }: Order): Json => {
+  if (kind === 'backup.drill') return { objects: STEPS[kind].params.parse(params).snapshot.objects }
+  return kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
+}
+
 /**
  * Executes a step, or fails it if the host's `script` says so, and queues the result in the outbox. An
  * etcd.promote step doesn't start until its learner has joined.
@@ -91,12 +98,11 @@ export const executeScriptedOrder = (host: ScriptedHost, order: Order, nodes: Sc
   }
   if (!isStepKind(order.kind)) throw new Error(`no step ${order.kind}`)
   applyOrder(host, order, nodes)
-  const result = order.kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
   host.outbox.set(order.id, {
     order: order.id,
     attempt: order.attempt,
     state: 'done',
-    result,
+    result: resultOf(order),
     recovered: false,
     elapsedMs: 5,
   })

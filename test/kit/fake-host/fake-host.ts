@@ -35,6 +35,7 @@ import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
 import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
+import { runSimDrill } from './sim-drill.ts'
 import { handleSimApiRequest, runSimKubectl } from './sim-kubectl.ts'
 import { beginClusterReset, isClusterResetUnit } from './sim-reset.ts'
 import { expireStagedRules, listSimNft, loadSimNft } from './sim-nft.ts'
@@ -130,6 +131,7 @@ const INSTALLED = ['/usr/sbin/iscsid', '/usr/sbin/mount.nfs', '/etc/systemd/syst
 const runUnit = (root: string, state: FakeHostState, args: readonly string[]): void => {
   const unit = String(args[0]).replace('--unit=', '')
   if (args.includes('--cluster-reset')) beginClusterReset(state, unit, args)
+  else if (unit === 'drover-drill') runSimDrill(root)
   else if (args.includes('ufw')) runSimUfw(root, args.slice(args.indexOf('ufw') + 1))
   else if (args.includes('certificate')) state.ledger.push('certificates aside')
   else if (args.includes('open-iscsi')) for (const path of INSTALLED) writeFileSync(`${root}${path}`, '')

@@ -99,12 +99,12 @@ const CLUSTER = ClusterNameSchema.parse('home')
 
 const sealAll = async (
   on: StepTestHost,
-  names: readonly string[],
+  { names, given }: { names: readonly string[]; given: Readonly<Record<string, string>> },
   order: Parameters<typeof orderSecretSealContext>[0],
 ): Promise<Record<string, string>> => {
   const sealed: Record<string, string> = {}
   for (const name of names) {
-    const token = name === 'server-token' ? on.site.tokens['server-token'] : on.site.tokens['agent-token']
+    const token = given[name] ?? on.site.tokens[name === 'server-token' ? 'server-token' : 'agent-token']
     sealed[name] = toBase64Url(await sealSecret(utf8(token), orderSecretSealContext(order, name), on.sealPub))
   }
   return sealed
@@ -117,9 +117,9 @@ const sealAll = async (
 export const writeSignedOrder = async <K extends StepKind>(
   on: StepTestHost,
   kind: K,
-  wanted: { params: StepParams<K>; answerTo?: string },
+  wanted: { params: StepParams<K>; answerTo?: string; secrets?: Readonly<Record<string, string>> },
 ): Promise<string> => {
-  const { params, answerTo = null } = wanted
+  const { params, answerTo = null, secrets = {} } = wanted
   on.count.orders += 1
   const id = OrderIdSchema.parse(
     `ord-${'b'.repeat(14)}${LETTERS[Math.floor(on.count.orders / 32)] ?? 'z'}${LETTERS[on.count.orders % 32] ?? 'z'}`,
@@ -140,7 +140,7 @@ export const writeSignedOrder = async <K extends StepKind>(
     ttlMs: 60_000,
     forecast: null,
     requestedBy: 'lab',
-    sealed: await sealAll(on, definition.secrets(params), context),
+    sealed: await sealAll(on, { names: definition.secrets(params), given: secrets }, context),
     answerTo,
   }
   const signed = signOrder(encodeJsonBytes(order), signingKeyFromSeed(on.site.key.secret))

@@ -120,6 +120,18 @@ describe('createExecutor', () => {
     expect(results()).toEqual([`${install.id} done`, `${config.id} done`])
   })
 
+  it("a restore drill that is still running doesn't delay other orders", async () => {
+    const [drill, others] = [orderForCase('backup.drill'), launcher([])]
+    const executor = executorOf({
+      start: others.start,
+      isRunning: async (id) => id.order === drill.id || others.isRunning(id),
+    })
+    await executor.submit(await sealAndSign(keys, drill, STEP_TEST_SECRETS))
+    await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
+    await ended(1)
+    expect([results(), executor.open()]).toEqual([[`${install.id} done`], 0])
+  })
+
   it('answers a duplicate order with the recorded result and does not run it again', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))

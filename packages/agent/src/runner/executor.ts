@@ -54,8 +54,8 @@ export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
 
 /**
  * Accepts orders, runs them one at a time in child processes, and keeps their results until they are
- * acknowledged. Orders that concern no cluster have a queue of their own, so that a long transfer of a backup
- * doesn't delay the others.
+ * acknowledged. Restore drills and orders that concern no cluster have a queue of their own, so that a drill
+ * or a long transfer of a backup doesn't delay a repair.
  */
 export type Executor = {
   /** Resumes the orders left by an earlier process, then handles new ones. */
@@ -94,7 +94,7 @@ type ExecutorState = {
   readonly options: ExecutorOptions
   readonly book: JournalStore
   readonly queue: AttemptQueue
-  /** The queue of the orders that concern no cluster. */
+  /** The queue of restore drills, and of the orders that concern no cluster. */
   readonly sideQueue: AttemptQueue
   /** The promise chain that serializes submissions. */
   submissions: Promise<void>
@@ -156,7 +156,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
 }
 
 const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
-  order?.cluster === NO_CLUSTER ? sideQueue : queue
+  order?.cluster === NO_CLUSTER || order?.kind === 'backup.drill' ? sideQueue : queue
 
 const requeue = (state: ExecutorState, { id, records: [first] }: JournaledAttempt): void => {
   const order = first?.type === 'RECEIVED' ? verifyOrder(first, state.options.coordinatorKey()) : null

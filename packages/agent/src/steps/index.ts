@@ -3,6 +3,7 @@ import { copiesStoreStep } from './copies-store.ts'
 import { copiesReadStep } from './copies-read.ts'
 import { archiveReadStep } from './archive-read.ts'
 import { releaseStoreStep } from './release-store.ts'
+import { backupDrillStep } from './backup-drill.ts'
 import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
@@ -71,6 +72,7 @@ const STEP_MODULES = {
   'snapshot.delete': snapshotDeleteStep,
   'snapshot.tidy': snapshotTidyStep,
   'snapshot.fetch': snapshotFetchStep,
+  'backup.drill': backupDrillStep,
   'k3s.restore': k3sRestoreStep,
   'k3s.set-aside': k3sSetAsideStep,
   'schedule.set': scheduleSetStep,

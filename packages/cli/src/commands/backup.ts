@@ -3,9 +3,16 @@ import { backupDownload } from './backup-download.ts'
 import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
 import { backupTarget } from './backup-target.ts'
+import { backupVerify } from './backup-verify.ts'
 
 /** Each registers itself with the `backup` command, as a top-level command does with the program. */
-const SUBCOMMANDS: readonly CliCommand[] = [backupKey, backupTarget, backupHosts, backupDownload]
+const SUBCOMMANDS: readonly CliCommand[] = [
+  backupKey,
+  backupTarget,
+  backupHosts,
+  backupVerify,
+  backupDownload,
+]
 
 /** `drover backup SUB` */
 export const backup: CliCommand = (program, io) => {

@@ -9,6 +9,7 @@ import { clusterHandlers } from './routes/clusters.ts'
 import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
 import { backupTargetHandlers } from './routes/backup-targets.ts'
+import { drillHandlers } from './routes/drills.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
@@ -42,6 +43,7 @@ export const HANDLERS: Handlers<string> = {
   ...recoveryKeyHandlers,
   ...backupHostHandlers,
   ...backupTargetHandlers,
+  ...drillHandlers,
   ...findingHandlers,
   ...recoveryHandlers,
   ...eventHandlers,

@@ -28,6 +28,7 @@ import type { BackupLocation, LocalArchive } from './archives.ts'
 import { isBackgroundOrder } from './background-orders.ts'
 import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
+import { type DrillState, emptyDrillState } from './drills.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
@@ -123,6 +124,7 @@ export type FleetState = {
   readonly tasks: Map<string, TaskStatus>
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
   readonly unflushedHosts: Set<HostId>
+  readonly drills: DrillState
   readonly recovery: RecoveryState
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
@@ -203,6 +205,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   tasks: new Map(),
   unflushedHosts: new Set(),
   recovery: emptyRecoveryState(),
+  drills: emptyDrillState(),
   disk: { isFull: false },
   plans: new Map(),
   hostWatchers: new Set(),

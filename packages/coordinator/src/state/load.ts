@@ -8,6 +8,7 @@ import { readOpenRequests } from '../store/requests.ts'
 import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
+import { loadDrillRecords } from './drills.ts'
 import { readMutes } from './mutes.ts'
 import { readFreeSpaceSamples } from './free-space.ts'
 import { type BackupLister, loadBackups } from './load-backups.ts'
@@ -71,6 +72,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))
     recordK3sChange(state.k3sChanges, order)
   for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
+  await loadDrillRecords(db, state.drills)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   for (const { cluster, key, since } of await readWaits(db)) {
     state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))

@@ -6,6 +6,7 @@ import type { WriteDatabaseBackup } from './database-backups.ts'
 import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
 import { currentConditions } from '../conditions/current.ts'
+import { DRILL_TASK } from '../drills/drill-task.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
@@ -30,6 +31,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...TAKEOVER_TASKS,
   ...createHostCopyTasks(),
   createUploadTask(),
+  DRILL_TASK,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

@@ -1,4 +1,12 @@
 export {
+  type ClusterDrills,
+  COORDINATOR_LOCATION,
+  type DrillRequest,
+  type DrillResult,
+  DrillResultSchema,
+  type RunningDrill,
+} from './drills.ts'
+export {
   AgeRecipientSchema,
   ARCHIVE_SUFFIX,
   type BackupManifest,

@@ -57,6 +57,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'copy.delete': 'delete the backup of #',
   'recovery.announce': null,
   'recovery.lost': 'declare servers lost',
+  'drill.start': 'start a restore drill of #',
   'recovery.confirm': 'confirm the restore of the coordinator',
   'receiver.add': 'add the notification channel #',
   'receiver.test': 'test the notification channel #',

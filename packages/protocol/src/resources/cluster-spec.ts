@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { DrillsSpecSchema } from '../backups/drills.ts'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { ETCD_QUOTA_MB } from '../k3s/etcd.ts'
 import { ConfigValueSchema } from '../k3s/config.ts'
@@ -136,6 +137,10 @@ export const ClusterSpecSchema = z
       .union([z.literal(false), SnapshotsSchema])
       .prefault({})
       .describe('false: take snapshots only on request'),
+    drills: z
+      .union([z.literal(false), DrillsSpecSchema])
+      .optional()
+      .describe('default: a restore drill every 7 days; false: only on request'),
     servers: hostGroup.extend({
       count: z.int().min(1).max(9).default(1),
       spread: labelKey

@@ -6,6 +6,7 @@ import { BACKUP_HOST_ROUTES } from './backup-host-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
+import { DRILL_ROUTES } from './drill-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_ROUTES } from './host-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
@@ -25,6 +26,7 @@ const TABLE = {
   ...ARCHIVE_ROUTES,
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,
+  ...DRILL_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,

@@ -3,6 +3,7 @@ import { copiesStoreStep } from './copies-store.ts'
 import { copiesReadStep } from './copies-read.ts'
 import { archiveReadStep } from './archive-read.ts'
 import { releaseStoreStep } from './release-store.ts'
+import { backupDrillStep } from './backup-drill.ts'
 import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
@@ -84,6 +85,7 @@ export const STEPS = {
   'copies.read': copiesReadStep,
   'archive.read': archiveReadStep,
   'release.store': releaseStoreStep,
+  'backup.drill': backupDrillStep,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

@@ -65,6 +65,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'copies.read': { min: Capability.backupCopies },
   'archive.read': { min: Capability.backupCopies },
   'release.store': { min: Capability.backupCopies },
+  'backup.drill': { min: Capability.restoreDrills },
   'k3s.restore': BASE,
   'k3s.set-aside': BASE,
   'schedule.set': BASE,

@@ -10,16 +10,18 @@ import {
   type DownloadSpec,
 } from './download-verified.ts'
 
+/** The release to fetch from, and what a download needs of its step's context. */
+type ReleaseContext = Pick<StepContext<'binary.install'>, 'settings' | 'reportProgress'> & {
+  readonly params: Pick<StepContext<'binary.install'>['params'], 'version' | 'origin'>
+}
+
 const IMPORT_DIR = absolutePath(DROVER_LAYOUT.importFolder)
 
 /**
  * The download sources of a k3s file. The coordinator's cache comes first, because it is closer and has the
  * same file. The upstream release, if allowed, is the fallback.
  */
-const sourcesOf = (
-  { params, settings }: StepContext<'binary.install'>,
-  wanted: DownloadSpec,
-): readonly DownloadSource[] => {
+const sourcesOf = ({ params, settings }: ReleaseContext, wanted: DownloadSpec): readonly DownloadSource[] => {
   const cache = coordinatorSources(settings, wanted.sha256)
   const upstream = { url: k3sReleaseUrl(settings.releaseBase, params.version, wanted.releaseName), pin: null }
   return params.origin === 'release' ? [...cache, upstream] : cache
@@ -52,7 +54,7 @@ const copyFromImportDir = async (
  */
 export const fetchReleaseFile = (
   host: HostWriter,
-  context: StepContext<'binary.install'>,
+  context: ReleaseContext,
   job: { wanted: DownloadSpec; to: AbsolutePath },
 ): Promise<number> =>
   context.params.origin === 'file'

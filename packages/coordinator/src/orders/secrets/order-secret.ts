@@ -4,6 +4,7 @@ import { toBase64Url, utf8 } from '@drover/protocol/node'
 import type { Context } from '../../context/context.ts'
 import { deriveBackupKey } from '../../backups/backup-keys.ts'
 import { createTransferTicket } from '../../backups/transfer-ticket.ts'
+import { drillTokenOf } from '../../state/drills.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../store/secrets.ts'
 
 /** Identifies a secret by name, and the order and action that need it. */
@@ -19,10 +20,11 @@ export type OrderSecretRef = {
  * key, or a k3s token.
  */
 export const resolveOrderSecret = async (
-  { db, keys }: Pick<Context, 'db' | 'keys'>,
+  { db, keys, state }: Pick<Context, 'db' | 'keys' | 'state'>,
   { cluster, order, action, name }: OrderSecretRef,
 ): Promise<Uint8Array> => {
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
+  if (name === 'backup-token') return utf8(drillTokenOf(state.drills, cluster))
   if (action.kind === 'snapshot.copy')
     return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))
   return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)

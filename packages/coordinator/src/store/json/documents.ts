@@ -6,7 +6,7 @@ import {
   type NotificationChannelResponse,
   REQUESTS,
 } from '@drover/protocol'
-import { BackupTargetSchema } from '@drover/protocol/backups'
+import { BackupTargetSchema, DrillResultSchema } from '@drover/protocol/backups'
 import type { Summary } from '@drover/protocol/summary'
 import type { TrackedAlert } from '../../core/notify/alerts.ts'
 import {
@@ -82,6 +82,8 @@ const notice = storedObjectSchema<TrackedAlert>({
   retryAt: number,
 })
 
+const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
+
 /** Every kind of JSON that the database holds, apart from requests and settings. */
 export const JSON_DOCUMENTS = {
   spec: document('spec', STORED_SPEC),
@@ -131,6 +133,7 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   mutes: storedMapSchema(
     z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
   ),
+  drills: storedMapSchema(z.looseObject({ last: drillResult, lastProved: drillResult.nullable() })),
   'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
   takeover: z.looseObject({
     at: number,

@@ -5,6 +5,7 @@ import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { DRIFT_MESSAGES } from './drift-messages.ts'
+import { DRILL_MESSAGES } from './drill-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
@@ -36,6 +37,7 @@ export const MESSAGES = {
   ...BACKUP_MESSAGES,
   ...ADOPTION_MESSAGES,
   ...DRIFT_MESSAGES,
+  ...DRILL_MESSAGES,
   ...NETWORK_MESSAGES,
   ...NODE_MESSAGES,
   ...PORT_MESSAGES,

@@ -36,6 +36,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   archive: SNAPSHOTS,
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,
+  drill: SNAPSHOTS,
   firing: SNAPSHOTS,
   target: SNAPSHOTS,
   token: ACCESS,

@@ -62,7 +62,7 @@ export const normalizeBoolean: Normalizer = (value) => {
   return Object.hasOwn(BOOLEANS, word) ? BOOLEANS[word] : value
 }
 
-const normalizeSnapshots: Normalizer = (value) => {
+const normalizeOptionalFeature: Normalizer = (value) => {
   const normalized = normalizeBoolean(value)
   return normalized === true ? {} : normalized
 }
@@ -79,7 +79,8 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   'agents.select': normalizeLabels,
   'agents.labels': normalizeLabels,
   'agents.taints.*': normalizeTaint,
-  snapshots: normalizeSnapshots,
+  snapshots: normalizeOptionalFeature,
+  drills: normalizeOptionalFeature,
   vip: (value) => (typeof value === 'string' ? { address: value } : value),
   'vip.address': normalizeAddress,
   'network.node': normalizeNetwork,

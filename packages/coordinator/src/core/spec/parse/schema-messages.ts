@@ -25,6 +25,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   'servers.spread': 'spread: site',
   'servers.accept': 'accept: { even: why you want an even number }',
   upgrade: 'upgrade: { batch: 2, window: Sat 02:00-05:00 }',
+  drills: 'must be false, or have every, such as { every: 30d }',
   'upgrade.batch': 'batch: 2',
   'upgrade.window': 'window: Sat 02:00-05:00',
   agents: 'agents: { select: { role: worker } }',

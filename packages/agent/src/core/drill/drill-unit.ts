@@ -1,0 +1,191 @@
+import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
+import { MIB } from '../disk-space.ts'
+import type { K3sFlag } from '../k3s/settings/flags.ts'
+
+export const DRILL_UNIT = 'drover-drill'
+
+const FOLDER = `${DROVER_LAYOUT.state}/drill`
+const DATA = `${FOLDER}/k3s`
+
+/** A drill's files. All that is secret or large is in `data`, which the unit deletes when it stops. */
+export const DRILL_LAYOUT = {
+  folder: FOLDER,
+  script: `${FOLDER}/run.sh`,
+  stopScript: `${FOLDER}/stop.sh`,
+  /** The name of the stage that the script has reached. */
+  stage: `${FOLDER}/stage`,
+  /** etcd's count of keys at the snapshot's revision, and at the current one. */
+  countThen: `${FOLDER}/count-then`,
+  countNow: `${FOLDER}/count-now`,
+  /** The end of the log, and systemd's reason for the stop. Both are written when the unit stops. */
+  log: `${FOLDER}/log`,
+  stopReason: `${FOLDER}/stop-reason`,
+  data: DATA,
+  binary: `${DATA}/k3s`,
+  config: `${DATA}/config.yaml`,
+  token: `${DATA}/drill-token`,
+  sqlite: `${DATA}/server/db/state.db`,
+  etcd: `${DATA}/etcd.db`,
+} as const
+
+type Size = Pick<Snapshot, 'bytes'>
+
+/** The drill's memory limit, which the host must have available. */
+export const drillMemoryBytes = ({ bytes }: Size): number => 640 * MIB + 2 * bytes
+
+/** Room for k3s, unpacked too, and for the snapshot, the datastore made from it and etcd's log. */
+export const drillDiskBytes = ({ bytes }: Size): number => 1024 * MIB + 3 * bytes
+
+/** How long k3s gets: five minutes, and a second for each MiB, but less than the step's timeout. */
+export const drillSeconds = ({ bytes }: Size): number => Math.min(2400, 300 + Math.ceil(bytes / MIB))
+
+/**
+ * The unit has no network, and can write only to the drill's folder. Empty file systems hide the live k3s's
+ * configuration, data and sockets, and Drover's keys.
+ */
+export const drillUnitProperties = (snapshot: Size): readonly string[] => [
+  'PrivateNetwork=yes',
+  'ProtectSystem=strict',
+  'TemporaryFileSystem=/etc/rancher /run /tmp /var',
+  `BindPaths=${FOLDER}`,
+  'ProtectHome=yes',
+  'PrivateDevices=yes',
+  'ProtectKernelTunables=yes',
+  'ProtectKernelModules=yes',
+  'ProtectControlGroups=yes',
+  'NoNewPrivileges=yes',
+  'CapabilityBoundingSet=CAP_NET_ADMIN',
+  `MemoryMax=${String(drillMemoryBytes(snapshot))}`,
+  // Go collects garbage by this limit, not by that of the cgroup.
+  `Environment=GOMEMLIMIT=${String(Math.floor(drillMemoryBytes(snapshot) * 0.6))}`,
+  'OOMScoreAdjust=1000',
+  'OOMPolicy=stop',
+  'Nice=10',
+  'CPUWeight=20',
+  'IOWeight=20',
+  'IOSchedulingPriority=7',
+  'UMask=0077',
+  'LimitCORE=0',
+  `RuntimeMaxSec=${String(drillSeconds(snapshot))}`,
+  'KillMode=mixed',
+  `ExecStopPost=/bin/sh ${DRILL_LAYOUT.stopScript}`,
+]
+
+/** The settings of the live server that the data in a snapshot depends on. */
+const INHERITED_FLAGS: ReadonlySet<string> = new Set([
+  'cluster-cidr',
+  'service-cidr',
+  'cluster-dns',
+  'cluster-domain',
+  'secrets-encryption',
+  'secrets-encryption-provider',
+])
+
+/** Addresses that are reserved for documentation. */
+const ADDRESSES = { 4: '192.0.2.1', 6: '2001:db8::1' } as const
+
+/** k3s wants a node address of each family that its networks have, in the same order. */
+const nodeAddressesOf = (live: readonly K3sFlag[]): readonly string[] => {
+  const networks = live
+    .filter(([name]) => name === 'cluster-cidr' || name === 'service-cidr')
+    .flatMap(([, value]) => value.split(','))
+  const addresses = new Set(networks.map((cidr) => ADDRESSES[cidr.includes(':') ? 6 : 4]))
+  return addresses.size === 0 ? [ADDRESSES[4]] : [...addresses]
+}
+
+/**
+ * Renders k3s's config: an API server and its datastore, without the controllers that would change objects.
+ * `live` are the flags of the host's own server.
+ */
+export const renderDrillConfig = (live: readonly K3sFlag[]): string => {
+  const addresses = nodeAddressesOf(live)
+  const inherited = [...INHERITED_FLAGS].flatMap((name): [string, unknown][] => {
+    const values = live.filter(([one]) => one === name).map(([, value]) => value)
+    if (values.length === 0) return []
+    return [[name, name.startsWith('secrets-') ? values.at(-1) : values.join(',')]]
+  })
+  const config = {
+    ...Object.fromEntries(inherited),
+    'data-dir': DATA,
+    'token-file': DRILL_LAYOUT.token,
+    'node-name': DRILL_UNIT,
+    'node-ip': addresses.join(','),
+    'advertise-address': addresses[0],
+    'egress-selector-mode': 'disabled',
+    'disable-agent': true,
+    'disable-scheduler': true,
+    'disable-controller-manager': true,
+    'disable-cloud-controller': true,
+    'disable-helm-controller': true,
+    'disable-kube-proxy': true,
+    'disable-network-policy': true,
+    'etcd-disable-snapshots': true,
+    'etcd-arg': [`quota-backend-bytes=${String(8192 * MIB)}`],
+    // The cache would hold every object in memory. Webhooks can't be reached, and would block k3s's own writes.
+    'kube-apiserver-arg': [
+      'watch-cache=false',
+      'disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook',
+    ],
+  }
+  return Object.entries(config)
+    .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
+    .join('')
+}
+
+/** `/registry/` and the first key after that prefix, in base64. */
+const OBJECT_RANGE = '"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true'
+
+const RESTORE_ETCD = `stage restore
+cp ${DRILL_LAYOUT.token} server/token
+./k3s server --config ${DRILL_LAYOUT.config} --cluster-reset --cluster-reset-restore-path=${DRILL_LAYOUT.etcd}
+rm ${DRILL_LAYOUT.etcd}`
+
+const countInEtcd = ({ etcd }: Pick<Snapshot, 'etcd'>): string => `stage count
+count() {
+  ask --cacert server/tls/etcd/server-ca.crt --cert server/tls/etcd/client.crt --key server/tls/etcd/client.key \\
+    --data '{${OBJECT_RANGE},"revision":"'"$1"'"}' https://127.0.0.1:${String(ETCD_PORTS.gateway)}/v3/kv/range
+}
+count ${String(etcd?.revision.before ?? 0)} >${DRILL_LAYOUT.countThen} || true
+count 0 >${DRILL_LAYOUT.countNow}`
+
+/**
+ * Renders the script that the unit runs. systemd starts a unit without its namespaces where it can't create
+ * them, so the script checks them first. Secrets pass only through a pipe. It asks for several, because k3s
+ * has just written one or two itself.
+ */
+export const renderDrillScript = (
+  snapshot: Pick<Snapshot, 'datastore' | 'etcd'>,
+  live: readonly K3sFlag[],
+): string => `set -eu
+cd ${DATA}
+exec >>log 2>&1
+export HOME=${DATA} K3S_DATA_DIR=${DATA}
+stage() { echo "$1" >${DRILL_LAYOUT.stage}.new; mv ${DRILL_LAYOUT.stage}.new ${DRILL_LAYOUT.stage}; }
+ask() { curl --silent --show-error --fail --noproxy '*' --max-time 60 "$@"; }
+api() {
+  ask --cacert server/tls/server-ca.crt --cert server/tls/client-admin.crt --key server/tls/client-admin.key "https://127.0.0.1:6443$1"
+}
+stage isolate
+addresses=$(ip -o address show scope global)
+[ -z "$addresses$(ls -A /etc/rancher)" ] || exit 1
+${nodeAddressesOf(live)
+  .map((address) => `ip address add ${address} dev lo`)
+  .join('\n')}
+${snapshot.datastore === 'etcd' ? RESTORE_ETCD : ''}
+stage start
+./k3s server --config ${DRILL_LAYOUT.config} &
+until api /readyz >/dev/null 2>&1; do
+  kill -0 $! 2>/dev/null
+  sleep 1
+done
+${snapshot.datastore === 'etcd' ? countInEtcd(snapshot) : ''}
+stage secret
+api '/api/v1/secrets?limit=20' | grep -c '"data"' >/dev/null
+stage done
+`
+
+/** Runs however the unit ends, so that the token and the data don't depend on the step to be deleted. */
+export const DRILL_STOP_SCRIPT = `echo "$SERVICE_RESULT" >${DRILL_LAYOUT.stopReason}
+tail -n 2000 ${DATA}/log | tail -c 500000 >${DRILL_LAYOUT.log}
+rm -rf ${DATA}
+`
