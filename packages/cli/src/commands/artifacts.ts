@@ -49,7 +49,11 @@ const statOrThrow = (file: string): Stats => {
 /** Imports the files of a bundle, skipping those that are already in the cache. */
 const importBundle = async (io: Io, folder: string): Promise<void> => {
   const { files, version, cluster } = readBundle(folder)
-  const cached = new Set((await io.client().call('artifact.list')).map(({ sha256 }) => sha256))
+  const cached = new Set(
+    (await io.client().call('artifact.list'))
+      .filter(({ missing }) => missing !== true)
+      .map(({ sha256 }) => sha256),
+  )
   for (const { name, kind, arch, sha256 } of files)
     if (cached.has(sha256)) io.out(`${name} is already in the cache\n`)
     else await importArtifact(io, join(folder, name), { kind, arch, sha256, version })

@@ -24,11 +24,8 @@ No host has the newest backup of edge: there is no other host
 })
 
 it.each([
-  [
-    ['--exclude', 'a,b', '--exclude', 'c', '--budget', '1.5GB'],
-    { exclude: ['a', 'b', 'c'], budgetBytes: 1.5e9 },
-  ],
-  [['--only', '', '--budget', 'default'], { only: [], budgetBytes: null }],
+  [['--exclude', 'a,b,c', '--budget', '1.5GB'], { exclude: ['a', 'b', 'c'], budgetBytes: 1.5e9 }],
+  [['--only', 'a', '--budget', 'default'], { only: ['a'], budgetBytes: null }],
   [['--reset'], { only: [], exclude: [], budgetBytes: null }],
 ])('`drover backup hosts` with %j sends only those settings', async (words, body) => {
   expect((await runCliCommand(['backup', 'hosts', ...words], { answers })).bodies).toEqual([body])

@@ -31,11 +31,8 @@ const parseBudget = (text: string): number | 'default' => {
   throw new CliError(2, `${JSON.stringify(text.slice(0, 40))} isn't a budget: use 500MB, 20GB or default`)
 }
 
-/** Takes names that are separated by commas or given with several flags. An empty text clears the list. */
-const collectNames = (text: string, before: readonly string[] | undefined): readonly string[] => [
-  ...(before ?? []),
-  ...(text === '' ? [] : text.split(',').map((name) => nameArgument(name.trim()))),
-]
+const parseNames = (text: string): readonly string[] =>
+  text.split(',').map((name) => nameArgument(name.trim()))
 
 const renderHosts = ({ hosts }: BackupHosts, now: number): string =>
   hosts.length === 0
@@ -83,8 +80,8 @@ export const backupHosts: CliCommand = (backup, io) => {
   backup
     .command('hosts')
     .description('show or choose the hosts that store copies of backups')
-    .option('--only <hosts>', 'use only these hosts, for all backups; replaces the list', collectNames)
-    .option('--exclude <hosts>', 'never use these hosts; replaces the list', collectNames)
+    .option('--only <hosts>', 'use only these hosts, for all backups; replaces the list', parseNames)
+    .option('--exclude <hosts>', 'never use these hosts; replaces the list', parseNames)
     .option('--budget <size>', 'disk space for copies on each host, such as 20GB, or default', parseBudget)
     .option('--reset', 'return to the defaults')
     .addOption(outputOption())

@@ -112,7 +112,7 @@ describe('a recovered coordinator and a cluster of one server', () => {
         { command: 'drover artifacts import k3s --kind k3s --version v1.36.2+k3s1 --arch amd64' },
       ],
     })
-    expect((await api('GET /api/v1/artifacts')).json).toEqual([])
+    expect((await api('GET /api/v1/artifacts')).json).toMatchObject([{ missing: true }])
     const { text } = await fixture.forecast(SMALL_SPEC.replace('origin: file', 'origin: cache'))
     expect([text.includes('finding.artifact-missing'), text.includes('not-cached')]).toEqual([true, false])
     await fixture.approve(

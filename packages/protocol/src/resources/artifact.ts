@@ -14,6 +14,10 @@ export const ArtifactSchema = z
     arch: z.enum(['amd64', 'arm64']),
     size: z.int(),
     addedAt: TimeSchema,
+    missing: z
+      .literal(true)
+      .optional()
+      .describe('the cache has lost the file, for example in a recovery: import it again'),
   })
   .meta({ id: 'Artifact' })
 export type Artifact = z.infer<typeof ArtifactSchema>

@@ -169,7 +169,10 @@ export const artifactListing = (now: number): ResourceListing<Artifact> => ({
     ['KIND', (artifact) => artifact.kind],
     ['VERSION', (artifact) => artifact.version],
     ['ARCH', (artifact) => artifact.arch],
-    ['SIZE', (artifact) => `${String(Math.round(artifact.size / 1_000_000))} MB`],
+    [
+      'SIZE',
+      ({ missing, size }) => (missing === true ? 'missing' : `${String(Math.round(size / 1_000_000))} MB`),
+    ],
     ['AGE', (artifact) => formatDuration(now - artifact.addedAt)],
   ],
   wide: [['SHA-256', (artifact) => artifact.sha256]],

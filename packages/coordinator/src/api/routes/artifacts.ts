@@ -30,7 +30,7 @@ const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
  */
 export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   'artifact.list': async ({ db, dataDir }) =>
-    (await readArtifacts(db)).filter((one) => isInCache(dataDir, one)),
+    (await readArtifacts(db)).map((one) => (isInCache(dataDir, one) ? one : { ...one, missing: true })),
 
   'artifact.import': async (
     { db, dataDir, now, wake, freeBytes },

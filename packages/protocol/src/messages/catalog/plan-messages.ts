@@ -162,7 +162,7 @@ export const PLAN_MESSAGES = {
   'finding.certificates-end':
     'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
   'finding.certificates-expired':
-    'a certificate of k3s on {host} expired on {date}; k3s renews it only when it restarts',
+    'a certificate of k3s on {host} in {cluster} expired on {date}; k3s renews it only when it restarts',
   'finding.certificates-renewed':
     'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
   'finding.renewal-blocked':

@@ -15,7 +15,7 @@ export const RECOVERY_MESSAGES = {
   'finding.takeover-waits':
     "the old coordinator may still control {cluster}, so this one doesn't change it until {needed} of these servers accept it: {hosts}",
   'finding.artifact-missing':
-    "the coordinator's cache has lost {name} ({version}, {arch}), so a host that doesn't have it yet can't install it",
+    "the coordinator's cache has lost {name} ({kind}, {version}, {arch}), so a host that doesn't have it yet can't install it",
   'finding.restore-unconfirmed':
     "the coordinator's database is from a backup, so repair, catch-up, certificate renewal and pruning are off",
   'finding.tokens-unknown':
