@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { HOST_COPY_LAYOUT, type OrderReport, textDigest } from '@drover/protocol'
 import { backupPathOf } from '@drover/protocol/backups'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { rememberDeletion } from '../../../packages/coordinator/src/backups/deleted-backups.ts'
 import { createTransferTicket } from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
 import { hostCopyStatusOf } from '../../../packages/coordinator/src/host-copies/copy-status.ts'
 import { type LocalArchive, locationsOfBackup } from '../../../packages/coordinator/src/state/archives.ts'
@@ -86,15 +87,20 @@ it('two hosts store the newest two backups, without events, and a restart moves 
   expect(countedOn(site, third)).toEqual(['node-2'])
 })
 
-it("a cluster's backups go to its hosts once its run has ended, also without a recovery key", async () => {
-  const { site, one, two } = await start(2)
-  const { coordinator } = site
+/** Starts the run that creates the cluster `home`, and returns its UID. */
+const approveCluster = async ({ coordinator }: HostCopySite): Promise<string> => {
   const token = await coordinator.token('admin')
   const body = { spec: SMALL_SPEC }
   const { id, hash } = (await callApi(coordinator, 'POST /api/v1/clusters/home/forecast', { token, body }))
     .json
   await callApi(coordinator, `POST /api/v1/forecasts/${String(id)}/approve`, { token, body: { hash } })
-  const uid = coordinator.context.state.clusters.get('home')?.uid ?? ''
+  return coordinator.context.state.clusters.get('home')?.uid ?? ''
+}
+
+it("a cluster's backups go to its hosts once its run has ended, also without a recovery key", async () => {
+  const { site, one, two } = await start(2)
+  const { coordinator } = site
+  const uid = await approveCluster(site)
   const archive = await addAndSync(site, { cluster: 'home', uid, recipients: [] })
   expect(site.hosts.flatMap(copiesOn)).toEqual([])
   const until = () => runStateOf(coordinator) === 'done'
@@ -105,6 +111,25 @@ it("a cluster's backups go to its hosts once its run has ended, also without a r
     holders: [two.id, one.id],
     missing: null,
   })
+})
+
+it('a host drops the copy that a re-encrypted one replaces, and that of a deleted snapshot', async () => {
+  const { site, one, two } = await start(2)
+  const { coordinator } = site
+  const uid = await approveCluster(site)
+  const until = () => runStateOf(coordinator) === 'done'
+  await advanceSecondsUntil(coordinator, { hosts: [one, two], nodes: {} }, { until })
+  const older = await addAndSync(site, { cluster: 'home', uid })
+  const same = { cluster: 'home', uid, name: 'b', at: coordinator.clock.now(), data: randomBytes(100) }
+  const replaced = await addAndSync(site, { ...same, epoch: 0 })
+  const { coordinatorBackups } = coordinator.context.state
+  coordinatorBackups.delete(replaced.manifest.id)
+  const again = await addAndSync(site, same)
+  expect(copiesOn(two)).toEqual(idsOf(older, again))
+  coordinatorBackups.delete(again.manifest.id)
+  await rememberDeletion(coordinator.context, { uid, name: 'b' })
+  await syncCopies(site)
+  expect(copiesOn(two)).toEqual(idsOf(older))
 })
 
 it("a backup of the coordinator that no recovery key opens isn't copied, and the status says so", async () => {

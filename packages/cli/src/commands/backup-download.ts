@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import { refuseExistingFile, saveDownload } from '../actions/download-snapshot.ts'
+import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
@@ -21,7 +22,9 @@ export const backupDownload: CliCommand = (group, io) => {
     .requiredOption('--to <folder>', 'the folder for the two files')
     .action(async (cluster: string, name: string, { to }: { to: string }) => {
       const params = { name: cluster, snapshot: name }
-      const { id, bytes, sha256, recipients, text } = await io.client().call('archive.manifest', { params })
+      const { id, bytes, sha256, recipients, text } = await withFetchedBackup(io, cluster, () =>
+        io.client().call('archive.manifest', { params }),
+      )
       const [archive, manifest] = [join(to, id + ARCHIVE_SUFFIX), join(to, id + MANIFEST_SUFFIX)]
       await mkdir(to, { recursive: true }).catch(cannotWrite(to))
       for (const file of [archive, manifest]) await refuseExistingFile(file)

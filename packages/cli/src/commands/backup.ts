@@ -2,6 +2,7 @@ import type { CliCommand } from '../command.ts'
 import { backupDownload } from './backup-download.ts'
 import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
+import { backupPrune } from './backup-prune.ts'
 import { backupTarget } from './backup-target.ts'
 import { backupVerify } from './backup-verify.ts'
 
@@ -11,6 +12,7 @@ const SUBCOMMANDS: readonly CliCommand[] = [
   backupTarget,
   backupHosts,
   backupVerify,
+  backupPrune,
   backupDownload,
 ]
 

@@ -1,4 +1,5 @@
 import { approvePlan, discardIfDeclined, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
@@ -47,15 +48,17 @@ export const restore: CliCommand = (program, io) => {
         })
     })
     .action(async (name: string, options: Options) => {
-      const plan = await io.client().call('snapshot.restore', {
-        params: { name },
-        body: {
-          snapshot: options.snapshot ?? null,
-          ...(options.without.length === 0 ? {} : { without: options.without }),
-          ...(options.onto === undefined ? {} : { onto: options.onto }),
-          ...(options.withK3s === true ? { withK3s: true } : {}),
-        },
-      })
+      const plan = await withFetchedBackup(io, name, () =>
+        io.client().call('snapshot.restore', {
+          params: { name },
+          body: {
+            snapshot: options.snapshot ?? null,
+            ...(options.without.length === 0 ? {} : { without: options.without }),
+            ...(options.onto === undefined ? {} : { onto: options.onto }),
+            ...(options.withK3s === true ? { withK3s: true } : {}),
+          },
+        }),
+      )
       printPlan(io, plan)
       await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
         async (error: unknown) => {

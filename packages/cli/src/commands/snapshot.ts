@@ -2,7 +2,7 @@ import { Argument } from 'commander'
 import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
@@ -119,5 +119,7 @@ const deleteSnapshot = async (
 const existsOnlyAsBackup = async (io: Io, cluster: string, name: string): Promise<boolean> => {
   const all = await io.client().call('snapshot.list')
   const found = all.filter((one) => one.cluster === cluster && one.name === name)
-  return found.length > 0 && found.every(({ host }) => host === null)
+  if (found.length > 0) return found.every(({ host }) => host === null)
+  const inTargets = await io.client().call('retention.list', { query: { cluster } }).catch(nullOnCliError)
+  return inTargets?.some((one) => one.snapshot === name) === true
 }

@@ -10,6 +10,7 @@ import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
 import { backupTargetHandlers } from './routes/backup-targets.ts'
 import { drillHandlers } from './routes/drills.ts'
+import { retentionHandlers } from './routes/retention.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
@@ -39,6 +40,7 @@ export const HANDLERS: Handlers<string> = {
   ...artifactHandlers,
   ...snapshotHandlers,
   ...backupHandlers,
+  ...retentionHandlers,
   ...archiveHandlers,
   ...recoveryKeyHandlers,
   ...backupHostHandlers,

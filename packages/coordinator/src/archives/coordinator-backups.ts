@@ -1,5 +1,6 @@
 import { mkdir, stat } from 'node:fs/promises'
 import type { Context } from '../context/context.ts'
+import { type CopyVerdict, judgeCopies } from '../core/backups/copy-retention.ts'
 import type { LocalArchive } from '../state/archives.ts'
 import { describeSpaceShortage } from '../system/free-space.ts'
 import { removeArchive } from './archive-files.ts'
@@ -7,17 +8,18 @@ import { lastWrittenFirst, listArchives, removeUnfinishedArchives } from './list
 
 type Deps = Pick<Context, 'state' | 'dataDir'>
 
-const HOUR_MS = 3_600_000
-const KEPT = { last: 5, hourly: 24 } as const
+/** Only the coordinator dates these backups, so the hours are a time span that no host can fill. */
+const RETENTION = { policy: { last: 5, hourly: 24 }, recentDays: 0 } as const
 
-/** Selects from the coordinator's local backups, given newest first, those that may be deleted. */
-export const coordinatorBackupsToPrune = (archives: readonly LocalArchive[]): readonly LocalArchive[] => {
-  const hours = [
-    ...Map.groupBy(archives, ({ manifest }) => Math.floor(manifest.createdAt / HOUR_MS)).values(),
-  ]
-  const hourly = hours.slice(0, KEPT.hourly).map(([newest]) => newest)
-  return archives.slice(KEPT.last).filter((archive) => !hourly.includes(archive))
-}
+/** Applies retention to the coordinator's own backups on its disk. */
+export const judgeCoordinatorBackups = ({
+  state,
+  now,
+}: Pick<Context, 'state' | 'now'>): readonly CopyVerdict[] =>
+  judgeCopies(
+    [...state.coordinatorBackups.values()].map(({ manifest }) => manifest),
+    { ...RETENTION, now: now() },
+  )
 
 const newestFirst = ({ state }: Deps): readonly LocalArchive[] =>
   lastWrittenFirst([...state.coordinatorBackups.values()])
@@ -45,10 +47,13 @@ export const loadCoordinatorBackups = async (
       context.state.coordinatorBackups.set(archive.manifest.id, archive)
 }
 
-export const pruneCoordinatorBackups = async (context: Deps): Promise<void> => {
+export const pruneCoordinatorBackups = async (context: Deps & Pick<Context, 'now'>): Promise<void> => {
   for (const archive of newestFirst(context))
     if (!(await isComplete(archive))) context.state.coordinatorBackups.delete(archive.manifest.id)
-  for (const archive of coordinatorBackupsToPrune(newestFirst(context))) await remove(context, archive)
+  for (const { manifest, isKept } of judgeCoordinatorBackups(context)) {
+    const archive = context.state.coordinatorBackups.get(manifest.id)
+    if (!isKept && archive !== undefined) await remove(context, archive)
+  }
 }
 
 /**

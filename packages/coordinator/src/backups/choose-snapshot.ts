@@ -1,5 +1,6 @@
 import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
+import { listUnreadableBackups, requireFetched } from './newer-elsewhere.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
@@ -96,7 +97,8 @@ const chooseEarlier = (
 
 /**
  * Returns the named snapshot, or the restore point if `name` is null. Throws a `snapshot.*` error if there is
- * none or the host would refuse it. With `onto`, a new host restores it, so it must come from a backup.
+ * none or the host would refuse it, and `copy.fetching` if only a target or host has it. With `onto`, a new
+ * host restores it, so it must come from a backup.
  */
 export const chooseSnapshot = async (
   context: Deps,
@@ -106,11 +108,14 @@ export const chooseSnapshot = async (
   const restoreHosts = onto === undefined ? restoreHostsOf(context, cluster) : [onto]
   if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds: restoreHosts })
   const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
-  if (point !== null) return point
   const all = listRestoreCandidates(context, cluster, restoreHosts)
+  const choice = { cluster, candidates: all, name, chosen: point }
+  await requireFetched(context, choice)
+  const unreadable = await listUnreadableBackups(context, choice)
+  if (point !== null) return { ...point, passedOver: [...unreadable, ...point.passedOver] }
   const what = onto === undefined ? 'snapshot' : 'backup of a snapshot'
   if (name === null) {
-    const why = all
+    const why = [...unreadable, ...all]
       .slice(0, 1)
       .map(({ snapshot, flaw }) => `: the newest, ${snapshot.name}, ${flaw?.reason ?? ''}`)
     throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no good ${what}${why.join('')}`)

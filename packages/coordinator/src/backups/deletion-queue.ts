@@ -3,6 +3,8 @@ import type { CommitDeps, Context } from '../context/context.ts'
 import type { Changes } from '../store/changes.ts'
 import { backupKey } from '../store/backups.ts'
 import { readSetting } from '../store/settings.ts'
+import { backupOwnerOf } from '../state/backups.ts'
+import { deletionsSetting, rememberDeletion } from './deleted-backups.ts'
 import { removeBackup } from './remove-backup.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
@@ -31,16 +33,25 @@ export const queueBackupDeletions = async (
     const backup = context.state.backups.get(key)
     return backup === undefined ? [] : [{ key, sha256: backup.snapshot.sha256 }]
   })
-  if (added.length === 0) return {}
-  return { settings: [{ key: QUEUE_SETTING_KEY, value: [...(await readQueue(context)), ...added] }] }
+  if (names.length === 0) return {}
+  const uid = backupOwnerOf(context.state, cluster)
+  const deleted = await deletionsSetting(
+    context,
+    names.map((name) => ({ uid, name })),
+  )
+  return { settings: [deleted, { key: QUEUE_SETTING_KEY, value: [...(await readQueue(context)), ...added] }] }
 }
 
 /** Removes the queued backups. An entry leaves the queue only after its file is gone. */
 export const deleteQueuedBackups = async (context: Deps): Promise<void> => {
   for (const { key, sha256 } of await readQueue(context)) {
     const backup = context.state.backups.get(key)
-    if (backup?.snapshot.sha256 === sha256)
+    if (backup?.snapshot.sha256 === sha256) {
+      // The archive may have been written again since it was queued.
+      const { cluster, name } = backup.snapshot
+      await rememberDeletion(context, { uid: backupOwnerOf(context.state, cluster), name })
       await removeBackup(context, backup, { why: 'the snapshot has been deleted' })
+    }
     await context.withLock(async () => {
       const value = (await readQueue(context)).filter((one) => one.key !== key || one.sha256 !== sha256)
       await commit(context, { settings: [{ key: QUEUE_SETTING_KEY, value }] })

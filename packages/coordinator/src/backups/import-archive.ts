@@ -13,7 +13,7 @@ type Deps = InstallDeps & Pick<Context, 'keys' | 'dataDir'>
 
 /**
  * Stores a copy of one of this coordinator's backups from another location, and returns it. It replaces only
- * a damaged backup of the same name, and throws `resource.conflict` for an intact one. Call it without
+ * a damaged or older backup of the same name, and throws `resource.conflict` for any other. Call it without
  * holding the global lock.
  */
 export const importArchive = async (
@@ -33,9 +33,11 @@ export const importArchive = async (
   await installBackup(context, {
     archive,
     entryOf: async (current) => {
-      if (current !== undefined && current.damage === undefined) return null
+      if (current !== undefined && current.damage === undefined && current.snapshot.at >= snapshot.at)
+        return null
       const word = await snapshotProvenanceOf(context, snapshot)
-      return { snapshot, since: createdAt, from: null, word, archive, ...keptLegacyFile(current, snapshot) }
+      const from = current?.snapshot.sha256 === snapshot.sha256 ? current.from : null
+      return { snapshot, since: createdAt, from, word, archive, ...keptLegacyFile(current, snapshot) }
     },
   })
   if (backupOfClusterUid(context.state, uid, snapshot)?.archive?.manifest.id === id) return archive

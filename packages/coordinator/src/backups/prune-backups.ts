@@ -1,10 +1,13 @@
+import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
 import type { CommitDeps, Context } from '../context/context.ts'
 import {
   DEFAULT_BACKUPS_KEPT,
   type CachedBackup,
   type BackupRetention,
-  backupsToPrune,
+  retainedBackups,
 } from '../core/backups/choose-backups.ts'
+import { RECENT_DAYS } from '../core/backups/retention.ts'
+import { fetchKeyOf } from '../state/backup-fetches.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { backupsOfCluster } from '../state/backups.ts'
 import { openRequests } from '../state/fleet-state.ts'
@@ -15,26 +18,61 @@ type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 /** The name of the task that runs {@link pruneBackups}. */
 export const PRUNE_BACKUPS_TASK = 'prune-backups'
 
-/** Returns a cluster's backups and how many of them its spec retains. */
-export const backupRetentionOf = ({ state, now }: Deps, cluster: ClusterRow): BackupRetention => ({
-  now: now(),
-  keep: cluster.spec.snapshots === false ? DEFAULT_BACKUPS_KEPT : cluster.spec.snapshots.keep,
-  backups: backupsOfCluster(state, cluster),
-})
+const policyOf = ({ spec: { snapshots } }: ClusterRow): RetentionPolicy =>
+  snapshots === false
+    ? { last: DEFAULT_BACKUPS_KEPT }
+    : {
+        last: snapshots.keep,
+        hourly: snapshots.keepHourly,
+        daily: snapshots.keepDaily,
+        weekly: snapshots.keepWeekly,
+        monthly: snapshots.keepMonthly,
+      }
 
 /**
- * Returns the backups that newer ones have superseded, except those that a planned restore needs. Backups
- * that haven't been verified since startup are ignored, so that a damaged one can't cause an intact one to be
- * pruned.
+ * Returns a cluster's backups and the rules of its spec. With `keep` alone, no time span is added, because
+ * that count is a released limit on disk use.
  */
-export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] => {
-  const needed = openRequests(context.state, cluster.name).flatMap((request) =>
+export const backupRetentionOf = (
+  { state, now }: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  preview: RetentionPolicy = {},
+): BackupRetention => {
+  const { last, ...periods } = { ...policyOf(cluster), ...preview }
+  return {
+    now: now(),
+    policy: { last, ...periods },
+    recentDays: Object.values(periods).some(Boolean) ? RECENT_DAYS : 0,
+    backups: backupsOfCluster(state, cluster),
+  }
+}
+
+/**
+ * Returns each of a cluster's backups with the reasons to keep it, if any. Backups that haven't been verified
+ * since startup aren't counted, so that a damaged one can't cause an intact one to be pruned.
+ */
+export const judgeBackups = (
+  context: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  preview?: RetentionPolicy,
+): readonly { readonly backup: CachedBackup; readonly reasons: readonly RetentionReason[] }[] => {
+  const { state } = context
+  const needed = openRequests(state, cluster.name).flatMap((request) =>
     request.kind === 'restore' ? [request.params.snapshot] : [],
   )
-  const retention = backupRetentionOf(context, cluster)
-  const backups = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
-  return backupsToPrune({ ...retention, backups }).filter(({ snapshot }) => !needed.includes(snapshot.name))
+  const retention = backupRetentionOf(context, cluster, preview)
+  const checked = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
+  const retained = retainedBackups(checked, retention)
+  const holdOn = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
+    if (needed.includes(snapshot.name)) return ['restore']
+    if (state.backupFetches.get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true) return ['fetched']
+    return checkedAt === undefined ? ['unchecked'] : []
+  }
+  return retention.backups.map((backup) => ({ backup, reasons: retained.get(backup) ?? holdOn(backup) }))
 }
+
+export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] =>
+  judgeBackups(context, cluster).flatMap(({ backup, reasons }) => (reasons.length === 0 ? [backup] : []))
 
 /** Removes a cluster's prunable backups. Each is checked again under the lock, against the current spec. */
 export const pruneBackups = async (context: Deps, cluster: ClusterRow): Promise<void> => {

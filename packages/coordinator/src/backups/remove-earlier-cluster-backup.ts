@@ -3,6 +3,7 @@ import { commitHostReport } from '../context/commit.ts'
 import type { CommitDeps, Context } from '../context/context.ts'
 import { backupOfClusterUid } from '../state/backups.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
+import { rememberDeletion } from './deleted-backups.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
@@ -17,6 +18,7 @@ export const removeEarlierClusterBackup = (
 ): Promise<void> =>
   context.uploads.withBackupLock(backup.snapshot, async () => {
     const { snapshot, uid } = backup
+    await rememberDeletion(context, { uid, name: snapshot.name })
     await context.backups.remove(backupOfClusterUid(context.state, uid, snapshot) ?? backup)
     const why = `${by} deleted this backup of an earlier cluster of that name`
     const message = createMessage('snapshot.copy-dropped', {

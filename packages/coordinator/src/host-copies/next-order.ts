@@ -6,6 +6,7 @@ import {
   backupTimeOf,
   COORDINATOR_SERIES,
 } from '@drover/protocol/backups'
+import { replacesCopy } from '../core/backups/copy-retention.ts'
 import { type CopyChange, planCopyChange } from '../core/host-copies/plan-copy-change.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import type { LocalArchive } from '../state/archives.ts'
@@ -36,6 +37,7 @@ export type CopyPass = {
   readonly expired: ReadonlySet<string>
   readonly release: OwnRelease | null
   readonly mayDelete: boolean
+  readonly isDeleted: (copy: BackupManifest) => boolean
 }
 
 type Target = { readonly host: HostId; readonly holder: CopyHolder }
@@ -89,12 +91,16 @@ const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChang
     path: backupPathOf(manifest),
     at: credibleTimeOf(manifest),
   })
+  const available = pass.copyable.get(series) ?? []
+  // Like a damaged copy, an obsolete one takes no place from another backup.
+  const isObsolete = ({ manifest }: HeldCopy): boolean =>
+    pass.isDeleted(manifest) || available.some((own) => replacesCopy(own.manifest, manifest))
   return planCopyChange({
     now: pass.now,
-    available: (pass.copyable.get(series) ?? []).map(dated),
+    available: available.map(dated),
     held: (heldBySeries(holder).get(series) ?? []).map((copy) => ({
       ...dated(copy),
-      standing: standingOf(holder, copy, pass.now),
+      standing: isObsolete(copy) ? 'damaged' : standingOf(holder, copy, pass.now),
     })),
   })
 }
@@ -130,15 +136,34 @@ const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly H
     : [...state.backupLocations].some(([key, { kind }]) => kind !== 'host' && isAsNew(key))
 }
 
+/** Returns the copies of deleted snapshots and those that were re-encrypted, once the host has a substitute. */
+const obsoleteCopies = (pass: CopyPass, holder: CopyHolder, series: string): readonly string[] => {
+  const copies = heldBySeries(holder).get(series) ?? []
+  const good = copies.filter(
+    (copy) => standingOf(holder, copy, pass.now) === 'good' && !pass.isDeleted(copy.manifest),
+  )
+  const isCovered = good.length > 0 || pass.state.hostCopies.placements?.has(series) === false
+  return copies
+    .map(({ manifest }) => manifest)
+    .filter((copy) =>
+      pass.isDeleted(copy) ? isCovered : good.some(({ manifest }) => replacesCopy(manifest, copy)),
+    )
+    .map(backupPathOf)
+}
+
 const nextDeletion = (pass: CopyPass, { host, holder }: Target): CopyWork | null => {
   if (!pass.mayDelete || isBackingOff(holder, ['policy', 'drop'], pass.now)) return null
   const drop = [...heldBySeries(holder)].flatMap(([series, copies]) => {
     if (pass.duties.get(host)?.includes(series) === true) {
       const change = changeOf(pass, holder, series)
-      return change.add === null ? change.drop : []
+      return change.add === null
+        ? [...new Set([...change.drop, ...obsoleteCopies(pass, holder, series)])]
+        : []
     }
     const isOver = pass.expired.has(series) || isSafeElsewhere(pass, series, copies)
-    return isOver ? copies.map(({ manifest }) => backupPathOf(manifest)) : []
+    return isOver
+      ? copies.map(({ manifest }) => backupPathOf(manifest))
+      : obsoleteCopies(pass, holder, series)
   })
   return drop.length === 0
     ? null

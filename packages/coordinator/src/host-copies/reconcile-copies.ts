@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { Capability, type HostId, type Time } from '@drover/protocol'
 import { backupPathOf, backupSeriesOf } from '@drover/protocol/backups'
 import { installationIdOf } from '../archives/archive-keys.ts'
+import { readIsDeleted } from '../backups/deleted-backups.ts'
 import type { Context } from '../context/context.ts'
 import type { SeriesPlacement } from '../core/host-copies/place-copies.ts'
 import { isRunActive } from '../core/run/run.ts'
@@ -154,6 +155,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
       duties: dutiesOf(placements),
       expired: surroundings.expired,
       release: surroundings.release,
+      isDeleted: await readIsDeleted(context),
       mayDelete: !isDbRestoreUnconfirmed(state),
     }
     trackHolders(pass)

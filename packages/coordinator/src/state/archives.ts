@@ -31,6 +31,10 @@ export type BackupLocation =
       readonly retention: RetentionPolicy
       /** Deletes a copy. Resolves with false if object lock still protects it. */
       readonly remove: (backup: BackupManifest, signal: AbortSignal) => Promise<boolean>
+      /** Whether object lock refused a copy's removal too recently to try again. */
+      readonly isLocked?: (backup: BackupManifest) => boolean
+      /** Lists the copies again, and replaces this entry. */
+      readonly refresh?: (signal: AbortSignal) => Promise<void>
     })
 
 /** Returns the intact backups on the coordinator's disk, of all clusters and of itself, newest first. */

@@ -60,15 +60,22 @@ const throwNotFound = (cluster: string, name: string): never => {
   throw new DroverError('copy.unknown', `there is no copy of snapshot ${name} of ${cluster}`)
 }
 
+type PathParams = { readonly name: string; readonly snapshot: string }
+
+/** Finds the backup that a route's path names. */
+export const findBackupByName = (
+  state: FleetState,
+  principal: Pick<Principal, 'cluster'>,
+  { name: cluster, snapshot: name }: PathParams,
+): FoundBackup | undefined =>
+  state.backups.get(backupKey(cluster, name)) ?? findEarlierClusterBackup(state, principal, { cluster, name })
+
 /** Returns the backup that a route's path names. Throws `copy.unknown` if there is none. */
 export const requireBackupByName = (
   state: FleetState,
   principal: Pick<Principal, 'cluster'>,
-  { name: cluster, snapshot: name }: { readonly name: string; readonly snapshot: string },
-): FoundBackup =>
-  state.backups.get(backupKey(cluster, name)) ??
-  findEarlierClusterBackup(state, principal, { cluster, name }) ??
-  throwNotFound(cluster, name)
+  params: PathParams,
+): FoundBackup => findBackupByName(state, principal, params) ?? throwNotFound(params.name, params.snapshot)
 
 /**
  * Returns the backup of exactly this snapshot, for an approved restore. Throws `copy.unknown` if there is

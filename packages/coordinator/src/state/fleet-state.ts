@@ -24,6 +24,7 @@ import type { ScheduledJob } from '../store/scheduled-job.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
+import type { BackupFetch } from './backup-fetches.ts'
 import type { BackupLocation, LocalArchive } from './archives.ts'
 import { isBackgroundOrder } from './background-orders.ts'
 import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
@@ -91,6 +92,8 @@ export type FleetState = {
   readonly coordinatorBackups: Map<string, LocalArchive>
   /** The hosts and targets that hold copies of backups, by `host/ID` and `target/NAME`. */
   readonly backupLocations: Map<string, BackupLocation>
+  /** The last day's transfers from those locations to this disk, by `fetchKeyOf`. */
+  readonly backupFetches: Map<string, BackupFetch>
   readonly hostCopies: HostCopyState
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
@@ -192,6 +195,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   earlierBackups: new Map(),
   coordinatorBackups: new Map(),
   backupLocations: new Map(),
+  backupFetches: new Map(),
   hostCopies: emptyHostCopyState(),
   backupAttempts: new Map(),
   backupErrors: new Map(),

@@ -9,7 +9,6 @@ import {
   type TargetResponse,
 } from '@drover/protocol/backups'
 import type { Context } from '../context/context.ts'
-import { localArchives } from '../state/archives.ts'
 import { deleteBackupTarget, readBackupTargets, writeBackupTarget } from '../store/backup-targets.ts'
 import { markFolder } from './folder-store.ts'
 import { accessTo, locationKeyOf } from './open-target.ts'
@@ -17,14 +16,17 @@ import { locateBucket } from './s3/client.ts'
 import { selectUploads } from './select-uploads.ts'
 import { testTarget } from './test-target.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime'>
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now'>
 type Tested = { target: TargetResponse; notes: string[] }
 
 /** Less than the 30 s that clients wait for a response. */
 const TEST_LIMIT_MS = 25_000
 const S3_FIELDS = ['endpoint', 'region', 'addressing', 'ca', 'lock', 'credentials'] as const
 
-export const targetResponseOf = ({ state }: Pick<Deps, 'state'>, target: BackupTarget): TargetResponse => {
+export const targetResponseOf = (
+  { state, now }: Pick<Deps, 'state' | 'now'>,
+  target: BackupTarget,
+): TargetResponse => {
   const location = state.backupLocations.get(locationKeyOf(target.name))
   const { copies = new Map<string, never>(), checkedAt = null, error = null } = location ?? {}
   const manifests = [...copies.values()].map(({ manifest }) => manifest)
@@ -32,7 +34,7 @@ export const targetResponseOf = ({ state }: Pick<Deps, 'state'>, target: BackupT
     ...target,
     backups: manifests.length,
     bytes: manifests.reduce((sum, { bytes }) => sum + bytes, 0),
-    pending: selectUploads(target, localArchives(state), copies).length,
+    pending: selectUploads({ state, now }, target, copies).length,
     newestAt: manifests.length === 0 ? null : Math.max(...manifests.map(backupTimeOf)),
     checkedAt,
     error,

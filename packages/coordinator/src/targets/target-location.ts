@@ -15,6 +15,9 @@ export type TargetLocation = {
   readonly setError: (error: string | null) => void
 }
 
+/** Each attempt costs several requests, and a lock lasts for days. */
+const LOCK_RETRY_MS = 86_400_000
+
 export const publishTargetLocation = (
   { state: { backupLocations }, now }: Pick<Context, 'state' | 'now'>,
   { name, url, retention }: BackupTarget,
@@ -40,6 +43,18 @@ export const publishTargetLocation = (
     recent.set(id, copy)
     update({ copies: withRecent(location.copies.values()) })
   }
+  const lockedAt = new Map<string, number>()
+  // One listing at a time, because each clears the recent changes.
+  let listing: Promise<unknown> = Promise.resolve()
+  const refresh = (signal: AbortSignal): Promise<void> => {
+    const next = listing.then(async () => {
+      recent.clear()
+      update({ copies: withRecent(await backups.list(signal)), checkedAt: now() })
+      for (const id of lockedAt.keys()) if (!location.copies.has(id)) lockedAt.delete(id)
+    })
+    listing = next.catch(() => undefined)
+    return next
+  }
   const { copies = new Map<string, SignedManifest>(), checkedAt = null } = backupLocations.get(key) ?? {}
   let location: BackupLocation = {
     kind: targetKindOf(url),
@@ -59,17 +74,17 @@ export const publishTargetLocation = (
     remove: async (backup, signal) => {
       const isRemoved = await backups.remove(backup, signal)
       if (isRemoved) record(backup.id, null)
+      else lockedAt.set(backup.id, now())
       return isRemoved
     },
+    isLocked: ({ id }) => now() - (lockedAt.get(id) ?? -Infinity) < LOCK_RETRY_MS,
+    refresh,
   }
   backupLocations.set(key, location)
   return {
     isPublished,
     current: () => location,
-    refresh: async (signal) => {
-      recent.clear()
-      update({ copies: withRecent(await backups.list(signal)), checkedAt: now() })
-    },
+    refresh,
     add: ({ manifest, text }) => record(manifest.id, { manifest, text }),
     setError: (error) => (error === location.error ? undefined : update({ error })),
   }

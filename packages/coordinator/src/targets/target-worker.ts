@@ -87,7 +87,7 @@ export const createTargetWorker = (
   return {
     isCurrent: ({ updatedAt }) => updatedAt === target.updatedAt && location.isPublished(),
     advance: (signal) => {
-      const missing = selectUploads(target, localArchives(state), location.current().copies)
+      const missing = selectUploads(context, target, location.current().copies)
       const open = new Set([LIST, TARGET, ...missing.map(({ manifest }) => manifest.id)])
       retries.forget((key) => !open.has(key))
       publishError()

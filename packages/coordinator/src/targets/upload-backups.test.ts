@@ -99,7 +99,11 @@ it('the newest backup of each series goes first, and other clusters are left out
   const at = (hour: number, cluster: string | null) =>
     newArchive({ cluster, at: 1_770_000_000_000 + hour * 3_600_000 })
   const local = [await at(5, 'home'), await at(4, 'home'), await at(3, 'lab'), await at(2, null)]
-  const selected = selectUploads({ clusters: ['home'] as never, retention: { last: 8 } }, local, new Map())
+  const selected = selectUploads(
+    fixture.coordinator.context,
+    { clusters: ['home'] as never, retention: { last: 8 } },
+    new Map(),
+  )
   expect(selected).toEqual([local[0], local[3], local[1]])
 })
 

@@ -7,7 +7,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { unpackArchive } from '@drover/test/kit/coordinator/stored-backups.ts'
-import { coordinatorBackupsToPrune } from '../archives/coordinator-backups.ts'
+import { judgeCoordinatorBackups } from '../archives/coordinator-backups.ts'
 import { runRotateKeyCommand } from '../commands/rotate-key.ts'
 import { commit } from '../context/commit.ts'
 import { openDatabase } from '../startup/open-database.ts'
@@ -94,9 +94,11 @@ it('on a full disk, the task fails with the reason and keeps the newest backup',
 it('retention keeps the newest five and one for each of 24 hours', () => {
   const all = Array.from(
     { length: 200 },
-    (_, at) => ({ manifest: { createdAt: (199 - at) * 900_000 } }) as LocalArchive,
+    (_, at) =>
+      ({ manifest: { id: String(at), cluster: null, createdAt: (199 - at) * 900_000 } }) as LocalArchive,
   )
-  expect(all.length - coordinatorBackupsToPrune(all).length).toBe(27)
+  const state = { ...context().state, coordinatorBackups: new Map(all.map((one) => [one.manifest.id, one])) }
+  expect(judgeCoordinatorBackups({ ...context(), state }).filter(({ isKept }) => isKept)).toHaveLength(27)
 })
 
 const rotate = async (...flags: readonly string[]): Promise<string> => {

@@ -12,6 +12,7 @@ import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
 import { createHostCopyTasks } from './host-copies.ts'
 import { createUploadTask } from '../targets/upload-backups.ts'
+import { createFetchTask } from '../backups/fetch-backups.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import { TAKEOVER_TASKS } from '../takeover/tasks.ts'
@@ -28,6 +29,7 @@ const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   ...BACKUP_TASKS,
+  createFetchTask(),
   ...TAKEOVER_TASKS,
   ...createHostCopyTasks(),
   createUploadTask(),

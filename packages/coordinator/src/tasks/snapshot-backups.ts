@@ -2,6 +2,7 @@ import { verifyBackups } from '../backups/verify-backups.ts'
 import { CONVERT_BACKUPS_TASK, convertBackups } from '../backups/convert-backups.ts'
 import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from '../backups/deletion-queue.ts'
 import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from '../backups/prune-backups.ts'
+import { PRUNE_TARGETS } from '../targets/prune-targets.ts'
 import type { Task } from './task.ts'
 
 const TEN_MINUTES_MS = 600_000
@@ -23,6 +24,7 @@ export const BACKUP_TASKS: readonly Task[] = [
     isDue: (context, cluster) => prunableBackups(context, cluster).length > 0,
     perCluster: pruneBackups,
   },
+  PRUNE_TARGETS,
   {
     name: DELETE_BACKUPS_TASK,
     summary: 'Removes the backups of snapshots that were deleted',

@@ -22,6 +22,12 @@ export {
   type SignedManifest,
 } from './manifest.ts'
 export { formatNewRecoveryKey, MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from './recovery-keys.ts'
+export {
+  type BackupFetchResponse,
+  RETENTION_RULES,
+  type RetentionEntry,
+  type RetentionReason,
+} from './retention.ts'
 export { type RetentionPolicy, RetentionPolicySchema } from './retention-policy.ts'
 export {
   s3AddressFromEnv,

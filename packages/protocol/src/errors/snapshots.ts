@@ -108,6 +108,13 @@ export const SNAPSHOT_ERRORS = {
     remedy:
       'Check that the addresses from `drover init --advertise URL` lead from the host to the coordinator; the upload is retried and resumes where it stopped.',
   },
+  'copy.fetching': {
+    status: 409,
+    retryable: true,
+    cause: 'Only a target or a host has this backup, and the coordinator has started to fetch it.',
+    remedy:
+      'Repeat the request in a moment. If the fetch keeps failing, check `drover backup target list`, or choose another snapshot from `drover get snapshots`.',
+  },
   'copy.unknown': {
     status: 404,
     retryable: false,

@@ -62,6 +62,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'receiver.add': 'add the notification channel #',
   'receiver.test': 'test the notification channel #',
   'receiver.remove': 'remove the notification channel #',
+  'retention.prune': 'prune all backups',
+  'retention.prune-cluster': 'prune the backups of #',
   'target.add': 'add the backup target #',
   'target.update': 'update the backup target #',
   'target.test': 'test the backup target #',

@@ -61,12 +61,24 @@ const ArtifactsSchema = z.strictObject({
     .optional(),
 })
 
+const keepPeriods = (periods: string) =>
+  z
+    .int()
+    .min(0)
+    .max(1000)
+    .optional()
+    .describe(`the coordinator also keeps the newest backup of each of this many ${periods} that have one`)
+
 const SnapshotsSchema = z.strictObject({
   schedule: CronSchema.default('0 */6 * * *').describe(
     'when each server takes a snapshot: minute, hour, day of the month, month, weekday',
   ),
   timeZone: TimeZoneSchema.default('UTC'),
   keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
+  keepHourly: keepPeriods('hours'),
+  keepDaily: keepPeriods('days'),
+  keepWeekly: keepPeriods('weeks'),
+  keepMonthly: keepPeriods('months'),
 })
 
 const UpgradeSchema = z.strictObject({

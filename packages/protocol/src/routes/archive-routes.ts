@@ -70,7 +70,7 @@ export const ARCHIVE_ROUTES = {
       text: z.string().describe('the manifest file'),
     }),
     returns: 'The manifest',
-    errors: ['copy.unknown', 'copy.damaged', 'resource.conflict'],
+    errors: ['copy.unknown', 'copy.damaged', 'copy.fetching', 'resource.conflict'],
   },
   'archive.download': {
     method: 'GET',
@@ -83,6 +83,6 @@ export const ARCHIVE_ROUTES = {
     params: { name: ClusterNameSchema, snapshot: SnapshotNameSchema },
     returns: 'The archive',
     media: 'application/octet-stream',
-    errors: ['copy.unknown', 'copy.damaged', 'resource.conflict'],
+    errors: ['copy.unknown', 'copy.damaged', 'copy.fetching', 'resource.conflict'],
   },
 } as const satisfies Routes

@@ -72,6 +72,7 @@ export const SNAPSHOT_ROUTES = {
       'snapshot.token',
       'snapshot.version',
       'copy.damaged',
+      'copy.fetching',
       'resource.conflict',
       'host.in-cluster',
       'host.offline',

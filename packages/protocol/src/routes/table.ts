@@ -11,6 +11,7 @@ import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_ROUTES } from './host-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
+import { RETENTION_ROUTES } from './retention-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
@@ -23,6 +24,7 @@ const TABLE = {
   ...PLAN_ROUTES,
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,
+  ...RETENTION_ROUTES,
   ...ARCHIVE_ROUTES,
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,

@@ -2,13 +2,23 @@ import { Readable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import { streamFile } from '../../archives/archive-files.ts'
 import { checkArchiveSize } from '../../backups/open-backup.ts'
+import { findRemoteBackup, requestFetch } from '../../backups/remote-backups.ts'
+import type { Context } from '../../context/context.ts'
 import { damageReasonOf } from '../../backups/verify-backups.ts'
 import type { LocalArchive } from '../../state/archives.ts'
-import { requireBackupByName } from '../../state/find-backup.ts'
-import type { Handlers } from '../types.ts'
+import { findBackupByName, requireBackupByName } from '../../state/find-backup.ts'
+import type { Handlers, RouteRequest } from '../types.ts'
 
-const requireArchive = async (...lookup: Parameters<typeof requireBackupByName>): Promise<LocalArchive> => {
-  const { archive, damage, snapshot } = requireBackupByName(...lookup)
+const requireArchive = async (
+  context: Pick<Context, 'db' | 'state' | 'now'>,
+  { principal, params }: RouteRequest<'archive.manifest' | 'archive.download'>,
+): Promise<LocalArchive> => {
+  const local = findBackupByName(context.state, principal, params)
+  if (local === undefined || local.damage !== undefined) {
+    const remote = await findRemoteBackup(context, { cluster: params.name, name: params.snapshot })
+    if (remote !== undefined) throw requestFetch(context, remote)
+  }
+  const { archive, damage, snapshot } = requireBackupByName(context.state, principal, params)
   if (damage !== undefined) throw new DroverError('copy.damaged', damage)
   if (archive === undefined)
     throw new DroverError(
@@ -24,14 +34,14 @@ const requireArchive = async (...lookup: Parameters<typeof requireBackupByName>)
 
 /** Handlers that serve a backup's two files as they are stored. */
 export const archiveHandlers: Handlers<'archive'> = {
-  'archive.manifest': async ({ state }, { principal, params }) => {
-    const { manifest, text } = await requireArchive(state, principal, params)
+  'archive.manifest': async (context, request) => {
+    const { manifest, text } = await requireArchive(context, request)
     const { id, bytes, sha256, recipients } = manifest
     return { id, bytes, sha256, recipients: [...recipients], text }
   },
 
-  'archive.download': async ({ state }, { principal, params }, reply) => {
-    const { path, manifest } = await requireArchive(state, principal, params)
+  'archive.download': async (context, request, reply) => {
+    const { path, manifest } = await requireArchive(context, request)
     return reply
       .header('content-length', manifest.bytes)
       .type('application/octet-stream')

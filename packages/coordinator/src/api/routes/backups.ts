@@ -10,8 +10,14 @@ import {
   type TransferTicket,
   type TransferStepKind,
 } from '../../backups/transfer-ticket.ts'
-import { deleteBackup } from '../../operations/snapshots/delete-backup.ts'
-import { requireBackupOfSnapshot, type FoundBackup, requireBackupByName } from '../../state/find-backup.ts'
+import { findRemoteBackup } from '../../backups/remote-backups.ts'
+import { deleteBackup, deleteRemoteBackup } from '../../operations/snapshots/delete-backup.ts'
+import {
+  findBackupByName,
+  requireBackupOfSnapshot,
+  type FoundBackup,
+  requireBackupByName,
+} from '../../state/find-backup.ts'
 import type { RouteRequest, Handlers } from '../types.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log'>
@@ -51,6 +57,14 @@ export const backupHandlers: Handlers<'copy'> = {
   },
 
   'copy.delete': async (context, { params, principal }) => {
+    const isLocal = findBackupByName(context.state, principal, params) !== undefined
+    const remote = isLocal
+      ? undefined
+      : await findRemoteBackup(context, { cluster: params.name, name: params.snapshot })
+    if (remote !== undefined) {
+      await deleteRemoteBackup(context, remote)
+      return { deleted: params.snapshot }
+    }
     const backup = requireBackupByName(context.state, principal, params)
     await ('uid' in backup
       ? removeEarlierClusterBackup(context, backup, principal.name)

@@ -6,7 +6,7 @@ import {
   type CachedBackup,
   isBackupRetryDue,
   snapshotsToBackUp,
-  backupsToPrune,
+  retainedBackups,
 } from './choose-backups.ts'
 
 const [HOST, OTHER, THIRD] = ['a', 'b', 'c'].map((letter) =>
@@ -38,7 +38,8 @@ type Overrides = Partial<Omit<BackupSelectionInput, 'backups'>> & {
 const input = ({ backups = [], ...overrides }: Overrides): BackupSelectionInput => ({
   cluster: 'home',
   now: NOW,
-  keep: 2,
+  policy: { last: 2 },
+  recentDays: 0,
   held: [],
   backups: backupsFrom(HOST, ...backups),
   asked: new Set((overrides.held ?? []).map(({ snapshot }) => snapshot.name).filter(isManual)),
@@ -48,6 +49,8 @@ const input = ({ backups = [], ...overrides }: Overrides): BackupSelectionInput 
 })
 const missing = (overrides: Overrides): string[] =>
   snapshotsToBackUp(input(overrides)).map(({ snapshot }) => snapshot.name)
+const backupsToPrune = (all: BackupSelectionInput): readonly CachedBackup[] =>
+  all.backups.filter((backup) => !retainedBackups(all.backups, all).has(backup))
 const prunable = (overrides: Overrides): string[] =>
   backupsToPrune(input(overrides)).map(({ snapshot }) => snapshot.name)
 
@@ -117,7 +120,7 @@ describe('backups of an etcd cluster', () => {
   })
 })
 
-describe('backupsToPrune', () => {
+describe('retainedBackups', () => {
   it('prunes backups superseded by newer backups, but not by snapshots still to be backed up', () => {
     expect(prunable({ backups: [A, B, C] })).toEqual(['snapshot-1'])
     expect(prunable({ held: onHost(C, buildSnapshot('snapshot-4', 4)), backups: [A, B] })).toEqual([])

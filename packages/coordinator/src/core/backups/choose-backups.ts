@@ -6,13 +6,12 @@ import {
   type SnapshotFact,
   type Time,
 } from '@drover/protocol'
-import type { SignedManifest } from '@drover/protocol/backups'
+import type { RetentionReason, SignedManifest } from '@drover/protocol/backups'
 import { isSnapshotFutureDated } from './misdated.ts'
+import { applyRetention, type RetentionInput } from './retention.ts'
 
 /** How many automatic backups are kept when the spec has no snapshot schedule. */
 export const DEFAULT_BACKUPS_KEPT = 8
-/** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */
-const SINGLE_SOURCE_GRACE_MS: Ms = 30 * 86_400_000
 
 /** A snapshot on a reachable host. */
 export type HostSnapshot = { readonly host: HostId; readonly snapshot: SnapshotFact }
@@ -45,12 +44,7 @@ export type CachedBackup = {
 }
 
 /** The inputs that decide which backups are kept. */
-export type BackupRetention = {
-  readonly now: Time
-  /** How many automatic (not user-requested) backups to keep. */
-  readonly keep: number
-  readonly backups: readonly CachedBackup[]
-}
+export type BackupRetention = RetentionInput & { readonly backups: readonly CachedBackup[] }
 
 /** The inputs for choosing which snapshots to back up. */
 export type BackupSelectionInput = BackupRetention & {
@@ -128,40 +122,20 @@ const chooseSources = (input: BackupSelectionInput): readonly HostSnapshot[] => 
   return [...chosen.values()]
 }
 
-const hasWrongDate = ({ snapshot, since }: CachedBackup): boolean => isSnapshotFutureDated(snapshot, since)
-
-/**
- * Returns the intact backups newer than `one`, from a list sorted newest first. A future-dated backup is
- * never newer than a correctly dated one. A correctly dated one is newer than a future-dated one if it was
- * uploaded later.
- */
-const newerThan = (one: CachedBackup, sorted: readonly CachedBackup[]): readonly CachedBackup[] => {
-  const position = sorted.indexOf(one)
-  return sorted.filter((other, index) => {
-    if (other.damage !== undefined) return false
-    if (hasWrongDate(other) === hasWrongDate(one)) return index < position
-    return hasWrongDate(one) && other.since > one.since
-  })
-}
-
-/**
- * Drops each automatic backup that has at least `keep` newer ones. One host must not be able to push out
- * everyone else's backups. So during a backup's grace period, the newer ones from the other host that
- * uploaded the most aren't counted.
- */
-const retainedBackups = <T extends CachedBackup>(
-  all: readonly T[],
-  { keep, now }: BackupRetention,
-): readonly T[] => {
-  const counted = newestFirst(all.filter(({ word }) => word !== 'asked'))
-  const isPrunable = (one: T): boolean => {
-    const newer = newerThan(one, counted)
-    const byOthers = new Map<HostId | null, number>()
-    for (const { from } of newer) if (from !== one.from) byOthers.set(from, (byOthers.get(from) ?? 0) + 1)
-    const fromSingleHost = now - one.since < SINGLE_SOURCE_GRACE_MS ? Math.max(0, ...byOthers.values()) : 0
-    return newer.length - fromSingleHost >= keep
-  }
-  return newestFirst(all.filter((one) => one.word === 'asked' || !isPrunable(one)))
+/** Returns the backups that are kept, with the reasons. */
+export const retainedBackups = <T extends CachedBackup>(
+  backups: readonly T[],
+  input: RetentionInput,
+): ReadonlyMap<T, readonly RetentionReason[]> => {
+  const items = backups.map((backup) => ({
+    backup,
+    at: backup.snapshot.at,
+    since: backup.since,
+    from: backup.from,
+    isDamaged: backup.damage !== undefined,
+    isRequested: backup.word === 'asked',
+  }))
+  return new Map([...applyRetention(items, input)].map(([{ backup }, reasons]) => [backup, reasons]))
 }
 
 /** Returns the snapshots to back up, newest first, each with the host that should upload it. */
@@ -177,18 +151,9 @@ export const snapshotsToBackUp = (input: BackupSelectionInput): readonly HostSna
   const staying = input.backups
     .filter(({ snapshot }) => !names.has(snapshot.name))
     .map((backup) => ({ ...backup, held: null }))
-  return retainedBackups([...staying, ...incoming], input).flatMap(({ held }) =>
-    held === null ? [] : [held],
-  )
-}
-
-/**
- * Returns the backups that newer backups have superseded. A snapshot that isn't backed up yet supersedes
- * nothing.
- */
-export const backupsToPrune = (input: BackupRetention): readonly CachedBackup[] => {
-  const retained = new Set(retainedBackups(input.backups, input))
-  return input.backups.filter((backup) => !retained.has(backup))
+  // Any upload would be stored on a recent day, so that alone is no reason to make it.
+  const retained = retainedBackups([...staying, ...incoming], { ...input, recentDays: 0 })
+  return newestFirst([...retained.keys()]).flatMap(({ held }) => (held === null ? [] : [held]))
 }
 
 /** The number of consecutive failures to back up a snapshot, and the time that the retry delay counts from. */

@@ -56,6 +56,14 @@ const skippedSnapshotFinding = (
   return finding('asks', createMessage('finding.restore-newer-away', { ...args, server, command }))
 }
 
+/** Warns of the targets and connected hosts whose contents aren't known yet. */
+const findUnlistedLocations = ({ state }: Deps): readonly Finding[] =>
+  [...state.backupLocations.values()]
+    .filter(
+      (one) => one.checkedAt === null && (one.kind !== 'host' || state.live.get(one.host)?.online === true),
+    )
+    .map(({ name }) => finding('asks', createMessage('finding.restore-unlisted', { location: name })))
+
 /**
  * Returns a restore plan's findings about its snapshot: its age, why it was chosen, and each newer one that
  * was skipped.
@@ -77,7 +85,9 @@ export const restoreFindings = (
     ...(options.earlier === undefined
       ? []
       : [finding('asks', createMessage('finding.restore-earlier-cluster', args))]),
-    ...(options.snapshot === null ? [finding('note', createMessage('finding.restore-latest'))] : []),
+    ...(options.snapshot === null
+      ? [finding('note', createMessage('finding.restore-latest')), ...findUnlistedLocations(context)]
+      : []),
     finding('note', createMessage('finding.restore-stale-nodes')),
     ...passedOver.map((skipped) => skippedSnapshotFinding(context, skipped, options)),
   ]

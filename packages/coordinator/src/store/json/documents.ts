@@ -127,6 +127,7 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   'copies-reencrypt-after': number,
   'legacy-backups-until': number,
   'recovery-keys': z.array(z.looseObject({ recipient: text, addedAt: number, by: text })),
+  'deleted-backups': z.array(z.looseObject({ uid: text, name: text, at: number })),
   'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
   boots: z.looseObject({ seen: StringListSchema, at: number }),
   foretold: StringListSchema,

@@ -24,6 +24,8 @@ export const BACKUP_MESSAGES = {
     'skipped the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, bring {server} back and run {command}',
   'finding.restore-newer-unusable':
     "skipped the newer snapshot {snapshot} ({taken}), which can't be restored: it {reason}",
+  'finding.restore-unlisted':
+    "{location} may have a newer backup: its copies haven't been listed since the coordinator started",
   'why.node.stale': "the snapshot brought back the Node of {host}, which isn't a member any more",
 } as const
 
@@ -41,6 +43,8 @@ export const BACKUP_FIXES = {
     'correct the clock. New scheduled snapshots replace them one by one; to delete them yourself, list them with drover get snapshots {cluster}',
   'finding.restore-age-unknown': 'approve this plan only if you know that this is the snapshot you want',
   'finding.restore-earlier-cluster': "approve this plan only if you want that cluster's data in this one",
+  'finding.restore-unlisted':
+    'plan the restore again in a minute, or approve this plan if you know that this is the snapshot you want',
   'finding.restore-newer': APPROVE_IF,
   'finding.restore-newer-away': APPROVE_IF,
   'finding.restore-newer-unusable': APPROVE_IF,

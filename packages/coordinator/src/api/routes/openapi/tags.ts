@@ -33,6 +33,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   run: RUNS,
   snapshot: SNAPSHOTS,
   copy: SNAPSHOTS,
+  retention: SNAPSHOTS,
   archive: SNAPSHOTS,
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,

@@ -1,0 +1,51 @@
+import type { BackupFetchResponse } from '@drover/protocol/backups'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { formatSize } from '../render/text/units.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+const POLL_INTERVAL_MS = 500
+const PROGRESS_INTERVAL_MS = 5_000
+/** One restore needs more than one fetch only if the newer backups turn out to be unusable. */
+const MAX_FETCHES = 20
+
+const isOpen = ({ state }: BackupFetchResponse): boolean => state === 'queued' || state === 'running'
+
+const describe = ({ snapshot, from, bytes, receivedBytes }: BackupFetchResponse): string =>
+  from === null
+    ? `Fetching the backup ${snapshot} (${formatSize(bytes)}) to the coordinator …`
+    : `Fetching the backup ${snapshot} from ${from}: ${formatSize(receivedBytes)} of ${formatSize(bytes)}`
+
+/** Waits until the fetch that an error names has ended, and throws if it failed. */
+const waitForFetch = async (io: Io, cluster: string, { message }: CliError): Promise<void> => {
+  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const named = (await io.client().call('retention.fetches')).filter(
+      (one) => one.cluster === cluster && message.includes(` ${one.snapshot} of `),
+    )
+    const fetch = named.find(isOpen) ?? named.at(-1)
+    if (fetch?.state === 'failed')
+      throw new CliError(1, `the backup ${fetch.snapshot} couldn't be fetched: ${fetch.error ?? ''}`, {
+        remedy: `Fix that and try again, or name another snapshot from drover get snapshots ${cluster}`,
+      })
+    if (fetch === undefined || !isOpen(fetch)) return
+    if (io.now() - printedAt < PROGRESS_INTERVAL_MS) continue
+    io.err(`${sanitizeLine(describe(fetch))}\n`)
+    printedAt = io.now()
+  }
+}
+
+/** Makes a request that needs a backup. If the coordinator must fetch it first, shows that and repeats it. */
+export const withFetchedBackup = async <T>(
+  io: Io,
+  cluster: string,
+  request: () => Promise<T>,
+): Promise<T> => {
+  for (let fetches = 0; ; fetches += 1)
+    try {
+      return await request()
+    } catch (error) {
+      if (!(error instanceof CliError) || error.code !== 'copy.fetching' || fetches === MAX_FETCHES)
+        throw error
+      await waitForFetch(io, cluster, error)
+    }
+}
