@@ -62,13 +62,20 @@ agent=$(systemctl show -p MainPID --value drover-agent)
 ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service|run-[a-z0-9-]+[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
 `
 
-/** Captures the state of an idle host, excluding the paths in `without`. */
+/** Copies of backups arrive at any time: their running steps, and the command that recovers the coordinator. */
+const COPY_IN_PROGRESS =
+  /^(?:unit drover-step-|service drover-step-\S+ active|process .* run-step )|\/usr\/local\/bin\/\.?drover-coordinator/
+
+/**
+ * Captures the state of an idle host, excluding the paths in `without`. Excluding the Drover agent's state
+ * also excludes what copies of backups change outside it.
+ */
 export const captureHostFingerprint = async (
   host: Host,
   { without = [] }: { readonly without?: readonly string[] } = {},
 ): Promise<HostFingerprint> =>
   [...new Set((await host.must(SCRIPT([...IGNORED_PATHS, ...without]))).split('\n'))]
-    .filter((line) => line !== '')
+    .filter((line) => line !== '' && !(without.includes('/var/lib/drover') && COPY_IN_PROGRESS.test(line)))
     .toSorted()
 
 /** Lists the differences between two fingerprints, with `-` for removed lines and `+` for added ones. */

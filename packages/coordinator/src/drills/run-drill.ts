@@ -57,7 +57,9 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
   const { snapshot } = drill.source
   const k3s = await findDrillBinary(context, cluster, { host, snapshot })
   if (k3s === null)
-    return skipped(`k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`)
+    return skipped(
+      `k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`,
+    )
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
   const order = await context.withLock(async () => {
     const current = context.state.clusters.get(cluster.name)
