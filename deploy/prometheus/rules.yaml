@@ -27,7 +27,7 @@ groups:
         annotations:
           summary: "Hosts of {{ $labels.cluster }} that are {{ $labels.state }}: {{ $value }}. Run drover status {{ $labels.cluster }}."
       - alert: DroverConditionFailing
-        expr: drover_cluster_faults{reason!="HostUnreachable"} > 0
+        expr: drover_cluster_faults{reason!~"HostUnreachable|TargetBehind"} > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -50,6 +50,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The coordinator has no backup of {{ $labels.cluster }} from the last day. Run drover status {{ $labels.cluster }}."
+      - alert: DroverCoordinatorBackupFailing
+        expr: drover_coordinator_backup_faults{finding!~"finding.target-.*"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The coordinator's own backup is late, or hasn't left its machine ({{ $labels.finding }}). Run drover status."
+      - alert: DroverBackupTargetFailing
+        expr: drover_coordinator_backup_faults{finding=~"finding.target-.*"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A backup target fails, or lacks the newest backups. Run drover backup target list."
       - alert: DroverCertificateEnds
         expr: drover_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         for: 1h
@@ -69,7 +81,7 @@ groups:
         annotations:
           summary: "Alerts to {{ $labels.receiver }} don't arrive. Run drover notify test {{ $labels.receiver }}."
       - alert: DroverTaskFailing
-        expr: drover_task_failing > 0
+        expr: drover_task_failing{task!="back-up-database"} > 0
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -99,6 +99,11 @@ it.runIf(hasApt)(
     // These panels stay empty, because the fake hosts don't report their data.
     await expect
       .poll(stillEmpty)
-      .toEqual(['First certificate expires in', "etcd's share of its quota", 'Round trips between servers'])
+      .toEqual([
+        'First certificate expires in',
+        "etcd's share of its quota",
+        'Round trips between servers',
+        'Age of the last proved restore',
+      ])
   },
 )

@@ -5,8 +5,10 @@ import type { CliCommand } from '../command.ts'
 import { probePorts, contradictsFirewallRules } from '../queries/probe-ports.ts'
 import type { Io } from '../io.ts'
 import { readAuditedRequests } from '../queries/audit.ts'
+import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
 import { listConditions } from '../queries/conditions.ts'
 import { AUDIT_LISTING } from '../render/resources/audit.ts'
+import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
 import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
 import { renderConditionList } from '../render/resources/conditions.ts'
 import { renderEtcdMembers } from '../render/resources/etcd.ts'
@@ -76,9 +78,21 @@ const LISTS: Readonly<Record<string, (io: Io, output: OutputFormat, asked: ListF
       return renderList(inCluster(all, cluster), snapshotListing(io.now()), output)
     },
     backups: async (io, output, { cluster }) => {
-      const backups = (await io.client().call('snapshot.list')).filter(({ copied }) => copied !== null)
-      const listing = { ...snapshotListing(io.now()), none: 'The coordinator has no backups yet.' }
-      return renderList(inCluster(backups, cluster), listing, output)
+      const snapshots = inCluster(await io.client().call('snapshot.list'), cluster)
+      const statuses = (await fetchBackupStatus(io, cluster)) ?? []
+      return renderBackups(backupRowsOf(snapshots, statuses), statuses, {
+        output,
+        now: io.now(),
+        columns: io.columns,
+      })
+    },
+    'backup-status': async (io, output, { cluster }) => {
+      const statuses = await fetchBackupStatus(io, cluster)
+      if (statuses === null)
+        throw new CliError(1, 'the coordinator is too old to report the status of backups', {
+          remedy: 'Upgrade it to Drover 0.5.0 or later. Until then, see: drover get backups',
+        })
+      return renderBackupStatus(statuses, { output, now: io.now(), columns: io.columns })
     },
     members: async (io, output, { cluster }) => {
       const params = { name: requireCluster('members', cluster) }
@@ -152,6 +166,7 @@ const CLUSTER_SCOPED_LISTS: readonly string[] = [
   'runs',
   'snapshots',
   'backups',
+  'backup-status',
   'jobs',
   'members',
   'ports',
@@ -193,7 +208,8 @@ const listArgument = (): Argument => {
 const HELP = `
 Among the lists:
   conditions    the health of clusters and their hosts
-  backups       snapshots that are backed up on the coordinator
+  backups       each backup, where it is, and what would be lost now
+  backup-status only what would be lost now; -o json has every detail
   members       a cluster's etcd members
   ports         a cluster's open ports
   topology      a cluster's hosts and networks

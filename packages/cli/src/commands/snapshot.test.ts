@@ -17,6 +17,7 @@ import {
   SAMPLE_RUN,
 } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
+import { CliError } from '../cli-error.ts'
 import { runCli } from '../program.ts'
 
 const run = async (
@@ -228,8 +229,11 @@ describe('get snapshots', () => {
     )
   })
 
-  it('get backups lists only the snapshots that the coordinator has a backup of', async () => {
-    const snapshots = { 'GET /api/v1/snapshots': [SNAPSHOT, { ...SNAPSHOT, name: 'x', copied: null }] }
+  it('get backups lists the snapshots that an older coordinator has a backup of', async () => {
+    const snapshots = {
+      'GET /api/v1/snapshots': [SNAPSHOT, { ...SNAPSHOT, name: 'x', copied: null }],
+      'GET /api/v1/backup-status': new CliError(1, 'not found', { code: 'resource.unknown' }),
+    }
     expect((await run(['get', 'backups', '-o', 'name'], { answers: snapshots })).said.out).toBe(`${NAME}\n`)
   })
 })

@@ -41,6 +41,7 @@ describe('completion', () => {
       'artifacts',
       'snapshots',
       'backups',
+      'backup-status',
       'members',
       'ports',
       'topology',

@@ -11,6 +11,7 @@ import { backupHandlers } from './routes/backups.ts'
 import { backupTargetHandlers } from './routes/backup-targets.ts'
 import { drillHandlers } from './routes/drills.ts'
 import { retentionHandlers } from './routes/retention.ts'
+import { backupStatusHandlers } from './routes/backup-status.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
@@ -41,6 +42,7 @@ export const HANDLERS: Handlers<string> = {
   ...snapshotHandlers,
   ...backupHandlers,
   ...retentionHandlers,
+  ...backupStatusHandlers,
   ...archiveHandlers,
   ...recoveryKeyHandlers,
   ...backupHostHandlers,

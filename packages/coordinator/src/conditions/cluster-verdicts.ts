@@ -144,6 +144,18 @@ const backupVerdict = (input: ConditionInput, snapshot: Verdict): Verdict => {
   return { ...PASSED, evidence: "there is no backup yet; the first one isn't overdue" }
 }
 
+const redundancyVerdict = ({ view, hasBackup }: ConditionInput): Verdict => {
+  const verdict = verdictOfFindings(view.findings, 'BackupRedundant')
+  return isTrue(verdict) && !hasBackup && view.spec?.snapshots === false ? NOT_APPLICABLE : verdict
+}
+
+const drillVerdict = ({ view: { findings, spec }, hasBackup, hasProvedRestore }: ConditionInput): Verdict => {
+  const verdict = verdictOfFindings(findings, 'BackupRestorable')
+  if (!isTrue(verdict)) return verdict
+  if (spec?.drills === false || (spec?.snapshots === false && !hasBackup)) return NOT_APPLICABLE
+  return hasProvedRestore ? PASSED : { ...PASSED, evidence: 'no restore has been proved yet' }
+}
+
 /** Judges the cluster. What only sums up the hosts is True here, and is filled in by {@link sumUpHosts}. */
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
@@ -167,6 +179,8 @@ export const judgeCluster = (hosts: readonly EvaluatedMember[], input: Condition
     AddonsAvailable: addonsVerdict(servers, input),
     SnapshotRecent: snapshot,
     BackupRecent: backupVerdict(input, snapshot),
+    BackupRedundant: redundancyVerdict(input),
+    BackupRestorable: drillVerdict(input),
   }
 }
 

@@ -101,6 +101,16 @@ describe('a cluster with three servers and an agent', () => {
     expect(await headline()).toContain('k3s-uninstall.sh')
   })
 
+  it('a quorum that is at risk because a full etcd took a server down names the full etcd', async () => {
+    await report({ 'node-3': { k3s: failing('CrashLoop') } })
+    const { context, clock } = fixture.coordinator
+    const etcd = context.state.hosts.get(host('node-1').id)?.facts?.value.facts.etcd
+    Object.assign(etcd ?? {}, { space: { usedMb: 2048, diskMb: 2048, quotaMb: 2048, full: true } })
+    context.state.cache.view.clear()
+    clock.advance(1_000)
+    expect((await list()).conditions[1]).toMatchObject({ reason: 'QuorumAtRisk', causedBy: 'EtcdFull' })
+  })
+
   it('the effects of a fault get a minute to end after it, and then count as a fault of their own', async () => {
     await report({ 'node-2': { k3s: failing('K3sFrozen'), ...DNS } })
     await report({ 'node-2': DNS })
@@ -205,6 +215,8 @@ describe('a cluster with one server on SQLite and an agent', () => {
       'AddonsAvailable',
       'SnapshotRecent',
       'BackupRecent',
+      'BackupRedundant',
+      'BackupRestorable',
     ])
     Object.assign(host('node-2').facts, { config: null })
     await pass()

@@ -6,6 +6,7 @@ import { explainWithinHost } from './explain-host.ts'
 import { recordVerdicts } from './history.ts'
 import { createHostJudge } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
+import { resolveCauses } from './resolve-causes.ts'
 import { type HostVerdicts, isTrue } from './verdict.ts'
 
 /** Kubernetes evicts the pods of a lost Node after five minutes, and they then have to start elsewhere. */
@@ -36,7 +37,7 @@ export const evaluateConditions = (
     now - (before.hosts.get(member.id)?.['NodeReady']?.since ?? now) < RESCHEDULING_MS ||
     before.hosts.get(member.id)?.['NodeReady']?.status === 'True'
   const cluster = excuseSideEffects(judgeCluster(judged, input), before.cluster, input)
-  const explained = explainAcrossHosts({ cluster, hosts: failing }, input, isRecent)
+  const explained = resolveCauses(explainAcrossHosts({ cluster, hosts: failing }, input, isRecent))
   const final = new Map(
     explained.hosts.map(({ member, verdicts }) => [
       member,

@@ -98,6 +98,17 @@ const explainWrites = (cluster: ClusterVerdicts, { api, pods, network }: SharedC
   }
 }
 
+/** A host that is unreachable can't store copies, and a drill needs a server. k3s itself stores none. */
+const explainBackups = (cluster: ClusterVerdicts, { api, down }: SharedCauses) => {
+  const { BackupRecent: recent, BackupRedundant: copies, BackupRestorable: drill } = cluster
+  const holder = down.get(copies.hosts?.[0] ?? '')
+  return {
+    BackupRecent: asEffectOf(recent, api),
+    BackupRedundant: asEffectOf(copies, holder?.reason === 'HostUnreachable' ? holder : undefined),
+    BackupRestorable: asEffectOf(drill, drill.reason === 'DrillOverdue' ? api : undefined),
+  }
+}
+
 const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): ClusterVerdicts => {
   const { api, host, pods, network } = causes
   const writes = explainWrites(cluster, causes)
@@ -111,7 +122,7 @@ const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): Cluste
     ComponentsAvailable: ofWorkloads(cluster.ComponentsAvailable),
     AddonsAvailable: ofWorkloads(cluster.AddonsAvailable),
     SnapshotRecent: asEffectOf(cluster.SnapshotRecent, api),
-    BackupRecent: asEffectOf(cluster.BackupRecent, api),
+    ...explainBackups(cluster, causes),
   }
 }
 

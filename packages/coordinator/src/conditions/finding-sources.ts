@@ -51,6 +51,10 @@ const FINDING_SOURCES: ReadonlyMap<string, FindingSource> = new Map<string, Find
   ['finding.backup-late', ['BackupRecent', 'BackupOverdue']],
   ['finding.backup-missing', ['BackupRecent', 'BackupOverdue']],
   ['finding.backup-damaged', ['BackupRecent', 'BackupDamaged']],
+  ['finding.backup-one-location', ['BackupRedundant', 'OneLocation']],
+  ['finding.backup-target-behind', ['BackupRedundant', 'TargetBehind']],
+  ['finding.drill-failed', ['BackupRestorable', 'DrillFailed']],
+  ['finding.drill-overdue', ['BackupRestorable', 'DrillOverdue']],
 ])
 
 type Findings = ClusterResponse['findings']

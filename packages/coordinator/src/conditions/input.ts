@@ -30,6 +30,7 @@ export type ConditionInput = {
   readonly hasRestorePoint: boolean
   readonly isFirstSnapshotOverdue: boolean
   readonly hasBackup: boolean
+  readonly hasProvedRestore: boolean
   /** Why no recent backup exists or will arrive, if that is because every server refuses to upload. */
   readonly uploadRefusal: UploadRefusal | null
   /** The last run may still continue. */

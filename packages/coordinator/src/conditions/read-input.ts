@@ -132,6 +132,7 @@ export const readConditionInput = (
     hasRestorePoint: hasRestorePoint(context, cluster),
     isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
     hasBackup: newestBackupAt(state, cluster, now) !== null,
+    hasProvedRestore: (state.drills.records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
     isChanging: run.isChanging,

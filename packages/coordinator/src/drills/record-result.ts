@@ -3,7 +3,7 @@ import type { DrillResult } from '@drover/protocol/backups'
 import { pluralize } from '@drover/protocol/summary'
 import { commit } from '../context/commit.ts'
 import type { ChangeDeps } from '../context/context.ts'
-import { drillRecordsSetting } from '../state/drills.ts'
+import { type DrillRecord, drillRecordsSetting } from '../state/drills.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 
@@ -14,6 +14,11 @@ const messageOf = (cluster: string, result: DrillResult): Message => {
   if (outcome === 'failed') return createMessage('drill.failed', { cluster, backup, location, reason })
   const objects = pluralize(result.objects ?? 0, 'object')
   return createMessage('drill.passed', { cluster, backup, location, host: result.host ?? '', objects })
+}
+
+const recordAfter = (before: DrillRecord | undefined, last: DrillResult): DrillRecord => {
+  if (last.outcome === 'passed') return { last, lastProved: last }
+  return { lastProved: null, ...before, last, ...(last.outcome === 'failed' ? { unresolved: last } : {}) }
 }
 
 /**
@@ -29,13 +34,13 @@ export const recordDrillResult = (
     const { clusters, drills } = context.state
     const uids = new Set([...clusters.values()].map((cluster) => cluster.uid))
     if (!uids.has(uid)) return
-    const lastProved = last.outcome === 'passed' ? last : (drills.records.get(uid)?.lastProved ?? null)
-    const all = new Map([...drills.records].filter(([one]) => uids.has(one))).set(uid, { last, lastProved })
+    const record = recordAfter(drills.records.get(uid), last)
+    const all = new Map([...drills.records].filter(([one]) => uids.has(one))).set(uid, record)
     const event = { at: last.at, cluster: name, host: last.host, run: null, said: messageOf(name, last) }
     await commit(context, { settings: [drillRecordsSetting(all)], events: [event] }).catch(
       (error: unknown) => {
         if (!isDiskFault(error)) throw error
       },
     )
-    drills.records.set(uid, { last, lastProved })
+    drills.records.set(uid, record)
   })

@@ -1,5 +1,6 @@
-import { type Finding, type HostId, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
+import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { serverIdsOf } from '../backups/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../core/backups/misdated.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../state/backups.ts'
@@ -106,8 +107,7 @@ export const blockingUploadRefusal = (
   cluster: ClusterRow,
   now: Time,
 ): UploadRefusal | null => {
-  const { roles } = cluster.settled
-  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+  const servers = serverIdsOf(cluster)
   const refusals = servers.flatMap((id) => state.backupRefusals.get(id) ?? [])
   const [first] = refusals
   if (first === undefined || refusals.length < servers.length) return null

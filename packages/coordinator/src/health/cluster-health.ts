@@ -2,6 +2,7 @@ import type { ClusterResponse, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { findAddonProblems } from './addons.ts'
+import { checkBackupProtection } from './backup-protection.ts'
 import { findBackupProblems } from './backups.ts'
 import { findBlockedNetworkPaths, findMissingNodeAddresses } from './network.ts'
 import { findBlockedRepairs, findMissingServers } from './missing-servers.ts'
@@ -63,6 +64,7 @@ export const findClusterProblems = (
     ...findFlappingHosts(state, cluster, now),
     ...findSnapshotProblems(state, cluster, { schedules, now }),
     ...findBackupProblems(state, cluster, now),
+    ...checkBackupProtection(state, cluster, now).findings,
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
     ...findDeadNodes(state, cluster),
     ...findLowEtcdSpace(state, cluster, now),

@@ -6,8 +6,9 @@ import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../state/recovery.ts'
 import { readRecipients } from '../store/recovery-keys.ts'
 import { formatUtcDate } from '../system/format-date.ts'
-import { POLICY_TASKS } from '../state/tasks.ts'
+import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS, POLICY_TASKS } from '../state/tasks.ts'
 import type { FleetState } from '../state/fleet-state.ts'
+import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 
@@ -78,7 +79,8 @@ const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
 
 /**
  * Returns the problems of the coordinator itself: a database restore that awaits confirmation, an expiring
- * certificate or API token, a missing recovery key, an unused new signing key, and failing background tasks.
+ * certificate or API token, a missing recovery key, an unused new signing key, late or missing backups, and
+ * failing background tasks.
  */
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findSuperseded(context.state),
@@ -87,22 +89,20 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...(await findExpiringTokens(context)),
   ...(await findMissingRecoveryKey(context)),
   ...findUnusedSigningKey(context),
+  ...findCoordinatorBackupProblems(context.state, context.now()),
   ...findFailingTasks(context.state, context.now()),
 ]
 
-/** Failures shorter than this aren't reported in `drover status`. */
-const MIN_FAILURE_MS = 300_000
+/** The failures of these tasks have findings of their own. */
+const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([...POLICY_TASKS, COORDINATOR_BACKUP_TASK])
 
-/**
- * Reports each background task that keeps failing. Skips the tasks that change clusters automatically
- * (`POLICY_TASKS`), because their failures are reported on the affected cluster.
- */
+/** Reports each background task that keeps failing. */
 const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
   [...state.tasks]
-    .filter(([name]) => !POLICY_TASKS.some((policy) => policy === name))
+    .filter(([name]) => !REPORTED_ELSEWHERE.has(name))
     .flatMap(([name, { failures }]): Finding[] => {
       const [cluster = null, failure] =
-        [...failures].find(([, { since }]) => now - since >= MIN_FAILURE_MS) ?? []
+        [...failures].find(([, { since }]) => now - since >= MIN_REPORTED_FAILURE_MS) ?? []
       if (failure === undefined) return []
       const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
       return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]

@@ -158,6 +158,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
       isDeleted: await readIsDeleted(context),
       mayDelete: !isDbRestoreUnconfirmed(state),
     }
+    state.hostCopies.isDeleted = pass.isDeleted
     trackHolders(pass)
     publishLocations(context, pass, localHosts)
     await sendOrders(context, pass)

@@ -101,5 +101,6 @@ export const updatePlacement = async (
       commit(context, { settings: [backupHoldersRow(Object.fromEntries(chosen))] }),
     )
   state.hostCopies.placements = placements
+  state.hostCopies.localHosts = local
   return placements
 }

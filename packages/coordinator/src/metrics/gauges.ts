@@ -1,6 +1,7 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
 import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
 import type { CurrentConditions } from '../conditions/current.ts'
+import { BACKUP_GAUGES, type BackupSource } from './backup-gauges.ts'
 import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
@@ -9,7 +10,7 @@ import type { HostRow } from '../store/hosts.ts'
 import type { TaskStatus } from '../state/tasks.ts'
 import { memberHostsOf } from '../state/fleet-state.ts'
 
-type Source = {
+type Source = BackupSource & {
   readonly context: Pick<Context, 'state' | 'keys' | 'now' | 'wallTime'>
   readonly conditions: readonly CurrentConditions[]
   readonly live: Overview
@@ -181,6 +182,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     'When the newest intact backup on the coordinator was taken; 0: there is none. Absent without a backup or a schedule.',
     perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
+  ...BACKUP_GAUGES,
   drover_certificate_expiry_timestamp_seconds: [
     'When the first certificate of each use expires: k3s, api, ca, coordinator.',
     certificates,

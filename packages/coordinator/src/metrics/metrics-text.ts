@@ -3,6 +3,8 @@ import type { Context } from '../context/context.ts'
 import { currentConditions } from '../conditions/current.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../store/notification-channels.ts'
+import { readRecipients } from '../store/recovery-keys.ts'
+import { backupStatusView } from '../views/backups/backup-status.ts'
 import { GAUGES } from './gauges.ts'
 
 /**
@@ -13,7 +15,9 @@ export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'
   const registry = new Registry()
   const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
   const [live, conditions] = [await overviewFeedOf(context).current(), await currentConditions(context)]
-  const source = { context, live, conditions, channels, now: context.now() }
+  const [recipients, now] = [await readRecipients(context.db), context.now()]
+  const backups = backupStatusView(context.state, { recipients, now })
+  const source = { context, live, conditions, channels, backups, now }
   for (const [name, [help, measure]] of Object.entries(GAUGES)) {
     const samples = measure(source)
     const gauge = new Gauge({

@@ -4,6 +4,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { backupSeederOf } from '@drover/test/kit/coordinator/backup-locations.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { connectAllHosts, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -68,6 +69,39 @@ it('a webhook gets one alert for an unreachable host and one on recovery, despit
       `v1,${createHmac('sha256', key).update(signed).digest('base64')}`,
     )
   }
+})
+
+it("a failing target causes one alert, which a restart doesn't resolve; a cluster's channel gets its own", async () => {
+  const [all, own, seed] = [await listen([]), await listen([]), backupSeederOf(fixture)]
+  await fixture.startRun()
+  await fixture.until('done')
+  await request('POST /api/v1/receivers', { name: 'all', to: all.to })
+  await request('POST /api/v1/receivers', { name: 'own', to: own.to, cluster: 'home' })
+  seed.backUp('home')
+  seed.target([], { error: 'the bucket is gone' })
+  await pass(10)
+  await pass(40)
+  fixture.coordinator.clock.advance(1_200_000)
+  await pass(50)
+  const { root, clock, stop } = fixture.coordinator
+  await stop()
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  await connectAllHosts(fixture.coordinator, fixture.site)
+  await pass(120)
+  expect([all, own].map(({ got }) => got.map(({ body }) => JSON.parse(body) as unknown))).toMatchObject([
+    [
+      {
+        cluster: null,
+        sentence: 'Drover needs attention: the backup target offsite fails: the bucket is gone.',
+      },
+    ],
+    [
+      {
+        cluster: 'home',
+        sentence: expect.stringContaining("isn't in target offsite: the target fails") as string,
+      },
+    ],
+  ])
 })
 
 it("a failed test alert reports why, and the webhook URL's path is never shown or stored in plain text", async () => {

@@ -1,13 +1,19 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import {
+  type Finding,
   type Overview,
   remedyFor,
   nextWindowOpening,
   type NotificationChannelResponse,
   wallClockOf,
 } from '@drover/protocol'
-import { buildSummaries, UNREACHABLE_AFTER_MS, utcTimeFormatter } from '@drover/protocol/summary'
+import {
+  buildSummaries,
+  type Summary,
+  UNREACHABLE_AFTER_MS,
+  utcTimeFormatter,
+} from '@drover/protocol/summary'
 import type { Context } from '../context/context.ts'
 import type { AlertPayload } from '../core/notify/alert-formats.ts'
 import {
@@ -17,6 +23,7 @@ import {
   type TrackedAlert,
   updateAlerts,
 } from '../core/notify/alerts.ts'
+import { findCoordinatorBackupProblems } from '../health/coordinator-backups.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import {
   readNotificationChannels,
@@ -24,6 +31,7 @@ import {
   updateNotificationChannel,
 } from '../store/notification-channels.ts'
 import { supersededAlertCauses } from '../takeover/supersede.ts'
+import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
 import { deliverAlert } from './deliver.ts'
 
 /**
@@ -53,6 +61,23 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
   }
 }
 
+type Problems = { readonly overview: Overview; readonly backups: readonly Finding[] }
+
+/** A channel for one cluster hears nothing about the coordinator. */
+const causesFor = (
+  { now: clock, startedAt }: Context,
+  { shown: { cluster }, notices }: NotificationChannelRow,
+  { overview, backups }: Problems,
+): readonly Summary[] => {
+  const now = clock()
+  const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
+  const summaries = buildSummaries(overview, options, now)
+  return [
+    ...(cluster === null ? withCoordinatorBackupAlerts(summaries, backups) : summaries),
+    ...alertsAwaitingGrace(notices, { startedAt, now }),
+  ]
+}
+
 /**
  * Sends a channel's due alerts. An alert is marked as sent only after delivery, so a crash can duplicate it
  * (with the same ID) but never lose it.
@@ -60,16 +85,10 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
 const sendDueAlertsTo = async (
   context: Context,
   stored: NotificationChannelRow,
-  overview: Overview,
+  problems: Problems,
 ): Promise<void> => {
-  const [now, { cluster }] = [context.now(), stored.shown]
-  const all =
-    supersededAlertCauses(context.state, stored.notices) ??
-    buildSummaries(
-      overview,
-      { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor },
-      now,
-    )
+  const now = context.now()
+  const all = supersededAlertCauses(context.state, stored.notices) ?? causesFor(context, stored, problems)
   let row = {
     ...stored,
     notices: updateAlerts(stored.notices, all.filter(needsAlert), { now, newId: randomUUID }),
@@ -99,5 +118,6 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
     context.now() - context.startedAt < UNREACHABLE_AFTER_MS ? [] : await readNotificationChannels(context.db)
   if (channels.length === 0) return
   const overview = await overviewFeedOf(context).current()
-  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, overview)))
+  const backups = findCoordinatorBackupProblems(context.state, context.now())
+  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups })))
 }

@@ -60,6 +60,7 @@ export const buildClusterEntry = async (
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),
+    provedAt: context.state.drills.records.get(row.uid)?.lastProved?.at ?? null,
     snapshotDueAt: firstSnapshotDueAt(row),
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],

@@ -29,6 +29,10 @@ export type BackupLocation =
   | (LocationBase & {
       readonly kind: 's3' | 'folder'
       readonly retention: RetentionPolicy
+      /** The clusters whose backups it gets, if not all. */
+      readonly clusters?: readonly string[] | null
+      /** The limit for uploads, in bytes per second. */
+      readonly bandwidth?: number | null
       /** Deletes a copy. Resolves with false if object lock still protects it. */
       readonly remove: (backup: BackupManifest, signal: AbortSignal) => Promise<boolean>
       /** Whether object lock refused a copy's removal too recently to try again. */

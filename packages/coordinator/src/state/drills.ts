@@ -25,7 +25,12 @@ export type ActiveDrill = {
   order: string | null
 }
 
-export type DrillRecord = { readonly last: DrillResult; readonly lastProved: DrillResult | null }
+export type DrillRecord = {
+  readonly last: DrillResult
+  readonly lastProved: DrillResult | null
+  /** The last drill that failed, until one passes. A skipped drill says nothing about it. */
+  readonly unresolved?: DrillResult
+}
 
 /** Each map is by cluster UID. Only `records` is stored, and it is changed only after a commit. */
 export type DrillState = {

@@ -28,6 +28,8 @@ import type { BackupFetch } from './backup-fetches.ts'
 import type { BackupLocation, LocalArchive } from './archives.ts'
 import { isBackgroundOrder } from './background-orders.ts'
 import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
+import type { BackupDelays } from './backup-delays.ts'
+import type { BackupIndex } from './backup-index.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import { type DrillState, emptyDrillState } from './drills.ts'
 import type { Mute } from './mutes.ts'
@@ -95,6 +97,8 @@ export type FleetState = {
   /** The last day's transfers from those locations to this disk, by `fetchKeyOf`. */
   readonly backupFetches: Map<string, BackupFetch>
   readonly hostCopies: HostCopyState
+  /** Since when copies and drills have been outstanding. */
+  readonly backupDelays: BackupDelays
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
   /** The host that each open round-trip probe was sent to, by probe id. */
@@ -162,6 +166,7 @@ export type StateCaches = {
    */
   readonly hosts: Map<HostId, CacheEntry<HostResponse>>
   readonly observations: Map<string, CacheEntry<null>>
+  backupIndex: CacheEntry<BackupIndex> | undefined
   /** The API views of finished runs' steps, by run id. */
   readonly steps: Map<string, RunResponse['orders']>
   /** Parsed schedules, by their text. */
@@ -197,6 +202,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   backupLocations: new Map(),
   backupFetches: new Map(),
   hostCopies: emptyHostCopyState(),
+  backupDelays: new Map(),
   backupAttempts: new Map(),
   backupErrors: new Map(),
   backupRefusals: new Map(),
@@ -222,6 +228,7 @@ export const emptyFleetState = (): MutableFleetState => ({
     view: new Map(),
     hosts: new Map(),
     observations: new Map(),
+    backupIndex: undefined,
     steps: new Map(),
     schedules: new Map(),
     due: new Map(),

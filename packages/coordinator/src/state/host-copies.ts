@@ -1,5 +1,5 @@
 import type { HostId, Message, Time } from '@drover/protocol'
-import type { SignedManifest } from '@drover/protocol/backups'
+import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
 import type { SeriesPlacement } from '../core/host-copies/place-copies.ts'
 import type { CopyStanding } from '../core/host-copies/plan-copy-change.ts'
 
@@ -62,6 +62,10 @@ export type CopyReceiver = (body: AsyncIterable<Uint8Array>) => Promise<void>
 export type HostCopyState = {
   /** By series. It is null until the stored placement is loaded. */
   placements: ReadonlyMap<string, SeriesPlacement> | null
+  /** The hosts on the coordinator's machine. */
+  localHosts: ReadonlySet<HostId>
+  /** Recognises the copies of deleted snapshots as of the last pass, for code that can't read the database. */
+  isDeleted: (copy: BackupManifest) => boolean
   readonly holders: Map<HostId, CopyHolder>
   /** The copies that are being read back, by the `reader` of their order. */
   readonly receivers: Map<string, CopyReceiver>
@@ -71,6 +75,8 @@ export type HostCopyState = {
 
 export const emptyHostCopyState = (): HostCopyState => ({
   placements: null,
+  localHosts: new Set(),
+  isDeleted: () => false,
   holders: new Map(),
   receivers: new Map(),
   releaseFiles: new Map(),

@@ -20,7 +20,7 @@ const LOCK_RETRY_MS = 86_400_000
 
 export const publishTargetLocation = (
   { state: { backupLocations }, now }: Pick<Context, 'state' | 'now'>,
-  { name, url, retention }: BackupTarget,
+  { name, url, retention, clusters, bandwidth }: BackupTarget,
   backups: OwnBackups,
 ): TargetLocation => {
   const key = locationKeyOf(name)
@@ -60,6 +60,8 @@ export const publishTargetLocation = (
     kind: targetKindOf(url),
     name,
     retention,
+    clusters,
+    bandwidth,
     copies,
     checkedAt,
     error: null,

@@ -6,13 +6,12 @@ import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from '../archives/co
 import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from '../archives/coordinator-backups.ts'
 import type { Context } from '../context/context.ts'
 import { locationsOfBackup } from '../state/archives.ts'
+import { COORDINATOR_BACKUP_TASK } from '../state/tasks.ts'
 import { readRecoveryMarks } from '../store/recovery-marks.ts'
 import { readStagedSigningKey, releaseStagedSigningKey } from '../system/next-signing-key.ts'
 import { backUpDatabase, isDatabaseBackupDue, type WriteDatabaseBackup } from './database-backups.ts'
 import type { Task } from './task.ts'
 
-/** The task's status has the reason why the coordinator isn't backed up. */
-export const COORDINATOR_BACKUP_TASK = 'back-up-database'
 /** A backup waits until changes pause for one poll, but no longer than this. */
 const MAX_DEBOUNCE_MS = 60_000
 /** The time between two backups is at least this, plus a second for each MB of the database. */

@@ -1,4 +1,5 @@
 import { type ClusterResponse, type HostId, STALE_AFTER_MS } from '@drover/protocol'
+import { checkBackupProtection } from '../health/backup-protection.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { POLICY_TASKS, policyFailure } from '../state/tasks.ts'
 import { backupsOfCluster } from '../state/backups.ts'
@@ -12,7 +13,11 @@ type ViewOptions = Parameters<typeof clusterView>[2]
  * Lists every input of a cluster's view. They are never mutated in place, so they can be compared by
  * identity.
  */
-const sourcesOf = (state: FleetState, cluster: ClusterRow, { pending }: ViewOptions): readonly unknown[] => [
+const sourcesOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { pending, now }: ViewOptions,
+): readonly unknown[] => [
   cluster,
   pending,
   state.plans.get(cluster.name),
@@ -21,6 +26,9 @@ const sourcesOf = (state: FleetState, cluster: ClusterRow, { pending }: ViewOpti
   state.networkChecks.get(cluster.name),
   state.backupErrors.get(cluster.name),
   ...backupsOfCluster(state, cluster),
+  state.drills.records.get(cluster.uid),
+  // These depend on the whole fleet's copies and on time, so the result itself is compared.
+  JSON.stringify(checkBackupProtection(state, cluster, now).findings),
   ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
   ...Object.keys(cluster.settled.lost ?? {}).flatMap((id) => [
     state.hosts.get(id as HostId),

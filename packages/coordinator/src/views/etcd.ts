@@ -2,11 +2,11 @@ import {
   compareNames,
   type EtcdFact,
   type EtcdResponse,
-  type HostId,
   quorumOf,
   isVotingByOwnReport,
   toleratedFailures,
 } from '@drover/protocol'
+import { serverIdsOf } from '../backups/restore-candidates.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { StoredClusterObservation } from '../store/hosts.ts'
 import {
@@ -73,14 +73,8 @@ const selfReportOf = (own: EtcdReport | undefined): SelfReport => {
 }
 
 /** A stopped member reports nothing about itself, so its server is found by the address in its peer URL. */
-const serverAtPeer = (
-  state: FleetState,
-  { settled: { roles, node } }: ClusterRow,
-  peer: string,
-): string | null => {
-  const id = (Object.keys(roles) as HostId[]).find(
-    (one) => roles[one] === 'server' && isPeerAt(peer, node[one]?.ip),
-  )
+const serverAtPeer = (state: FleetState, cluster: ClusterRow, peer: string): string | null => {
+  const id = serverIdsOf(cluster).find((one) => isPeerAt(peer, cluster.settled.node[one]?.ip))
   return id === undefined ? null : hostNameOf(state, id)
 }
 

@@ -12,6 +12,7 @@ import {
 import { compareHosts } from '../host-differences.ts'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
+import { BackupSection, useBackupStatus } from '../parts/backup-status.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
@@ -140,6 +141,9 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
   const own =
     useQuery('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 15_000))
       .value ?? []
+  const backups = useBackupStatus(
+    session.cluster === null && hosts.length > 0 ? { only: 'coordinator' } : null,
+  )
   return (
     <>
       {own.length > 0 && (
@@ -155,6 +159,7 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
           {hosts.length > DISPLAY_LIMITS.hosts ? <Differences /> : <HostTable hosts={hosts} />}
         </Section>
       )}
+      <BackupSection title="Coordinator backups" of={backups} />
     </>
   )
 }

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { ClusterOverview, RestorePoint } from '@drover/protocol'
+import type { BackupStatus } from '@drover/protocol/backups'
 import {
   pluralize,
   isHostUnreachable,
@@ -9,6 +10,7 @@ import {
 } from '@drover/protocol/summary'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
+import { BackupSection, useBackupStatus } from '../parts/backup-status.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
@@ -22,16 +24,27 @@ type RestoreOptions = { readonly without: string[]; readonly onto?: string; read
 
 const COLUMNS = [['Taken'], ['Trigger'], ['Stored on'], ['Contains'], ['Restore', 2]] as const
 
-const storageLocations = ({ hosts, copied }: RestorePoint): readonly string[] => [
+/** A restore point, with the hosts and targets that hold copies of its backup. */
+type Point = RestorePoint & { readonly copies: readonly string[] }
+
+const withCopies = (point: RestorePoint, status: BackupStatus | undefined): Point => ({
+  ...point,
+  copies: (status?.backups.find(({ name }) => name === point.name)?.locations ?? [])
+    .filter(({ kind, name }) => kind !== 'coordinator' && !point.hosts.includes(name))
+    .map(({ name }) => name),
+})
+
+const storageLocations = ({ hosts, copied, copies }: Point): readonly string[] => [
   ...(hosts.length === 0 ? [] : [formatNameList(hosts)]),
   ...(copied ? ['the coordinator'] : []),
+  ...copies,
 ]
 
 /** Derives what triggered a snapshot from its name. */
 const triggerOf = (name: string): string =>
   name.startsWith('sched-') ? 'schedule' : name.replace(/^before-(v[\d.]+|[a-z]+)-.*/, 'before $1')
 
-const rowOf = (cluster: string, point: RestorePoint, how: RestoreOptions): TableRow => {
+const rowOf = (cluster: string, point: Point, how: RestoreOptions): TableRow => {
   const { name, at, askedBy, objects, refused, degraded } = point
   const restore = [
     <ActionButton
@@ -101,7 +114,7 @@ const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly o
 const snapshotsHeadline = (
   { now }: PageContextValue,
   { name, restorePoint, nextSnapshots }: ClusterOverview,
-  points: readonly RestorePoint[],
+  points: readonly Point[],
 ) => {
   const newest = points.find(({ at }) => at === restorePoint)
   const next =
@@ -170,7 +183,8 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
     { params: { name: cluster.name }, query: {} },
     `${String(cluster.restorePoint)} ${String(Math.floor(page.now / 10_000))}`,
   )
-  const points = value ?? []
+  const backups = useBackupStatus({ cluster: cluster.name }, cluster.backupAt)
+  const points = (value ?? []).map((point) => withCopies(point, backups))
   const { how, fields } = useRestoreOptions(cluster, points)
   const days = Map.groupBy(points, ({ at }) => formatDay(at, page.now, 'Earlier'))
   return (
@@ -178,6 +192,7 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
       <StatusHeadline {...snapshotsHeadline(page, cluster, points)}>
         <TakeSnapshotButton cluster={cluster} onTaken={again} />
       </StatusHeadline>
+      <BackupSection title="Backups" of={backups} />
       {fields.length > 0 && <Section title="Restore options">{fields}</Section>}
       {[...days].map(([day, all], at) => (
         <Section key={day} title={day}>

@@ -21,6 +21,14 @@ export {
   MAX_MANIFEST_BYTES,
   type SignedManifest,
 } from './manifest.ts'
+export {
+  BACKUP_LOCATION_KINDS,
+  type BackupStatus,
+  type DataLoss,
+  type HostLoss,
+  type ListedBackup,
+  type LocationStatus,
+} from './status.ts'
 export { formatNewRecoveryKey, MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from './recovery-keys.ts'
 export {
   type BackupFetchResponse,

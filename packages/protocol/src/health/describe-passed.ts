@@ -30,6 +30,8 @@ const PASSED_MESSAGES: Readonly<Record<Condition['type'], string>> = {
   AddonsAvailable: 'All add-ons are ready.',
   SnapshotRecent: 'No snapshot is overdue.',
   BackupRecent: 'No backup is overdue.',
+  BackupRedundant: 'No copy of the newest backup is overdue.',
+  BackupRestorable: 'No restore drill has failed or is overdue.',
 }
 
 /** Says what it means that a condition is True. */

@@ -37,6 +37,8 @@ export const CLUSTER_CONDITIONS = [
   'AddonsAvailable',
   'SnapshotRecent',
   'BackupRecent',
+  'BackupRedundant',
+  'BackupRestorable',
 ] as const
 export type ClusterConditionType = (typeof CLUSTER_CONDITIONS)[number]
 

@@ -20,6 +20,7 @@ const ClusterOverviewSchema = z
     backupAt: TimeSchema.nullable()
       .optional()
       .describe('when the newest intact backup on the coordinator was taken; null: there is none'),
+    provedAt: TimeSchema.nullable().optional().describe('when a restore drill last passed; null: never'),
     snapshotDueAt: TimeSchema.nullable().describe(
       'when its first snapshot was due; null: it has no schedule',
     ),

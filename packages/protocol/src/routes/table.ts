@@ -1,5 +1,6 @@
 import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
+import { BACKUP_STATUS_ROUTES } from './backup-status-routes.ts'
 import { ARCHIVE_ROUTES } from './archive-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
 import { BACKUP_HOST_ROUTES } from './backup-host-routes.ts'
@@ -26,6 +27,7 @@ const TABLE = {
   ...SNAPSHOT_ROUTES,
   ...RETENTION_ROUTES,
   ...ARCHIVE_ROUTES,
+  ...BACKUP_STATUS_ROUTES,
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,
   ...DRILL_ROUTES,

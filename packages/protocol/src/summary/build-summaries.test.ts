@@ -80,8 +80,12 @@ it.each<[string, Overview]>([
     having(
       buildFalseCondition('EtcdAlarmsClear', 'EtcdFull'),
       buildFalseCondition('K3sRunning', 'CrashLoop', { ...on('s2'), causedBy: 'EtcdFull' }),
-      quorum('QuorumAtRisk', 'CrashLoop'),
+      quorum('QuorumAtRisk', 'EtcdFull'),
     ),
+  ],
+  [
+    'well: home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure), restore proved at 07:04 UTC.',
+    buildTestOverview({ provedAt: TEST_OVERVIEW_TIMESTAMP - 480_000 }),
   ],
   ['wait: Checking the health of home.', having(CHECKING, CHECKING)],
   [

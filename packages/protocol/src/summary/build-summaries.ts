@@ -134,12 +134,25 @@ const describeLastBackup = (
 }
 
 /** The count of Ready nodes is left out unless the servers have reported the state of every Node. */
-const describeHealthyCluster = (cluster: ClusterOverview, hosts: readonly HostOverview[]): string => {
+const describeHealthyCluster = (
+  cluster: ClusterOverview,
+  hosts: readonly HostOverview[],
+  clock: StatusCheckContext['clock'],
+): string => {
   const nodes = hosts.filter((host) => host.cluster === cluster.name).map(({ others }) => others.node)
   const ready = nodes.includes(null)
     ? ''
     : `${String(nodes.filter((node) => node === 'ready').length)}/${pluralize(nodes.length, 'node')} Ready, `
-  return `${cluster.name} is healthy: ${ready}${formatServerCount(cluster.votes.of, clusterFaultTolerance(cluster))}.`
+  const proved = cluster.provedAt ? `, restore proved at ${clock(cluster.provedAt)}` : ''
+  return `${cluster.name} is healthy: ${ready}${formatServerCount(cluster.votes.of, clusterFaultTolerance(cluster))}${proved}.`
+}
+
+const describeHealthyFleet = (
+  clusters: readonly ClusterOverview[],
+  clock: StatusCheckContext['clock'],
+): string => {
+  const oldest = Math.min(...clusters.map(({ provedAt }) => provedAt ?? 0))
+  return `All ${pluralize(clusters.length, 'cluster')} are healthy${oldest > 0 ? `, each with a restore proved since ${clock(oldest)}` : ''}.`
 }
 
 const healthySummary = (
@@ -156,11 +169,10 @@ const healthySummary = (
     ])
   if (only.conditions === undefined)
     return simpleSummary('well', 'next', ['The coordinator is too old to check the health of clusters.'])
-  if (clusters.length > 1)
-    return simpleSummary('well', 'well', [`All ${pluralize(clusters.length, 'cluster')} are healthy.`])
+  if (clusters.length > 1) return simpleSummary('well', 'well', [describeHealthyFleet(clusters, clock)])
   if (only.votes.of > 0)
     return simpleSummary('well', 'well', [
-      describeHealthyCluster(only, hosts),
+      describeHealthyCluster(only, hosts, clock),
       describeLastBackup(only, clock, now),
     ])
   return simpleSummary('well', 'next', [

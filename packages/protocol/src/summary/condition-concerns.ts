@@ -38,17 +38,11 @@ export const serverLossOf = ({ cluster }: StatusCheckContext): Condition | undef
 /** Returns the fault that explains a loss of servers, unless they are merely unreachable. */
 export const causeOfServerLoss = (context: StatusCheckContext): Condition | undefined => {
   const loss = serverLossOf(context)
-  const find = (wanted: string | undefined): Condition | undefined =>
-    context.cluster.conditions?.find(
-      ({ reason, hosts, causedBy }) =>
-        reason === wanted &&
-        causedBy !== reason &&
-        (hosts.length === 0 || hosts.some((host) => loss?.hosts.includes(host))),
-    )
-  const direct = find(loss?.causedBy)
-  // A server may itself be down because of a fault of the whole cluster, such as a full etcd.
-  const root = find(direct?.causedBy) ?? direct
-  return root?.causedBy === undefined && !REACHABILITY.includes(root?.reason ?? '') ? root : undefined
+  if (loss?.causedBy === undefined || REACHABILITY.includes(loss.causedBy)) return undefined
+  return rootConditionsOf(context).find(
+    ({ reason, hosts }) =>
+      reason === loss.causedBy && (hosts.length === 0 || hosts.some((host) => loss.hosts.includes(host))),
+  )
 }
 
 /** The first line for a condition: what is wrong, its impact, and what to do. */

@@ -21,7 +21,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['backup verify', 'drill.start'],
   ['cancel', 'run.cancel'],
   ['describe cluster', 'cluster.read'],
-  ['get backups', 'snapshot.list'],
+  ['get backups', 'backup-status.list'],
   ['get members', 'cluster.members'],
   ['get snapshots', 'snapshot.list'],
   ['join-command', 'token.make'],

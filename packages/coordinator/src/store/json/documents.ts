@@ -134,7 +134,13 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   mutes: storedMapSchema(
     z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
   ),
-  drills: storedMapSchema(z.looseObject({ last: drillResult, lastProved: drillResult.nullable() })),
+  drills: storedMapSchema(
+    z.looseObject({
+      last: drillResult,
+      lastProved: drillResult.nullable(),
+      unresolved: drillResult.optional(),
+    }),
+  ),
   'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
   takeover: z.looseObject({
     at: number,

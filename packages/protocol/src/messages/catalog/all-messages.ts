@@ -1,4 +1,5 @@
 import { ADDON_MESSAGES } from './addon-messages.ts'
+import { BACKUP_HEALTH_MESSAGES } from './backup-health-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
@@ -35,6 +36,7 @@ export const MESSAGES = {
   ...VIP_MESSAGES,
   ...ADDON_MESSAGES,
   ...BACKUP_MESSAGES,
+  ...BACKUP_HEALTH_MESSAGES,
   ...ADOPTION_MESSAGES,
   ...DRIFT_MESSAGES,
   ...DRILL_MESSAGES,

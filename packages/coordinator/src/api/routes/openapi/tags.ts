@@ -35,6 +35,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   copy: SNAPSHOTS,
   retention: SNAPSHOTS,
   archive: SNAPSHOTS,
+  'backup-status': SNAPSHOTS,
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,
   drill: SNAPSHOTS,

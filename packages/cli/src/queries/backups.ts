@@ -1,0 +1,40 @@
+import type { SnapshotResponse } from '@drover/protocol'
+import type { BackupStatus, ListedBackup } from '@drover/protocol/backups'
+import { nullIfNotFound } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+
+/** A backed-up snapshot. A coordinator before 0.5.0 reports no `locations`. */
+export type BackupRow = SnapshotResponse & Partial<Pick<ListedBackup, 'id' | 'locations'>>
+
+/** Returns null if the coordinator is too old to have the route. */
+export const fetchBackupStatus = (io: Io, cluster: string | undefined): Promise<BackupStatus[] | null> =>
+  io
+    .client()
+    .call('backup-status.list', { query: cluster === undefined ? {} : { cluster } })
+    .catch(nullIfNotFound)
+
+const keyOf = ({ cluster, at, sha256 }: Pick<SnapshotResponse, 'cluster' | 'at' | 'sha256'>): string =>
+  `${cluster} ${String(at)} ${sha256}`
+
+/** Adds the locations to the snapshots that the coordinator holds, and the backups that only others hold. */
+export const backupRowsOf = (
+  snapshots: readonly SnapshotResponse[],
+  statuses: readonly BackupStatus[],
+): readonly BackupRow[] => {
+  const known = statuses.flatMap(({ backups, earlierCluster }) =>
+    backups.flatMap(({ snapshot, id, locations }) =>
+      snapshot === null
+        ? []
+        : [{ snapshot: { ...snapshot, ...(earlierCluster && { earlierCluster }) }, id, locations }],
+    ),
+  )
+  const details = new Map(known.map(({ snapshot, ...rest }) => [keyOf(snapshot), rest]))
+  const local = snapshots.filter(({ copied }) => copied !== null)
+  const listed = new Set(local.map(keyOf))
+  return [
+    ...local.map((snapshot) => ({ ...snapshot, ...details.get(keyOf(snapshot)) })),
+    ...known
+      .filter(({ snapshot }) => !listed.has(keyOf(snapshot)))
+      .map(({ snapshot, ...rest }) => ({ ...snapshot, opens: null, host: null, copied: null, ...rest })),
+  ].toSorted((a, b) => b.at - a.at)
+}

@@ -1,0 +1,86 @@
+import type { Time } from '@drover/protocol'
+import type { BackupStatus, DataLoss, HostLoss, ListedBackup, LocationStatus } from '@drover/protocol/backups'
+import { ensureFullStop, formatDuration, formatList, pluralize } from '@drover/protocol/summary'
+
+type Status = Omit<BackupStatus, 'summary'>
+type Line = readonly [label: string, text: string]
+
+const ADD_TARGET =
+  'To add one: `drover backup target add offsite s3://BUCKET/drover --credentials-file s3.env`'
+
+const placeName = ({ kind, name }: ListedBackup['locations'][number]): string => {
+  if (kind === 'coordinator') return 'the coordinator'
+  return kind === 'host' ? name : `target ${name}`
+}
+
+const describeNewest = ({ cluster, backups, newest }: Status, now: Time): string => {
+  const backup = backups.find(({ name }) => name === newest)
+  if (backup !== undefined)
+    return `${formatDuration(now - backup.at)} old, on ${formatList(backup.locations.map(placeName))}.`
+  return cluster === null ? 'None yet.' : `None yet. To take one: \`drover snapshot create ${cluster}\``
+}
+
+const describeLocation = (location: LocationStatus, now: Time): readonly Line[] => {
+  const { state, error, backups, newestAt } = location
+  if (error !== null) return [['Failing location', ensureFullStop(`${placeName(location)}: ${error}`)]]
+  const held =
+    newestAt === null
+      ? 'has no backup yet'
+      : `has ${pluralize(backups, 'backup')}, the newest ${formatDuration(now - newestAt)} old`
+  return state === 'behind' ? [['Location behind', `${placeName(location)} ${held}.`]] : []
+}
+
+const describeLoss = (what: string, { restoresTo, byHand, lacksKey }: DataLoss, now: Time): string =>
+  [
+    `Losing ${what} would lose ${restoresTo === null ? 'everything' : `the last ${formatDuration(now - restoresTo)}`}.`,
+    byHand && "No usable backup of the coordinator would survive, so you'd restore by hand.",
+    lacksKey && 'No recovery key opens the newest copy that survives: `drover backup key create`',
+  ]
+    .filter(Boolean)
+    .join(' ')
+
+const describeHostLoss = (loss: HostLoss, { cluster }: Status, now: Time): string => {
+  const { loses, host, isCoordinator } = loss
+  if (loses === 'nothing') return 'Nothing would be lost, because enough servers keep running.'
+  if (host === null) return describeLoss(isCoordinator ? "the coordinator's machine" : 'a host', loss, now)
+  const isShared = isCoordinator && cluster !== null
+  return describeLoss(isShared ? `${host}, which also runs the coordinator,` : host, loss, now)
+}
+
+const describeSiteLoss = (loss: DataLoss, { locations }: Status, now: Time): string => {
+  const text = describeLoss('the site', loss, now)
+  return locations.some(({ kind }) => kind === 's3' || kind === 'folder')
+    ? text
+    : `${text} There is no off-site target. ${ADD_TARGET}`
+}
+
+const describeDrills = ({ cluster, lastDrill, lastProved }: Status, now: Time): readonly Line[] => {
+  if (cluster === null) return []
+  const proved: Line = [
+    'Last proved restore',
+    lastProved === null
+      ? `None yet. To run a drill now: \`drover backup verify ${cluster}\``
+      : `${formatDuration(now - lastProved.at)} ago, read from ${lastProved.location}, with ${pluralize(lastProved.objects ?? 0, 'object')}.`,
+  ]
+  if (lastDrill === null || lastDrill.outcome === 'passed') return [proved]
+  const { outcome, at, reason } = lastDrill
+  const text = `${outcome === 'failed' ? 'Failed' : 'Skipped'} ${formatDuration(now - at)} ago: ${reason ?? ''}`
+  return [proved, ['Last drill', ensureFullStop(text)]]
+}
+
+const linesOf = (status: Status, now: Time): readonly Line[] => {
+  const { exposure, locations } = status
+  const newest: Line = ['Newest backup', describeNewest(status, now)]
+  if (exposure === null) return [newest]
+  return [
+    newest,
+    ...locations.flatMap((location) => describeLocation(location, now)),
+    ['If one host is lost', describeHostLoss(exposure.host, status, now)],
+    ['If the site is lost', describeSiteLoss(exposure.site, status, now)],
+    ...describeDrills(status, now),
+  ]
+}
+
+/** Puts a backup status into words, for the CLI and the web page. */
+export const summarizeBackupStatus = (status: Status, now: Time): BackupStatus['summary'] =>
+  linesOf(status, now).map(([label, text]) => ({ label, text }))

@@ -1,0 +1,64 @@
+import * as z from 'zod'
+import { TimeSchema } from '../ids.ts'
+import { SnapshotSchema } from '../snapshot.ts'
+import { DrillResultSchema } from './drills.ts'
+
+export const BACKUP_LOCATION_KINDS = ['coordinator', 'host', 's3', 'folder'] as const
+
+const PlaceSchema = z.strictObject({ kind: z.enum(BACKUP_LOCATION_KINDS), name: z.string() })
+
+const ListedBackupSchema = z.strictObject({
+  name: z.string().describe("the snapshot's name; for the coordinator, the id"),
+  id: z.string().nullable().describe('null: it still has the format of Drover 0.4'),
+  at: TimeSchema.describe('when its data was current'),
+  bytes: z.int().min(0),
+  snapshot: SnapshotSchema.nullable().describe("null: it holds the coordinator's own state"),
+  locations: z.array(PlaceSchema).describe('where its intact copies are'),
+})
+export type ListedBackup = z.infer<typeof ListedBackupSchema>
+
+const LocationStatusSchema = PlaceSchema.extend({
+  state: z.enum(['current', 'behind', 'failing']).describe('behind: it lacks the newest backup'),
+  backups: z.int().min(0),
+  newestAt: TimeSchema.nullable(),
+  error: z.string().nullable().describe('why it fails, with the next step'),
+})
+export type LocationStatus = z.infer<typeof LocationStatusSchema>
+
+const DataLossSchema = z.strictObject({
+  loses: z
+    .enum(['nothing', 'changes', 'everything'])
+    .describe('nothing: enough servers keep running; changes: those since `restoresTo`'),
+  restoresTo: TimeSchema.nullable().describe('the time of the newest data that survives and can be opened'),
+  byHand: z.boolean().describe("no backup of the coordinator survives, so Drover can't do the restore"),
+  lacksKey: z.boolean().describe('a newer copy survives, but no recovery key opens it'),
+})
+export type DataLoss = z.infer<typeof DataLossSchema>
+
+const HostLossSchema = DataLossSchema.extend({
+  host: z.string().nullable().describe("null: nothing is lost, or the coordinator's machine is no host"),
+  isCoordinator: z.boolean().describe("it is the coordinator's machine"),
+})
+export type HostLoss = z.infer<typeof HostLossSchema>
+
+/** The backups of one cluster, or of the coordinator, and what they protect against. */
+export const BackupStatusSchema = z
+  .strictObject({
+    cluster: z.string().nullable().describe("null: the coordinator's own state"),
+    earlierCluster: z.literal(true).optional().describe('the name now belongs to another cluster'),
+    backups: z.array(ListedBackupSchema).describe('newest first'),
+    newest: z.string().nullable().describe('the name of the newest backup whose date is credible'),
+    locations: z.array(LocationStatusSchema).describe('those that hold its backups, or should'),
+    exposure: z
+      .strictObject({
+        host: HostLossSchema.describe('the worst loss of any one machine'),
+        site: DataLossSchema.describe('the loss of everything except the targets'),
+      })
+      .nullable()
+      .describe('what would be lost now; null: the cluster was deleted'),
+    lastDrill: DrillResultSchema.nullable(),
+    lastProved: DrillResultSchema.nullable().describe('the last drill that passed'),
+    summary: z.array(z.strictObject({ label: z.string(), text: z.string() })).describe('the same as text'),
+  })
+  .meta({ id: 'BackupStatus' })
+export type BackupStatus = z.infer<typeof BackupStatusSchema>
