@@ -99,11 +99,6 @@ it.runIf(hasApt)(
     // These panels stay empty, because the fake hosts don't report their data.
     await expect
       .poll(stillEmpty)
-      .toEqual([
-        'First certificate expires in',
-        "etcd's share of its quota",
-        'Round trips between servers',
-        'Age of the last proved restore',
-      ])
+      .toEqual(["etcd's share of its quota", 'Round trips between servers', 'Age of the last proved restore'])
   },
 )

@@ -1,3 +1,4 @@
+import type { SnapshotResponse } from '@drover/protocol'
 import { commit } from '../context/commit.ts'
 import type { CommitDeps, Context } from '../context/context.ts'
 import type { Changes } from '../store/changes.ts'
@@ -16,7 +17,7 @@ const QUEUE_SETTING_KEY = 'copies-to-delete'
 /** A backup to delete. The checksum protects a later backup with the same name. */
 type Queued = { readonly key: string; readonly sha256: string }
 
-const readQueue = async ({ db }: Deps): Promise<readonly Queued[]> =>
+const readQueue = async ({ db }: Pick<Context, 'db'>): Promise<readonly Queued[]> =>
   (await readSetting<readonly Queued[]>(db, QUEUE_SETTING_KEY)) ?? []
 
 /**
@@ -40,6 +41,18 @@ export const queueBackupDeletions = async (
     names.map((name) => ({ uid, name })),
   )
   return { settings: [deleted, { key: QUEUE_SETTING_KEY, value: [...(await readQueue(context)), ...added] }] }
+}
+
+/** Drops the backups that only await their removal, so that a finished deletion shows at once. */
+export const withoutQueuedBackups = async (
+  context: Pick<Context, 'db'>,
+  all: readonly SnapshotResponse[],
+): Promise<SnapshotResponse[]> => {
+  const queued = new Set((await readQueue(context)).map(({ key, sha256 }) => `${key} ${sha256}`))
+  return all.filter(
+    ({ cluster, name, sha256, host }) =>
+      host !== null || !queued.has(`${backupKey(cluster, name)} ${sha256}`),
+  )
 }
 
 /** Removes the queued backups. An entry leaves the queue only after its file is gone. */

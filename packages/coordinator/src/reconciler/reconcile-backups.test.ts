@@ -229,8 +229,9 @@ describe('a backup and its snapshot', () => {
     await advanceSecondsUntil(fixture.coordinator, fixture.site, {
       until: () => runStateOf(fixture.coordinator) === 'done',
     })
-    await deleteQueuedBackups(fixture.coordinator.context)
+    expect(fixture.coordinator.context.state.backups.size).toBe(2)
     expect((await listed()).map(({ name }) => name)).toEqual([OTHER])
+    await deleteQueuedBackups(fixture.coordinator.context)
     expect(fixture.coordinator.context.state.backups.size).toBe(1)
   })
 

@@ -4,6 +4,7 @@ import {
   requestSnapshot,
   planSnapshotDeletion,
 } from '../../operations/snapshots/snapshot-requests.ts'
+import { withoutQueuedBackups } from '../../backups/deletion-queue.ts'
 import { restorePointsView } from '../../views/restore-points.ts'
 import { snapshotsView } from '../../views/snapshots.ts'
 import { findEarlierClusterBackup } from '../../state/find-backup.ts'
@@ -14,7 +15,7 @@ import { scheduledJobsView } from '../../views/scheduled-jobs.ts'
 
 /** Handlers for snapshots, and for the scheduled jobs that take them. */
 export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
-  'snapshot.list': async ({ state }) => snapshotsView(state),
+  'snapshot.list': (context) => withoutQueuedBackups(context, snapshotsView(context.state)),
 
   'snapshot.points': async (context, { params }) =>
     restorePointsView(context, requireCluster(context, params.name)),
