@@ -189,7 +189,7 @@ coordinator_wrapper() {
 #!/bin/sh
 umask 077
 export DROVER_HOME=$DATA
-case \${1:-} in install | restore) ROOT=stays ;; *) ROOT=no ;; esac
+case \${1:-} in install | restore | export) ROOT=stays ;; *) ROOT=no ;; esac
 if [ "\$(id -u)" -eq 0 ] && [ \$ROOT = no ]; then exec runuser -u drover -- $CURRENT/node $CURRENT/coordinator.mjs "\$@"; fi
 exec $CURRENT/node $CURRENT/coordinator.mjs "\$@"
 END

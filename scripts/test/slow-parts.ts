@@ -11,7 +11,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   install: ['test/lab/{install-*,npm,state-files,new-certificate,clone,clean-up,kinds,faults}'],
   ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
-  backup: ['test/lab/{backup*,*restore*,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
+  backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,labels-and-drain}'],
   firewall: ['test/lab/{firewall,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
   network: [

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { proxySettingsFromEnv } from '@drover/protocol'
-import { promptUser } from './commands/prompt.ts'
+import { PROCESS_TERMINAL } from './commands/prompt.ts'
 import type { DatabaseCommandContext } from './commands/init.ts'
 import { startSystemdWatchdog } from './system/systemd-watchdog.ts'
 import { runWithClockChangeRestart } from './startup/restart-on-clock-change.ts'
@@ -54,7 +54,6 @@ process.exitCode = await runProgram(process.argv.slice(2), {
   root: process.env['DROVER_HOME'] ?? '/var/lib/drover-coordinator',
   version,
   serve,
-  out: (text) => void process.stdout.write(text),
   err: (text) => void process.stderr.write(text),
-  ask: promptUser,
+  ...PROCESS_TERMINAL,
 })

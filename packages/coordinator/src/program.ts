@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { DroverError, ERRORS } from '@drover/protocol'
 import { ARGUMENT_PARSERS } from './commands/arguments.ts'
 import { runBackupCommand } from './commands/backup.ts'
+import { runExportCommand } from './commands/export.ts'
 import {
   chownToDataDirOwner,
   runInitCommand,
@@ -12,8 +13,12 @@ import {
 import { installService } from './commands/install-service.ts'
 import { lockDataDir } from './commands/lock-data-dir.ts'
 import { runPromoteCommand } from './commands/promote.ts'
-import { runRestoreCommand, type Terminal } from './commands/restore.ts'
+import type { Terminal } from './commands/prompt.ts'
+import { restoreCoordinator } from './commands/restore-coordinator.ts'
+import { restoreDatabase } from './commands/restore.ts'
 import { runRotateKeyCommand } from './commands/rotate-key.ts'
+import { machineNetwork } from './commands/recovery/choose-address.ts'
+import { readLocalAgent } from './commands/recovery/local-agent.ts'
 import { dataDirAt, readSettings } from './system/data-dir.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
@@ -27,6 +32,11 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator recover               print a new API token, as JSON
                           [--owner NAME] [--role admin|operator|auditor|viewer]
   drover-coordinator backup FILE           write a verified backup of the database
+  drover-coordinator export FOLDER         write encrypted backups of the coordinator and its clusters, for a move
+  drover-coordinator restore               rebuild a lost coordinator on this machine; asks for the recovery key
+                          [--key FILE|-] [--coordinator-key KEY] [--from s3://BUCKET/PREFIX|FOLDER]
+                          [--endpoint URL] [--region REGION] [--credentials-file FILE] [--ca-file FILE]
+                          [--addressing path|virtual] [--advertise URL] [--backup ID] [--list] [--take-over] [--yes]
   drover-coordinator restore FILE          replace the database with a backup, and keep the current one
                           [--yes]
   drover-coordinator rotate tls            replace the coordinator's TLS key; hosts accept it automatically
@@ -61,7 +71,8 @@ export type ProgramEnvironment = Terminal & {
  */
 type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number | void>>>
 
-const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnvironment): Commands => {
+const commandsOf = ({ here, root, version, serve, err, ...terminal }: ProgramEnvironment): Commands => {
+  const { out } = terminal
   const native = join(here, `sqlite-linux-${process.arch}.node`)
   const target: DatabaseCommandContext = {
     dataDir: dataDirAt(root),
@@ -82,7 +93,13 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: ProgramEnviro
     },
     recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),
     backup: async (args) => print(await runBackupCommand(ARGUMENT_PARSERS.backup(args), target)),
-    restore: async (args) => runRestoreCommand(args, target, { out, ask }),
+    export: async (args) => runExportCommand(ARGUMENT_PARSERS.export(args), { ...target, version, out }),
+    restore: async (args) => {
+      const parsed = ARGUMENT_PARSERS.restore(args)
+      if ('file' in parsed) return restoreDatabase(parsed, target, terminal)
+      const machine = { agent: readLocalAgent(), network: machineNetwork(), env: process.env }
+      return restoreCoordinator(parsed, { ...target, ...machine, terminal, release: here })
+    },
     rotate: async (args) => {
       print(await runRotateKeyCommand(args, target))
       chownToDataDirOwner(root)

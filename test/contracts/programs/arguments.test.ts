@@ -26,6 +26,8 @@ const coordinator: Start = async (args) => {
     out: (text) => void (message.out += text),
     err: (text) => void (message.err += text),
     ask: async () => null,
+    askSecret: async () => null,
+    readInput: async () => new Uint8Array(),
   })
   return { code, ...message }
 }

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
-import { runRestoreCommand } from '../../../packages/coordinator/src/commands/restore.ts'
+import { restoreDatabase } from '../../../packages/coordinator/src/commands/restore.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import type { SiteFixture } from './use-site.ts'
@@ -39,7 +39,7 @@ export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string):
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
   await restartCoordinatorWith(fixture, (root) =>
-    runRestoreCommand([file, '--yes'], { dataDir: dataDirAt(root), now: 0 }, terminal),
+    restoreDatabase({ file, yes: true }, { dataDir: dataDirAt(root), now: 0 }, terminal),
   )
   return printed.join('')
 }

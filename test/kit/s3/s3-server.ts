@@ -27,7 +27,12 @@ export type S3Server = {
 
 const START_LIMIT_MS = 100_000
 
-const weedArguments = async (root: string, port: number): Promise<readonly string[]> => {
+/** Only the S3 port listens on `address`. */
+export const weedArguments = async (
+  root: string,
+  port: number,
+  address = '127.0.0.1',
+): Promise<readonly string[]> => {
   const { accessKeyId: accessKey, secretAccessKey: secretKey } = TEST_S3_CREDENTIALS
   const identity = {
     name: 'test',
@@ -39,7 +44,7 @@ const weedArguments = async (root: string, port: number): Promise<readonly strin
   const names = ['master', 'volume', 'filer'].flatMap((part) => [`${part}.port`, `${part}.port.grpc`])
   while (ports.size < names.length + 2) ports.add(await freePort())
   return [
-    ...'server -s3 -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=127.0.0.1 -s3.port.iceberg=0'.split(' '),
+    ...`server -s3 -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=${address} -s3.port.iceberg=0`.split(' '),
     ...'-master.telemetry=false -master.electionTimeout=1s -volume.max=200 -volume.minFreeSpace=0'.split(' '),
     ...['s3.port', 's3.port.grpc', ...names].map((name, at) => `-${name}=${String([...ports][at])}`),
     ...['filer', 's3'].map((part) => `-${part}.localSocket=${join(root, `${part}.sock`)}`),

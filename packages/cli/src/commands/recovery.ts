@@ -7,9 +7,10 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { outputOption } from '../input/arguments.ts'
 
-type Options = { readonly yes?: boolean; readonly output: string }
+type Options = { readonly yes?: boolean; readonly wait?: boolean; readonly output: string }
 
 const confirm = async (
   io: Io,
@@ -39,6 +40,21 @@ const connect = async (io: Io, args: readonly string[]): Promise<void> => {
   io.out(`${profilePath()} now uses the coordinator at ${url}.\n`)
 }
 
+/** A disconnected Drover agent searches for its coordinator every 10 to 20 seconds. */
+const HOSTS_TIMEOUT_MS = 30_000
+
+const awaitHosts = async (io: Io): Promise<void> => {
+  const [client, began] = [io.client(), io.now()]
+  for (let shown = 0; io.now() - began < HOSTS_TIMEOUT_MS; await io.sleep(1000)) {
+    const { unreported } = await client.call('recovery.read')
+    if (unreported.length === 0) return
+    const names = `${unreported.slice(0, 5).join(', ')}${unreported.length > 5 ? ', …' : ''}`
+    const left = Math.ceil((HOSTS_TIMEOUT_MS - (io.now() - began)) / 1000)
+    if (unreported.length !== shown) io.err(sanitizeText(`Waiting up to ${String(left)} s for ${names}\n`))
+    shown = unreported.length
+  }
+}
+
 const readReport = (
   io: Io,
   action: string | undefined,
@@ -65,12 +81,14 @@ export const recovery: CliCommand = (program, io) => {
     .addArgument(new Argument('[action]', 'see below').choices(['confirm', 'lost', 'connect']))
     .argument('[arguments...]', "the action's hosts or URL")
     .option('--yes', 'confirm without asking')
+    .option('--wait', 'first wait up to 30 seconds for the hosts to reconnect')
     .addOption(outputOption())
     .addHelpText('after', ACTIONS_HELP)
     .action(async (action: string | undefined, args: string[], options: Options) => {
       if (action !== 'confirm' && options.yes === true)
         throw new CliError(2, '--yes only works with: drover recovery confirm --yes')
       if (action === 'connect') return connect(io, args)
+      if (options.wait === true) await awaitHosts(io)
       const report = await readReport(io, action, args)
       const result = action === 'confirm' && report.held ? await confirm(io, report, options) : report
       io.out(

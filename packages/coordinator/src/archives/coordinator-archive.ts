@@ -28,7 +28,9 @@ const OPTIONAL_FILES: readonly string[] = ['proxy.env', 'removed', 'keys/next.ke
 /** The files that are copied as they are. The database needs a consistent copy. */
 export const COORDINATOR_SMALL_FILES = COORDINATOR_ARCHIVE_FILES.filter((path) => path !== 'drover.db')
 
-type Deps = Pick<Context, 'db' | 'keys' | 'dataDir' | 'epoch' | 'version' | 'now' | 'log' | 'settings'>
+type Deps = Pick<Context, 'db' | 'keys' | 'dataDir' | 'epoch' | 'version' | 'now' | 'settings'> & {
+  readonly log: { readonly warn: (fields: object, text: string) => void }
+}
 
 const HOME = '/var/lib/drover-coordinator'
 
@@ -37,6 +39,8 @@ const instructionsOf = ({ version, settings, now }: Deps): string => `Restore th
 
 This is its state at ${new Date(now()).toISOString()}: keys, settings, and the database with the audit log.
 Whoever has these files controls all its hosts. The backups of the clusters are separate files.
+
+"drover-coordinator restore --key FILE --from FOLDER" does the following for you, also at a new address.
 
 Make sure that the old coordinator stays off. Install Drover ${version} or newer on a machine that hosts
 reach at ${settings.advertise.join(' or ')}, but don't initialise it.

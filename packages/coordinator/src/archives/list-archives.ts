@@ -3,10 +3,12 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import type { LocalArchive } from '../state/archives.ts'
-import type { Log } from '../system/log.ts'
 import { type ManifestKeys, verifyOwnManifest } from './signed-manifest.ts'
 
-export type ArchiveListDeps = { readonly keys: ManifestKeys; readonly log: Pick<Log, 'warn'> }
+export type ArchiveListDeps = {
+  readonly keys: ManifestKeys
+  readonly log: { readonly warn: (fields: object, text: string) => void }
+}
 
 /**
  * Lists this coordinator's archives in a folder by their manifests. One that is damaged or foreign is logged

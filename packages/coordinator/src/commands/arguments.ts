@@ -1,5 +1,6 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util'
 import { API_ROLES, DroverError } from '@drover/protocol'
+import { SettingsSchema } from '../system/data-dir.ts'
 
 type Options = NonNullable<ParseArgsConfig['options']>
 type Parsed<O extends Options> = ReturnType<
@@ -40,6 +41,54 @@ export const ADVERTISE_HINT =
 
 const OWNER_OPTION = { type: 'string', default: 'admin' } as const
 
+const STRING = { type: 'string' } as const
+const FLAG = { type: 'boolean' } as const
+
+const RESTORE_OPTIONS = {
+  key: STRING,
+  'coordinator-key': STRING,
+  from: STRING,
+  endpoint: STRING,
+  region: STRING,
+  addressing: STRING,
+  'credentials-file': STRING,
+  'ca-file': STRING,
+  backup: STRING,
+  advertise: { type: 'string', multiple: true },
+  list: FLAG,
+  'take-over': FLAG,
+  yes: FLAG,
+} as const
+
+const advertisedUrl = (text: string): string => {
+  const url = text.replace(/\/$/, '')
+  const isValid = SettingsSchema.shape.advertise.safeParse([url]).success && URL.canParse(url)
+  return isValid ? url : refuseCommand("--advertise isn't an address such as https://10.0.0.1:8443")
+}
+
+const recoveryArgumentsOf = (values: Parsed<typeof RESTORE_OPTIONS>['values']) => {
+  const { key, from, backup, endpoint, region, advertise = [] } = values
+  const addressing = (['path', 'virtual'] as const).find((one) => one === values.addressing)
+  if (addressing !== values.addressing) refuseCommand('--addressing must be path or virtual')
+  const [credentialsFile, caFile] = [values['credentials-file'], values['ca-file']]
+  const target = { endpoint, region, addressing, credentialsFile, caFile }
+  if (from?.startsWith('s3://') !== true && Object.values(target).some((value) => value !== undefined))
+    refuseCommand('the options for S3 need --from s3://BUCKET/PREFIX')
+  return {
+    key,
+    coordinatorKey: values['coordinator-key'],
+    from,
+    target,
+    backup,
+    advertise: advertise.map(advertisedUrl),
+    list: values.list === true,
+    takeOver: values['take-over'] === true,
+    yes: values.yes === true,
+  }
+}
+
+export type RecoveryArguments = ReturnType<typeof recoveryArgumentsOf>
+
 /** Each subcommand's argument parser. They have no side effects, and throw for an invalid command line. */
 export const ARGUMENT_PARSERS = {
   serve: (args: Args): void => void parseCommandArguments(args, {}),
@@ -72,16 +121,18 @@ export const ARGUMENT_PARSERS = {
   backup: (args: Args): string =>
     parseCommandArguments(args, {}, 1).positionals[0] ||
     refuseCommand('which file? drover-coordinator backup FILE'),
-  restore: (args: Args) => {
-    const { values, positionals } = parseCommandArguments(
-      args,
-      { yes: { type: 'boolean', default: false } },
-      1,
-    )
-    return {
-      yes: values.yes,
-      file: positionals[0] ?? refuseCommand('which file? drover-coordinator restore FILE'),
-    }
+  export: (args: Args): string =>
+    parseCommandArguments(args, {}, 1).positionals[0] ||
+    refuseCommand('which folder? drover-coordinator export FOLDER'),
+  restore: (args: Args): RecoveryArguments | { readonly file: string; readonly yes: boolean } => {
+    const { values, positionals } = parseCommandArguments(args, RESTORE_OPTIONS, 1)
+    const [file] = positionals
+    if (file === undefined) return recoveryArgumentsOf(values)
+    if (Object.keys(values).some((name) => name !== 'yes') || /^s3:|\.(?:age|manifest)$/.test(file))
+      refuseCommand(
+        'FILE is for a backup of the database alone. For encrypted backups, name their folder or bucket: drover-coordinator restore --key FILE --from FOLDER',
+      )
+    return { file, yes: values.yes === true }
   },
   rotate: (args: Args) => {
     const { values, positionals } = parseCommandArguments(

@@ -27,6 +27,8 @@ const run = async (
     out: print,
     err: print,
     ask: async () => null,
+    askSecret: async () => null,
+    readInput: async () => new Uint8Array(),
   })
   return { code, text: printed.join('') }
 }

@@ -1,4 +1,12 @@
-import { chownSync, existsSync, lstatSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  lchownSync,
+  lstatSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import type { ApiRole } from '@drover/protocol'
 import { formatNewRecoveryKey } from '@drover/protocol/backups'
@@ -123,7 +131,7 @@ export const runRecoverCommand = async (
 }
 
 /** Stores a new API token and returns the login details for the CLI. */
-const newApiToken = async (
+export const newApiToken = async (
   target: DatabaseCommandContext,
   options: { readonly owner: string; readonly role: ApiRole },
 ): Promise<InitOutput> => {
@@ -147,11 +155,15 @@ const newApiToken = async (
 /** When running as root, recursively gives the data directory's files to its owner, the service user. */
 export const chownToDataDirOwner = (root: string): void => {
   if (process.getuid?.() !== 0 || !existsSync(root)) return
-  const { uid, gid } = statSync(root)
-  const chownRecursively = (path: string): void => {
-    chownSync(path, uid, gid)
-    if (lstatSync(path).isDirectory())
-      for (const name of readdirSync(path)) chownRecursively(join(path, name))
-  }
-  chownRecursively(root)
+  chownRecursively(realpathSync(root), statSync(root))
+}
+
+/** Doesn't follow links. A folder comes last, so that its new owner can't change it meanwhile. */
+export const chownRecursively = (
+  path: string,
+  owner: { readonly uid: number; readonly gid: number },
+): void => {
+  if (lstatSync(path).isDirectory())
+    for (const name of readdirSync(path)) chownRecursively(join(path, name), owner)
+  lchownSync(path, owner.uid, owner.gid)
 }

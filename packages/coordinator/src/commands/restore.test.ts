@@ -18,7 +18,7 @@ import { type DataDir, type Settings, dataDirAt, initDataDir, readKeys } from '.
 import { encryptSecret, writeSecret } from '../store/secrets.ts'
 import { readSetting, writeSetting } from '../store/settings.ts'
 import { openSqlite, type OpenedDatabase } from '../store/sqlite/open.ts'
-import { runRestoreCommand } from './restore.ts'
+import { restoreDatabase } from './restore.ts'
 
 const SETTINGS: Settings = {
   version: 1,
@@ -69,8 +69,8 @@ const marker = (database = fixture.dataDir.database): Promise<unknown> =>
     await readSetting(db, 'epoch'),
   ])
 const run = (args: readonly string[], answer: string | null = null): Promise<number> =>
-  runRestoreCommand(
-    args,
+  restoreDatabase(
+    { file: args[0] ?? '', yes: args.includes('--yes') },
     { dataDir: fixture.dataDir, now: 0 },
     { out: (text) => void (fixture.said += text), ask: async () => answer },
   )

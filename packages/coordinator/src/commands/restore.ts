@@ -8,32 +8,26 @@ import {
   swapInDatabaseBackup,
   inspectDatabaseBackup,
 } from '../store/sqlite/restore-database.ts'
-import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
+import { refuseCommand } from './arguments.ts'
 import { runAsOwnerOf } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
-import { findProcessUsing, coordinatorServiceState, startOrStopService } from './service.ts'
-
-/** Terminal output and prompting. `ask` resolves with null if there is no user to answer. */
-export type Terminal = {
-  readonly out: (text: string) => void
-  readonly ask: (question: string) => Promise<string | null>
-}
+import { confirm, type Dialog } from './prompt.ts'
+import { findProcessUsing, coordinatorServiceState, controlService } from './service.ts'
 
 /**
  * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
  * database. Nothing changes until the backup is validated and the user confirms. Returns the exit code.
  */
-export const runRestoreCommand = async (
-  argv: readonly string[],
+export const restoreDatabase = async (
+  { file, yes }: { readonly file: string; readonly yes: boolean },
   target: DatabaseCommandContext,
-  terminal: Terminal,
+  terminal: Dialog,
 ): Promise<number> => {
-  const { file, yes } = ARGUMENT_PARSERS.restore(argv)
   const { root, database, kek } = target.dataDir
   if (!existsSync(kek))
     refuseCommand(
-      `${kek} is missing: restore the keys folder first, because the database can't be read without it`,
+      `${kek} is missing: restore the keys folder first, because the database can't be read without it. To restore both from an encrypted backup: sudo drover-coordinator restore --key FILE`,
     )
   const service = coordinatorServiceState(root)
   if (service === 'running' && process.getuid?.() !== 0)
@@ -44,7 +38,8 @@ export const runRestoreCommand = async (
     await copyTo(staged, file, root)
     const contents = await validateBackup(staged, file, target)
     terminal.out(summary(file, contents))
-    if (!yes && !(await confirmRestore(terminal))) return 1
+    if (!yes && !(await confirm(terminal, 'Replace the current database with it? The current one is kept.')))
+      return 1
     replaceDatabase(staged, target, { terminal, service })
     return 0
   } finally {
@@ -136,15 +131,6 @@ const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBa
     '',
   ].join('\n')
 
-const confirmRestore = async ({ ask, out }: Terminal): Promise<boolean> => {
-  const answer = await ask('Replace the current database with it? The current one is kept. [y/N] ')
-  if (answer === null)
-    refuseCommand('there is no terminal to confirm this on: add --yes. Nothing was changed.')
-  const isYes = /^y(es)?$/i.test(answer?.trim() ?? '')
-  if (!isYes) out('Nothing was changed.\n')
-  return isYes
-}
-
 const RESTORE_HOLD_NOTICE = `Repair, catch-up, certificate renewal and pruning are off until an admin confirms the restore.
 When the hosts have reconnected, see how they differ from the backup: drover recovery
 `
@@ -155,13 +141,13 @@ const replaceDatabase = (
   {
     terminal,
     service,
-  }: { readonly terminal: Terminal; readonly service: ReturnType<typeof coordinatorServiceState> },
+  }: { readonly terminal: Dialog; readonly service: ReturnType<typeof coordinatorServiceState> },
 ): void => {
   const { dataDir, now, nativeBinding } = target
   const { root, database } = dataDir
   const rollbackCopy = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
   const wasThere = existsSync(database)
-  if (service === 'running') startOrStopService('stop')
+  if (service === 'running') controlService('stop')
   let unlock = (): void => undefined
   try {
     assertNotInUse(database)
@@ -175,7 +161,7 @@ const replaceDatabase = (
     if (!hasEpoch) terminal.out('If hosts refuse orders, run: drover-coordinator promote\n')
   } finally {
     unlock()
-    if (service === 'running') startOrStopService('start')
+    if (service === 'running') controlService('start')
   }
   terminal.out(
     service === 'running'

@@ -22,8 +22,8 @@ export const coordinatorServiceState = (root: string): 'running' | 'stopped' | '
     : 'running'
 }
 
-/** Starts or stops the service and waits for it. Throws with systemd's error text. */
-export const startOrStopService = (action: 'start' | 'stop'): void => {
+/** Enables, starts or stops the service and waits for it. Throws with systemd's error text. */
+export const controlService = (action: 'enable' | 'start' | 'stop'): void => {
   const { status, stderr, error } = spawnSync('systemctl', [action, UNIT], { encoding: 'utf8' })
   if (status === 0) return
   const reason = error?.message ?? stderr.trim()

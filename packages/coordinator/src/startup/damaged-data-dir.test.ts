@@ -22,6 +22,8 @@ const run = async (args: readonly string[], root = fixture.root) => {
     out: (text) => void (message.out += text),
     err: (text) => void (message.err += text),
     ask: async () => null,
+    askSecret: async () => null,
+    readInput: async () => new Uint8Array(),
   })
   return { code, ...message }
 }

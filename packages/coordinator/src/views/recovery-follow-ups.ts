@@ -1,11 +1,11 @@
 import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
+import { suggestRestoreHost } from '../operations/snapshots/suggest-restore-host.ts'
 import { isInCache, missingArtifactMessage } from '../releases/missing-artifacts.ts'
-import { clusterOfHost, type FleetState, memberHostsOf } from '../state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
 import { readArtifacts } from '../store/artifacts.ts'
-import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 
 export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings'>
@@ -28,23 +28,8 @@ const sortedHosts = ({ hosts }: FleetState): readonly HostRow[] =>
     .filter(({ state }) => state === 'active')
     .toSorted((a, b) => compareNames(a.name, b.name))
 
-/** Chooses the host for a cluster's new server: one of its agents, or else a free host that isn't `taken`. */
-const chooseNewServer = (
-  state: FleetState,
-  { name }: ClusterRow,
-  taken: ReadonlySet<HostRow>,
-): HostRow | undefined => {
-  const usable = sortedHosts(state).filter(
-    (host) => isOnline(state, host) && host.role !== 'agent' && (host.clusterLimit ?? name) === name,
-  )
-  return (
-    usable.find(({ id }) => clusterOfHost(state, id)?.name === name) ??
-    usable.find((host) => clusterOfHost(state, host.id) === null && !taken.has(host))
-  )
-}
-
 const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
-  const taken = new Set<HostRow>()
+  const taken = new Set<string>()
   return [...state.clusters.values()].flatMap((row): NonNullable<FollowUps['lostClusters']> => {
     const {
       name: cluster,
@@ -59,9 +44,9 @@ const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
     const restore = `drover restore ${cluster} --latest`
     if (servers.length < all.length)
       return [{ cluster, servers, command: `${restore} --without ${servers.join(' ')}` }]
-    const onto = chooseNewServer(state, row, taken)
-    if (onto !== undefined) taken.add(onto)
-    return [{ cluster, servers, command: onto === undefined ? null : `${restore} --onto ${onto.name}` }]
+    const onto = suggestRestoreHost(state, row, taken)
+    if (onto !== null) taken.add(onto)
+    return [{ cluster, servers, command: onto === null ? null : `${restore} --onto ${onto}` }]
   })
 }
 

@@ -9,11 +9,19 @@ export const hasNoServerOnline = (state: FleetState, cluster: ClusterRow): boole
 
 /**
  * Returns the name of a connected host that `--onto` accepts, or null. The cluster's own agents come first,
- * because they have its k3s binary and images.
+ * because they have its k3s binary and images. `taken` names the hosts that are suggested for other
+ * clusters.
  */
-export const suggestRestoreHost = (state: FleetState, { name, settled }: ClusterRow): string | null => {
+export const suggestRestoreHost = (
+  state: FleetState,
+  { name, settled }: ClusterRow,
+  taken: ReadonlySet<string> = new Set(),
+): string | null => {
   const usable = [...state.hosts.values()]
-    .filter((host) => host.state === 'active' && isHostOnline(state, host) && !isCloned(host))
+    .filter(
+      (host) =>
+        host.state === 'active' && isHostOnline(state, host) && !isCloned(host) && !taken.has(host.name),
+    )
     .filter(({ role, clusterLimit }) => role !== 'agent' && (clusterLimit ?? name) === name)
     .toSorted((a, b) => compareNames(a.name, b.name))
   const host =

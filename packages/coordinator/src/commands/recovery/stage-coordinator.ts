@@ -1,0 +1,48 @@
+import { createWriteStream, mkdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { fsyncFolderSync } from '@drover/protocol/node'
+import { readArchive } from '../../archives/archive-files.ts'
+import { COORDINATOR_ARCHIVE_FILES } from '../../archives/coordinator-archive.ts'
+import { chownRecursively, type DatabaseCommandContext, type InitOutput, newApiToken } from '../init.ts'
+import { openRevocations } from '../../context/revocations.ts'
+import { openDatabase } from '../../startup/open-database.ts'
+import { type DataDir, initDataDir, type Settings } from '../../system/data-dir.ts'
+import { markDatabaseRecovered, type RecoveryOptions } from '../../takeover/take-over.ts'
+import type { Candidate } from './choose-backups.ts'
+import { currentAndEarlierDirs, removeStagingDir, stagingDirOf } from './data-dir-switch.ts'
+
+/** Unpacks a backup of the coordinator into an empty staging folder. Throws unless all of it is authentic. */
+export const unpackCoordinatorBackup = async (
+  dataDir: DataDir,
+  { manifest, read }: Candidate,
+  identities: readonly string[],
+): Promise<void> => {
+  const { root, keys } = stagingDirOf(dataDir)
+  removeStagingDir(dataDir)
+  for (const folder of [root, keys]) mkdirSync(folder, { mode: 0o700 })
+  for await (const { path, data } of readArchive(read(new AbortController().signal), manifest, identities))
+    if (COORDINATOR_ARCHIVE_FILES.some((known) => known === path))
+      await pipeline(data, createWriteStream(join(root, path), { mode: 0o600, flush: true }))
+  fsyncFolderSync(keys)
+}
+
+/**
+ * Makes the staged data that of a coordinator that takes over on this machine. Returns the login of a new
+ * admin token.
+ */
+export const prepareStagedData = async (
+  target: DatabaseCommandContext,
+  settings: Settings,
+  takeover: RecoveryOptions,
+): Promise<InitOutput> => {
+  const staged = stagingDirOf(target.dataDir)
+  await initDataDir(staged, settings)
+  const removed = currentAndEarlierDirs(target.dataDir).flatMap((dir) => openRevocations(dir).all())
+  openRevocations(staged).add(removed)
+  const { db, close } = await openDatabase(staged, target)
+  await markDatabaseRecovered(db, takeover).finally(close)
+  const login = await newApiToken({ ...target, dataDir: staged }, { owner: 'admin', role: 'admin' })
+  if (process.getuid?.() === 0) chownRecursively(staged.root, statSync(target.dataDir.root))
+  return login
+}
