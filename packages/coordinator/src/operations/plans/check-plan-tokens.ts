@@ -19,6 +19,7 @@ import {
 import { memberHostsOf, type FleetState } from '../../state/fleet-state.ts'
 import { requiredTokenNames } from '../../orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../orders/secrets/missing-tokens.ts'
+import { findUnfinishedRestore } from './check-unfinished-restore.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
 
@@ -97,11 +98,15 @@ const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
 
 /**
  * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or have been through a
- * snapshot restore that it doesn't know of. Plans that delete the cluster are exempt.
+ * snapshot restore that it doesn't know of or that is unfinished. Plans that delete the cluster are exempt.
  */
 export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
   const found = await tokenFinding(context, plan)
-  const added = [...(found === null ? [] : [found]), ...findRestoredLater(context, plan)]
+  const added = [
+    ...(found === null ? [] : [found]),
+    ...findRestoredLater(context, plan),
+    ...findUnfinishedRestore(context.state, plan),
+  ]
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }
 

@@ -139,3 +139,17 @@ it('without a reachable server, the plan has the command that restores onto anot
   await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
   expect((await restore({})).text).toContain('finding.restore-no-host')
 })
+
+it('after a cancelled restore, a plan for the spec has an error until the restore is run again', async () => {
+  await createCluster()
+  await loseFirstHost()
+  const { id } = (await fixture.approve(await restore({ onto: 'node-2' }))).json as { id: string }
+  const cancel = `POST /api/v1/runs/${id}/cancel` as const
+  expect(await callApi(fixture.coordinator, cancel, { token: fixture.admin })).toMatchObject({ status: 200 })
+  await fixture.until('cancelled')
+  const spec = 'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [node-2] }\n'
+  const planned = async (): Promise<string> => JSON.stringify((await fixture.forecast(spec)).json)
+  expect(await planned()).toContain('finding.restore-onto.unfinished')
+  await run(await restore({ onto: 'node-2' }))
+  expect(await planned()).not.toContain('finding.restore-onto.unfinished')
+})
