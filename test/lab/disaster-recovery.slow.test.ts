@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { TargetResponseSchema } from '@drover/protocol/backups'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { findS3Tool } from '../kit/s3/s3-tools.ts'
@@ -134,7 +133,7 @@ describe.skipIf(skipOrFail() || weed === null)('a whole site with etcd and an S3
     await awaitCopiesOn(story.two, ids)
     await until('the uploads', async () => {
       const json = await story.one.must('drover backup target list -o json')
-      const [target] = z.array(TargetResponseSchema).parse(JSON.parse(json))
+      const [target] = z.array(z.object({ pending: z.int(), backups: z.int() })).parse(JSON.parse(json))
       return (target?.pending === 0 && target.backups > 1) || null
     })
   })

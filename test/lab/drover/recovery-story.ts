@@ -1,7 +1,7 @@
 // The steps of a disaster and its recovery. The commands that recover come from the guide "Disaster recovery".
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { HostResponseSchema } from '@drover/protocol'
 import * as z from 'zod'
 import { runOrThrow } from '../command.ts'
@@ -51,7 +51,7 @@ export const openRecoveryLab = async (
   const k3s = given ?? (await prepareK3sBinary(work))
   const release = await ensureSharedReleaseBuild(join(work, 'out'))
   const archive = join(work, 'drover.tar')
-  await runOrThrow(['tar', 'cf', archive, '-C', dirname(release), basename(release)])
+  await runOrThrow(['tar', 'cf', archive, '-C', release, '.'])
   const specOf = (host: string) => ({ name: host, node: !k3s.isReal, k3sReal: k3s.isReal })
   const lab = await openLab({ name: `${name}-${String(process.pid)}`, hosts: hosts.map(specOf) })
   const close = async (): Promise<void> => {
@@ -63,10 +63,7 @@ export const openRecoveryLab = async (
 
 export const installDrover = async ({ archive }: RecoveryLab, host: Host): Promise<void> => {
   await host.writeFile('/root/drover.tar', readFileSync(archive))
-  await runOn(
-    host,
-    'tar xf drover.tar && release-linux-*/install-coordinator.sh && rm -r drover.tar release-linux-*',
-  )
+  await runOn(host, 'mkdir drover && tar xf drover.tar -C drover && drover/install-coordinator.sh')
 }
 
 export const importK3s = async ({ k3s }: RecoveryLab, coordinator: Host): Promise<void> => {

@@ -48,6 +48,9 @@ for archive in "$work"/assets/drover-agent-*-"$arch".tar.*; do
 done
 [ -f "$work/node" ] || fail "can't unpack Node into /opt: free some space there, or $OTHERWISE"
 chmod 0755 "$work/node" "$work/install-coordinator.sh"
+case " $* " in
+  *' --list '*) "$work/node" "$work/coordinator.mjs" "$@"; exit ;;
+esac
 # Standard input may carry the recovery key.
 sh "$work/install-coordinator.sh" --for-restore </dev/null >&2
 rm -rf "$work"

@@ -96,3 +96,9 @@ it.each([[['lost']], [['confirm', 'node-1']], [['connect', '10.0.0.2']]])(
     expect(await runCliCommand(['recovery', ...args], { answers })).toMatchObject({ code: 2, sent: [] })
   },
 )
+
+it('`drover recovery --wait` names the hosts that it waits for, and prints the report without them', async () => {
+  const { code, said: message } = await runCliCommand(['recovery', '--wait'], { answers })
+  expect([code, message.err]).toEqual([0, 'Waiting up to 30 s for node-2\n'])
+  expect(message.out).toContain('yet: node-2')
+})
