@@ -54,7 +54,9 @@ const restoreByHand = async ({ site, two, key }: Story, id: string): Promise<rea
   if (site.k3s.isReal) await host.writeFile('/etc/rancher/k3s/config.yaml', 'disable-agent: true\n')
   const lines = (await runOn(host, guideCommand('age -d'))).split('\n')
   await runOn(host, lines.filter((line) => line.startsWith('    ')).join('\n'))
-  return readObjects(host).finally(() => host.powerCut())
+  const objects = await readObjects(host)
+  await host.powerCut()
+  return objects
 }
 
 const outputMatching = (host: Host, command: string, pattern: RegExp): Promise<true> => {
@@ -172,7 +174,8 @@ describe.skipIf(skipOrFail() || weed === null)('a whole site with etcd and an S3
     await four.must('tar xf move.tar')
     const output = await recoverCoordinator(four, story.key, guideCommand('--from drover-move'))
     await runOn(three, /sudo (\S+ \S+ connect \S+)/.exec(output)?.[1] ?? 'false')
-    await runOn(three, `drover recovery connect https://${four.address}:8443`)
+    const moved = await runOn(three, `drover recovery connect https://${four.address}:8443`)
+    expect(moved).toContain('now uses the coordinator')
     await outputMatching(three, 'drover get hosts', /^three +active +connected/m)
   })
 })

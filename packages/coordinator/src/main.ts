@@ -54,6 +54,7 @@ process.exitCode = await runProgram(process.argv.slice(2), {
   root: process.env['DROVER_HOME'] ?? '/var/lib/drover-coordinator',
   version,
   serve,
+  env: process.env,
   err: (text) => void process.stderr.write(text),
   ...PROCESS_TERMINAL,
 })

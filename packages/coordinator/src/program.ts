@@ -60,6 +60,8 @@ export type ProgramEnvironment = Terminal & {
   readonly here: string
   readonly root: string
   readonly version: string
+  /** The AWS and proxy variables, for a restore from S3. */
+  readonly env?: Readonly<Record<string, string | undefined>>
   /** Starts the server. The data directory stays locked until it calls `unlock` or the process exits. */
   readonly serve: (target: DatabaseCommandContext, unlock: () => void) => Promise<void>
   readonly err: (text: string) => void
@@ -71,7 +73,15 @@ export type ProgramEnvironment = Terminal & {
  */
 type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number | void>>>
 
-const commandsOf = ({ here, root, version, serve, err, ...terminal }: ProgramEnvironment): Commands => {
+const commandsOf = ({
+  here,
+  root,
+  version,
+  serve,
+  err,
+  env = {},
+  ...terminal
+}: ProgramEnvironment): Commands => {
   const { out } = terminal
   const native = join(here, `sqlite-linux-${process.arch}.node`)
   const target: DatabaseCommandContext = {
@@ -97,7 +107,7 @@ const commandsOf = ({ here, root, version, serve, err, ...terminal }: ProgramEnv
     restore: async (args) => {
       const parsed = ARGUMENT_PARSERS.restore(args)
       if ('file' in parsed) return restoreDatabase(parsed, target, terminal)
-      const machine = { agent: readLocalAgent(), network: machineNetwork(), env: process.env }
+      const machine = { agent: readLocalAgent(), network: machineNetwork(), env }
       return restoreCoordinator(parsed, { ...target, ...machine, terminal, release: here })
     },
     rotate: async (args) => {

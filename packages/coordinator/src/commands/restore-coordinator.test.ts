@@ -43,7 +43,9 @@ const withDatabase = async <T>(
   use: (db: Parameters<typeof readSetting>[0]) => Promise<T>,
 ): Promise<T> => {
   const { db, close } = await openDatabase(dataDir, { now: NOW })
-  return use(db).finally(close)
+  const result = await use(db)
+  await close()
+  return result
 }
 const setting = (key: string, dataDir = home) => withDatabase(dataDir, (db) => readSetting(db, key))
 
@@ -186,7 +188,7 @@ describe('restore from encrypted backups, on a machine that has data', () => {
     ['backups that are all damaged', () => filesOf('.age').forEach(flip), 'no backup of the coordinator is'],
     ['a missing folder', () => rmSync(source, { recursive: true }), 'there is no folder'],
   ])('refuses %s and changes nothing', async (_, prepare, cause) => {
-    await prepare()
+    await Promise.resolve(prepare())
     await expect(restore()).rejects.toThrow(cause)
     expect(dataFiles()).toEqual(PREVIOUS)
   })

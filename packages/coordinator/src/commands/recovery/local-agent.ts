@@ -37,6 +37,13 @@ export const readLocalAgent = (root = '/'): LocalAgent => {
   }
 }
 
+/**
+ * Spares this machine's Drover agent the search, and the wait for its old connection to time out. An agent
+ * that is older, or belongs to another coordinator, refuses and stays as it is.
+ */
+export const connectLocalAgent = (url: string): void =>
+  void spawnSync(`${RELEASE}/node`, [`${RELEASE}/agent.cjs`, 'connect', url], { stdio: 'ignore' })
+
 /** Opens a port in Drover's firewall, if this machine has one. Returns the text to print. */
 export const openFirewallPort = (port: number): string => {
   if (!existsSync(FIREWALL)) return ''

@@ -6,6 +6,7 @@ import { parseJsonBytesAs } from '@drover/protocol/node'
 import { refuseCommand } from '../arguments.ts'
 import type { InitOutput } from '../init.ts'
 import { isYes, type Terminal } from '../prompt.ts'
+import { connectLocalAgent } from './local-agent.ts'
 
 const LostClustersSchema = z.object({
   lostClusters: z.array(z.object({ cluster: z.string(), command: z.string().nullable() })),
@@ -32,6 +33,7 @@ To change its address: sudo drover init --advertise https://ADDRESS:8443`,
     )
   out(`The coordinator is running at ${login.url}, and this user's drover command is logged in.
 On other machines, run: drover recovery connect ${login.url}\n\n`)
+  connectLocalAgent(login.url)
   cli.show(['recovery', '--wait'])
 }
 

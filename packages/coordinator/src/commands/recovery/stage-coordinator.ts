@@ -41,7 +41,11 @@ export const prepareStagedData = async (
   const removed = currentAndEarlierDirs(target.dataDir).flatMap((dir) => openRevocations(dir).all())
   openRevocations(staged).add(removed)
   const { db, close } = await openDatabase(staged, target)
-  await markDatabaseRecovered(db, takeover).finally(close)
+  try {
+    await markDatabaseRecovered(db, takeover)
+  } finally {
+    await close()
+  }
   const login = await newApiToken({ ...target, dataDir: staged }, { owner: 'admin', role: 'admin' })
   if (process.getuid?.() === 0) chownRecursively(staged.root, statSync(target.dataDir.root))
   return login

@@ -1,6 +1,10 @@
 import { createMessage, type Finding, type Plan } from '@drover/protocol'
 import { backupsOfCluster } from '../../state/backups.ts'
 import { type FleetState, memberHostsOf } from '../../state/fleet-state.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+const hasRunAsServer = ({ facts }: HostRow): boolean =>
+  facts?.value.facts.k3s?.role === 'server' && facts.value.facts.k3s.wasActive
 
 /**
  * A restore with `--onto` replaces the servers when it is approved. If it is then cancelled, no server has
@@ -12,10 +16,9 @@ export const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly F
   const { roles, incarnation } = cluster.settled
   const [server, ...others] = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
   if (server === undefined || server.facts === null || others.length > 0) return []
-  const { k3s } = server.facts.value.facts
   const backups = backupsOfCluster(state, cluster)
   const isUnfinished =
-    !(k3s?.role === 'server' && k3s.wasActive) &&
+    !hasRunAsServer(server) &&
     backups.length > 0 &&
     backups.every(({ snapshot }) => snapshot.incarnation < incarnation)
   const message = createMessage('finding.restore-onto.unfinished', {
