@@ -35,9 +35,13 @@ const restoreCommands = ({ datastore }: Snapshot, spec: ClusterSpec | null): rea
     `install -m 600 ${FILES.token} ${TOKEN_FILE}`,
     `install -m 600 ${FILES.token} ${SERVER}/token`,
     [String.raw`printf '%s\n'`, ...lines, `> ${DROP_INS}/90-restore.yaml`].join(' \\\n      '),
-    datastore === 'etcd'
-      ? `k3s server --cluster-reset --cluster-reset-restore-path="$PWD/${FILES.etcd}"`
-      : `install -m 600 ${FILES.sqlite} ${SERVER}/db/state.db`,
+    ...(datastore === 'etcd'
+      ? [
+          `k3s server --cluster-reset --cluster-reset-restore-path="$PWD/${FILES.etcd}"`,
+          // The reset drops the agent token from this file, and k3s refuses one that is newer than the data.
+          `rm -f ${SERVER}/cred/passwd`,
+        ]
+      : [`install -m 600 ${FILES.sqlite} ${SERVER}/db/state.db`]),
   ]
 }
 
@@ -74,10 +78,12 @@ ${missingParts(subject)}
 
     ${restoreCommands(subject.snapshot, subject.spec).join(' &&\n    ')}
 
-2. Start k3s and wait for its API. Later, run "k3s server" as a service instead.
+2. Start k3s and wait for its API. Later, run "k3s server" as a service instead. The last command keeps
+the token as it is, but saves that agents now use it too. Without that, k3s may refuse to start again.
 
     nohup k3s server > k3s.log 2>&1 < /dev/null &
     until k3s kubectl get nodes; do sleep 2; done
+    K3S_TOKEN="$(cat ${FILES.token})" k3s token rotate --new-token "$(cat ${FILES.token})"
 
 3. Remove each Node that no longer exists with "k3s kubectl delete node NAME". Other machines join with
 the token in the file "${FILES.token}".${subject.spec === null ? '' : ` The cluster's other settings are in ${FILES.spec}.`}

@@ -135,10 +135,12 @@ export const renderDrillConfig = (live: readonly K3sFlag[]): string => {
 /** `/registry/` and the first key after that prefix, in base64. */
 const OBJECT_RANGE = '"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true'
 
+/** The reset drops the agent token from `passwd`, and k3s refuses such a file if it is newer than the data. */
 const RESTORE_ETCD = `stage restore
 cp ${DRILL_LAYOUT.token} server/token
 ./k3s server --config ${DRILL_LAYOUT.config} --cluster-reset --cluster-reset-restore-path=${DRILL_LAYOUT.etcd}
-rm ${DRILL_LAYOUT.etcd}`
+rm ${DRILL_LAYOUT.etcd}
+rm -f server/cred/passwd`
 
 const countInEtcd = ({ etcd }: Pick<Snapshot, 'etcd'>): string => `stage count
 count() {
