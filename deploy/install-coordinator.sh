@@ -287,6 +287,7 @@ tell_next() {
   if sudo_finds drover; then command=drover; else command=$BIN/drover; fi
   addresses=$(ip -4 -o address show scope global 2>/dev/null | awk '{ split($4, part, "/"); print part[1] }' || true)
   for address in ${addresses:-ADDRESS}; do say "  sudo $command init --advertise https://$address:8443"; done
+  say "To replace a lost coordinator instead, run: sudo $command-coordinator restore"
 }
 
 uninstall() {

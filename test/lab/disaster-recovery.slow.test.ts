@@ -40,9 +40,17 @@ const begin = async (story: Story, name: string, spec: string): Promise<void> =>
   expect(story.objects).toHaveLength(2 * OBJECTS)
 }
 
+const outputMatching = (host: Host, command: string, pattern: RegExp): Promise<true> => {
+  const saw = async (): Promise<string> => (await host.sh(`${command} 2>&1`)).stdout
+  return until(`${command} to match ${String(pattern)}`, async () => pattern.test(await saw()) || null, {
+    limitMs: 120_000,
+    saw,
+  })
+}
+
 const copyOf = (id: string): string => `/var/lib/drover/backups/*/clusters/*/${id}.tar.age`
 
-/** Follows the guide and then RESTORE.txt on a new host without Drover. Returns the objects there. */
+/** Follows the guide and then RESTORE.txt on a new host without Drover. Returns its objects after a reboot. */
 const restoreByHand = async ({ site, two, key }: Story, id: string): Promise<readonly object[]> => {
   const host = await site.addHost('bare')
   const archive = (await two.must(`ls ${copyOf(id)}`)).trim()
@@ -54,17 +62,12 @@ const restoreByHand = async ({ site, two, key }: Story, id: string): Promise<rea
   if (site.k3s.isReal) await host.writeFile('/etc/rancher/k3s/config.yaml', 'disable-agent: true\n')
   const lines = (await runOn(host, guideCommand('age -d'))).split('\n')
   await runOn(host, lines.filter((line) => line.startsWith('    ')).join('\n'))
+  await host.reboot()
+  await host.must('systemd-run -p Delegate=yes k3s server')
+  await outputMatching(host, 'k3s kubectl get nodes', /^one /m)
   const objects = await readObjects(host)
   await host.powerCut()
   return objects
-}
-
-const outputMatching = (host: Host, command: string, pattern: RegExp): Promise<true> => {
-  const saw = async (): Promise<string> => (await host.sh(`${command} 2>&1`)).stdout
-  return until(`${command} to match ${String(pattern)}`, async () => pattern.test(await saw()) || null, {
-    limitMs: 120_000,
-    saw,
-  })
 }
 
 describe.skipIf(skipOrFail())('the machine with the coordinator and the only server is lost', () => {
@@ -147,7 +150,7 @@ describe.skipIf(skipOrFail() || weed === null)('a whole site with etcd and an S3
 
   test('a drill passes on the copy in S3, and fails on a copy that was tampered with', async () => {
     const { one, two } = story
-    expect(await runOn(one, guideCommand('backup verify'))).toMatch(/passed[^]*offsite|offsite[^]*passed/)
+    expect(await runOn(one, guideCommand('backup verify'))).toContain('The backup from offsite restores')
     await two.must(`printf tampered | dd of="$(ls ${copyOf(ids.cluster)})" bs=1 seek=5000 conv=notrunc`)
     const failed = await one.sh(`drover backup verify home --backup ${ids.cluster} --from two 2>&1`)
     expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/checksum|changed/) as string })
