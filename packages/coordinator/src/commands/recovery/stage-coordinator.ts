@@ -1,6 +1,6 @@
-import { createWriteStream, mkdirSync, statSync } from 'node:fs'
+import { mkdirSync, statSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream/promises'
 import { fsyncFolderSync } from '@drover/protocol/node'
 import { readArchive } from '../../archives/archive-files.ts'
 import { COORDINATOR_ARCHIVE_FILES } from '../../archives/coordinator-archive.ts'
@@ -23,7 +23,7 @@ export const unpackCoordinatorBackup = async (
   for (const folder of [root, keys]) mkdirSync(folder, { mode: 0o700 })
   for await (const { path, data } of readArchive(read(new AbortController().signal), manifest, identities))
     if (COORDINATOR_ARCHIVE_FILES.some((known) => known === path))
-      await pipeline(data, createWriteStream(join(root, path), { mode: 0o600, flush: true }))
+      await writeFile(join(root, path), data, { mode: 0o600, flush: true })
   fsyncFolderSync(keys)
 }
 
