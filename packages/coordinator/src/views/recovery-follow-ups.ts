@@ -1,6 +1,6 @@
 import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
-import { suggestRestoreHost } from '../operations/snapshots/suggest-restore-host.ts'
+import { suggestRestoreHost } from '../backups/suggest-restore-host.ts'
 import { isInCache, missingArtifactMessage } from '../releases/missing-artifacts.ts'
 import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { hostNameOf } from '../state/host-name.ts'

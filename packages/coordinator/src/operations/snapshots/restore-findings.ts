@@ -6,7 +6,7 @@ import type { EarlierClusterBackup } from '../../store/backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/choose-snapshot.ts'
-import { hasNoServerOnline, suggestRestoreHost } from './suggest-restore-host.ts'
+import { hasNoServerOnline, suggestRestoreHost } from '../../backups/suggest-restore-host.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 

@@ -1,7 +1,7 @@
 import { compareNames } from '@drover/protocol'
-import { serverIdsOf } from '../../backups/restore-candidates.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
-import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../state/fleet-state.ts'
+import { serverIdsOf } from './restore-candidates.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../state/fleet-state.ts'
 
 /** True if none of a cluster's servers is connected. */
 export const hasNoServerOnline = (state: FleetState, cluster: ClusterRow): boolean =>
