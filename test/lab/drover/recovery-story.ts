@@ -164,7 +164,7 @@ export const awaitCopiesOn = (host: Host, ids: { cluster: string; own: string })
     `the copies on ${host.name}`,
     async () => {
       const { stdout } = await host.sh(
-        'test -x /usr/local/bin/drover-coordinator; cd /var/lib/drover/backups; ls -R',
+        'test -x /usr/local/bin/drover-coordinator && ls -R /var/lib/drover/backups',
       )
       const own = (await host.sh('ls /var/lib/drover/backups/*/coordinator')).stdout.split('\n')
       const hasOwn = own.some((name) => name.endsWith('.manifest') && name >= ids.own)

@@ -131,8 +131,11 @@ const replaceData = (recovery: Recovery): void => {
   }
 }
 
+/** `isReachable` is false if no host can find the coordinator without being given its address. */
+type Restored = { readonly login: InitOutput; readonly port: number; readonly isReachable: boolean }
+
 /** Stages, verifies and confirms everything before it changes anything. Returns null if the user declines. */
-const restoreData = async (recovery: Recovery): Promise<{ login: InitOutput; port: number } | null> => {
+const restoreData = async (recovery: Recovery): Promise<Restored | null> => {
   const { args, agent, backups, dataDir, terminal, now } = recovery
   const plan = await planRecovery(recovery)
   terminal.out(formatRecoveryPlan(plan, now))
@@ -151,7 +154,12 @@ const restoreData = async (recovery: Recovery): Promise<{ login: InitOutput; por
   const takeover = { highestEpoch, previousUrls: plan.old.advertise, now }
   const login = await prepareStagedData(recovery, plan.settings, takeover)
   replaceData(recovery)
-  return { login, port: plan.settings.listen.port }
+  const keepsAddress = plan.settings.advertise.some((url) => plan.old.advertise.includes(url))
+  return {
+    login,
+    port: plan.settings.listen.port,
+    isReachable: keepsAddress || agent.coordinatorKey !== null,
+  }
 }
 
 /** Two restores would share one staging folder. */
@@ -200,7 +208,7 @@ export const restoreCoordinator = async (
   terminal.out(openFirewallPort(restored.port))
   controlService('enable')
   controlService('start')
-  reportRecovery(release, restored.login, terminal)
+  reportRecovery(release, restored, terminal)
   if (!args.yes) await offerClusterRestores(release, terminal)
   return 0
 }

@@ -6,7 +6,7 @@ import { unmapIpv4 } from '../system/unmap-ipv4.ts'
 import { openDatabase } from '../startup/open-database.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
 import { readRecipients } from '../store/recovery-keys.ts'
-import { readSetting } from '../store/settings.ts'
+import { readBackupTargets } from '../store/backup-targets.ts'
 import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext } from './init.ts'
 
@@ -26,7 +26,7 @@ const readRotationImpact = async (target: DatabaseCommandContext): Promise<Rotat
   const { db, close } = await openDatabase(target.dataDir, target)
   try {
     const [hosts, own] = [await readHosts(db), ['127.0.0.1', '::1', ...localAddresses()]]
-    const targets = (await readSetting<readonly unknown[]>(db, 'backup-targets')) ?? []
+    const targets = await readBackupTargets(db)
     const hasLocation = targets.length > 0 || hosts.some((host) => canHoldCopies(host, own))
     return {
       lost: hosts

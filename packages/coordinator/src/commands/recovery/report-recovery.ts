@@ -21,8 +21,12 @@ const cliIn = (release: string) => {
   }
 }
 
-/** Logs this user's CLI in, waits for the hosts, and prints what is left to do. */
-export const reportRecovery = (release: string, login: InitOutput, { out }: Terminal): void => {
+/** Logs this user's CLI in, waits for the hosts if they can find it, and prints what is left to do. */
+export const reportRecovery = (
+  release: string,
+  { login, isReachable }: { readonly login: InitOutput; readonly isReachable: boolean },
+  { out }: Terminal,
+): void => {
   const cli = cliIn(release)
   const { status, stderr } = cli.capture(['login'], JSON.stringify(login))
   if (status !== 0)
@@ -34,7 +38,7 @@ To change its address: sudo drover init --advertise https://ADDRESS:8443`,
   out(`The coordinator is running at ${login.url}, and this user's drover command is logged in.
 On other machines, run: drover recovery connect ${login.url}\n\n`)
   connectLocalAgent(login.url)
-  cli.show(['recovery', '--wait'])
+  cli.show(isReachable ? ['recovery', '--wait'] : ['recovery'])
 }
 
 /** Offers to restore each cluster that has lost its servers. The CLI shows the plan and asks again. */
