@@ -16,6 +16,7 @@ const [lost, previous, home] = ['lost', 'previous', 'home'].map((name) => join(t
   string,
   string,
 ]
+const trace = join(top, 'trace')
 const kekIn = (root: string): string => readFileSync(dataDirAt(root).kek, 'utf8')
 
 beforeAll(async () => {
@@ -49,9 +50,9 @@ describe.skipIf(spawnSync('strace', ['-V']).status !== 0)(
           rmSync(home, { recursive: true, force: true })
           cpSync(previous, home, { recursive: true })
           const inject = `inject=${RENAMES}:${fault}:when=${String(at)}`
-          const first = restore('strace', '-o', '/dev/null', '-e', `trace=${RENAMES}`, '-e', inject)
-          if (first.status === 0) break
-          expect(first.stderr).toMatch(message)
+          const first = restore('strace', '-o', trace, '-e', `trace=${RENAMES}`, '-e', inject)
+          if (!/INJECTED|SIGKILL/.test(readFileSync(trace, 'utf8'))) break
+          expect(first.stderr, readFileSync(trace, 'utf8')).toMatch(message)
           expect(restore()).toMatchObject({ status: 0 })
           expect(kekIn(home)).toBe(kekIn(lost))
           const setAside = globSync(`${home}/before-restore-*/keys/kek`).map((kek) => dirname(dirname(kek)))

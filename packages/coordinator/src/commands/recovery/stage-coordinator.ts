@@ -1,6 +1,7 @@
 import { mkdirSync, statSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { DroverError } from '@drover/protocol'
 import { fsyncFolderSync } from '@drover/protocol/node'
 import { readArchive } from '../../archives/archive-files.ts'
 import { COORDINATOR_ARCHIVE_FILES } from '../../archives/coordinator-archive.ts'
@@ -40,6 +41,13 @@ export const prepareStagedData = async (
   await initDataDir(staged, settings)
   const removed = currentAndEarlierDirs(target.dataDir).flatMap((dir) => openRevocations(dir).all())
   openRevocations(staged).add(removed)
+  // `add` keeps the ids in memory if the disk is full, which is enough only for a running coordinator.
+  const stored = new Set(openRevocations(staged).all())
+  if (removed.some((id) => !stored.has(id)))
+    throw new DroverError(
+      'storage.full',
+      `can't write ${staged.removed}: its disk is full. Nothing was changed.`,
+    )
   const { db, close } = await openDatabase(staged, target)
   try {
     await markDatabaseRecovered(db, takeover)
