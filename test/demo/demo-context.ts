@@ -4,17 +4,27 @@ import { fileURLToPath } from 'node:url'
 import type { DroverLab } from '../lab/drover/drover-lab.ts'
 import type { K3sBinary } from '../lab/drover/k3s-binary.ts'
 import type { Host } from '../lab/host.ts'
+import type { LabLeftovers } from '../lab/teardown.ts'
 import type { createDemoTimer } from './clock.ts'
 import { print } from './print.ts'
 
 /** Lab hosts can't pull images, so a real k3s is never healthy with these components. */
 const COMPONENTS_WITH_IMAGES = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik']
 
-/** The environment shared by the demo's chapters: a coordinator, hosts, a k3s binary and a timer. */
-export type DemoContext = {
+/** What all acts of a story share. */
+export type DemoRun = { readonly k3s: K3sBinary; readonly clock: ReturnType<typeof createDemoTimer> }
+
+/** A part of a story with a lab of its own. Calling it boots that lab. */
+export type DemoAct = (run: DemoRun) => Promise<{
+  readonly play: () => Promise<void>
+  /** Leaves the lab running. Returns its name, and a command that runs the CLI in it. */
+  readonly keep: () => { readonly lab: string; readonly command: string }
+  readonly close: () => Promise<LabLeftovers>
+}>
+
+/** The environment shared by the chapters of one act: a coordinator, hosts, a k3s binary and a timer. */
+export type DemoContext = DemoRun & {
   readonly drover: DroverLab
-  readonly k3s: K3sBinary
-  readonly clock: ReturnType<typeof createDemoTimer>
   /** The first server creates the cluster. Demos that grow the cluster have more than one. */
   readonly servers: readonly [Host, ...Host[]]
   readonly workers: readonly [Host, ...Host[]]

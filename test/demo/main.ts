@@ -2,93 +2,84 @@ import { parseArgs } from 'node:util'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Host } from '../lab/host.ts'
 import { missingLabRequirements } from '../lab/requirements.ts'
-import { openDroverLab } from '../lab/drover/drover-lab.ts'
 import { downloadOrPrepareK3sBinary } from '../lab/drover/k3s-binary.ts'
+import { clusterAct } from './cluster-act.ts'
 import { demoCreateCluster } from './create-cluster.ts'
 import { createDemoTimer } from './clock.ts'
 import { demoFirewall } from './firewall.ts'
+import { demoRecovery } from './recovery.ts'
 import { demoRestore } from './restore.ts'
 import { demoGrowCluster } from './grow.ts'
 import { demoServerFailure } from './lose-server.ts'
 import { print, printTitle } from './print.ts'
 import { demoWebPage } from './show-page.ts'
-import type { DemoContext } from './demo-context.ts'
+import type { DemoAct, DemoRun } from './demo-context.ts'
 
-type Chapter = (stage: DemoContext) => Promise<void>
+const threeServers = clusterAct({ servers: 3, workers: 2 }, [
+  demoCreateCluster,
+  demoGrowCluster,
+  demoServerFailure,
+  demoWebPage,
+])
+const twoHosts = clusterAct({ servers: 1, workers: 1 }, [
+  demoCreateCluster,
+  demoFirewall,
+  demoRestore,
+  demoWebPage,
+])
 
-/** The available demos, each with its number of servers and workers and its chapters. */
-const STORIES: Readonly<
-  Record<
-    string,
-    { readonly servers: number; readonly workers: number; readonly chapters: readonly Chapter[] }
-  >
-> = {
-  'three-servers': {
-    servers: 3,
-    workers: 2,
-    chapters: [demoCreateCluster, demoGrowCluster, demoServerFailure, demoWebPage],
-  },
-  'two-hosts': {
-    servers: 1,
-    workers: 1,
-    chapters: [demoCreateCluster, demoFirewall, demoRestore, demoWebPage],
-  },
+const STORIES: Readonly<Record<string, readonly DemoAct[]>> = {
+  tour: [threeServers, demoRecovery],
+  'three-servers': [threeServers],
+  recovery: [demoRecovery],
+  'two-hosts': [twoHosts],
 }
 
 const HELP = `npm run demo [-- --story NAME] [--keep]
 Boots bare lab hosts, starts a coordinator, adds the hosts with join commands, and then runs one of these stories:
-  three-servers  (default) deploy/examples/small.yaml creates a cluster of 1 server and 1 worker; grown.yaml grows it to
+  tour           (default) three-servers, then recovery
+  three-servers  deploy/examples/small.yaml creates a cluster of 1 server and 1 worker; grown.yaml grows it to
                  3 and 2; the etcd leader loses power, the API stays up, and the server comes back
+  recovery       the machine with the coordinator and the only server is destroyed; the recovery key brings both
+                 back on the agent's host, with every object
   two-hosts      small.yaml; a firewall, with what a stranger reaches before and after; a snapshot, an accident, a restore
-It takes everything down at the end; with --keep the cluster stays, and the last lines say how to use it.
+It takes everything down at the end; with --keep the last cluster stays, and the last lines say how to use it.
 `
 
-/** Returns `count` host names, numbered from `first`. */
-const namesFrom = (first: number, count: number): string[] =>
-  Array.from({ length: count }, (_, at) => `node-${String(first + at)}`)
-
-const nonEmpty = (hosts: readonly Host[]): readonly [Host, ...Host[]] => {
-  const [first, ...others] = hosts
-  if (first === undefined) throw new Error('a story needs at least one server and one worker')
-  return [first, ...others]
+/** Plays an act. If its lab is kept, returns the instructions for using it. */
+const playAct = async (act: DemoAct, run: DemoRun, keep: boolean): Promise<string> => {
+  const stage = await act(run)
+  try {
+    await stage.play()
+  } finally {
+    if (!keep) print(`Left behind: ${JSON.stringify(await stage.close())}`)
+  }
+  if (!keep) return ''
+  const { lab, command } = stage.keep()
+  return `The cluster stays up. To use drover as its admin:
+  ${command}
+To take everything down: npm run lab -- --lab ${lab} down\n`
 }
 
-const demo = async (story: (typeof STORIES)[string], keep: boolean): Promise<void> => {
+const demo = async (acts: readonly DemoAct[], keep: boolean): Promise<void> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-demo-'))
-  const k3s = await downloadOrPrepareK3sBinary(work)
-  print(`Drover demo, with ${k3s.description}`)
-  const clock = createDemoTimer()
-  const servers = namesFrom(1, story.servers)
-  const workers = namesFrom(1 + story.servers, story.workers)
-  const drover = await clock.time('lab and coordinator up', () =>
-    openDroverLab({ name: 'demo', hosts: [...servers, ...workers], isReal: k3s.isReal, say: print }),
-  )
   try {
-    const hosts = (names: readonly string[]): readonly [Host, ...Host[]] =>
-      nonEmpty(names.map((name) => drover.lab.host(name)))
-    const stage = { drover, k3s, clock, servers: hosts(servers), workers: hosts(workers) }
-    for (const chapter of story.chapters) await chapter(stage)
+    const run = { k3s: await downloadOrPrepareK3sBinary(work), clock: createDemoTimer() }
+    print(`Drover demo, with ${run.k3s.description}`)
+    let instructions = ''
+    for (const act of acts) instructions = await playAct(act, run, keep && act === acts.at(-1))
     printTitle('How long it took')
-    print(clock.table())
-    if (keep) {
-      print(`The cluster stays up. To use drover as its admin:\n  ${drover.keep()}`)
-      print('To take everything down: npm run lab -- --lab demo down')
-    }
+    print(run.clock.table())
+    print(`${instructions}Drover demo: done, with ${run.k3s.description}`)
   } finally {
-    if (!keep) {
-      const left = await drover.close()
-      print(`Left behind: ${JSON.stringify(left)}`)
-    }
     rmSync(work, { recursive: true, force: true })
   }
-  print(`Drover demo: done, with ${k3s.description}`)
 }
 
 const { values } = parseArgs({
   options: {
-    story: { type: 'string', default: 'three-servers' },
+    story: { type: 'string', default: 'tour' },
     keep: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },

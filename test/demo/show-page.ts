@@ -6,7 +6,7 @@ import type { DemoContext } from './demo-context.ts'
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 
-/** Last demo chapter: takes a screenshot of the web page from the lab's admin machine. */
+/** Takes a screenshot of the web page from the lab's admin machine. */
 export const demoWebPage = async ({ drover }: DemoContext): Promise<void> => {
   printTitle('drover open')
   const [link, screenshot] = [await drover.must(['open']), pathOf('../../dist/demo.png')]
