@@ -17,6 +17,7 @@ import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
 import { measureQuietCluster } from './quiet-cluster.ts'
+import { measureRecovery } from './recovery.ts'
 import { measureHostReplacement } from './replace-host.ts'
 import type { BenchOptions, BenchRow } from './row.ts'
 import { measureS3Upload } from './s3-upload.ts'
@@ -44,6 +45,7 @@ const BENCHES = [
   { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },
+  { name: 'recovery', takes: '5 min', measure: measureRecovery },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '4 min', measure: measureAgentSessions },

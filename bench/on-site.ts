@@ -12,7 +12,8 @@ export const rowsWithoutLab = (title: string): readonly BenchRow[] | null => {
 }
 
 /** Names the k3s of a site, for the `k3s` column. */
-export const k3sLabelOf = ({ k3s }: Site): string => `${k3s.isReal ? 'real' : 'stand-in'} ${k3s.version}`
+export const k3sLabelOf = ({ k3s }: Pick<Site, 'k3s'>): string =>
+  `${k3s.isReal ? 'real' : 'stand-in'} ${k3s.version}`
 
 /**
  * Runs a measurement on fresh lab hosts, with a coordinator that has k3s cached. If this machine can't run a
