@@ -101,6 +101,7 @@ describe.skipIf(skipOrFail())('the machine with the coordinator and the only ser
   test('the cluster is restored onto that host with every object', async () => {
     await restoreClusterOnto(story.two, story.two)
     expect(await readObjects(story.two)).toEqual(story.objects)
+    expect(await runOn(story.two, 'drover recovery')).not.toContain('refuse orders')
     await runOn(story.two, `${guideCommand('recovery confirm')} --yes`)
     await outputMatching(story.two, 'k3s kubectl get nodes', /^two +Ready/m)
   })

@@ -6,7 +6,14 @@ import type { DatabaseRestoreRecord } from '../state/recovery.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 
+/** A restore of the cluster that this coordinator knows of, or ran itself, is no cause for concern. */
+const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boolean => {
+  const claim = facts?.value.facts.claim ?? null
+  return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.settled.incarnation ?? 0)
+}
+
 const differencesOf = (
+  state: FleetState,
   host: HostRow,
   { hosts }: DatabaseRestoreRecord,
 ): CoordinatorRecovery['differences'] => {
@@ -14,6 +21,7 @@ const differencesOf = (
   const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
     .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
     .filter((one) => one.backup !== one.now)
+    .filter(({ what }) => what !== 'snapshot restores' || !isIncarnationKnown(state, host))
   return backup === undefined
     ? [{ host: host.name, what: 'enrolled', backup: 'no', now: 'yes' }, ...changed]
     : changed
@@ -29,7 +37,7 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
   const reported = hosts.filter(hasReported)
   const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
   return {
-    differences: reported.flatMap((host) => differencesOf(host, restore)),
+    differences: reported.flatMap((host) => differencesOf(state, host, restore)),
     unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
     unknownClusters: [...claimed].filter((name) => !state.clusters.has(name)),
   }
