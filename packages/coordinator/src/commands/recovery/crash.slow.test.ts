@@ -52,7 +52,7 @@ describe.skipIf(spawnSync('strace', ['-V']).status !== 0)(
           const inject = `inject=${RENAMES}:${fault}:when=${String(at)}`
           const first = restore('strace', '-o', trace, '-e', `trace=${RENAMES}`, '-e', inject)
           if (!/INJECTED|SIGKILL/.test(readFileSync(trace, 'utf8'))) break
-          expect(first.stderr, readFileSync(trace, 'utf8')).toMatch(message)
+          expect(first.stderr).toMatch(message)
           expect(restore()).toMatchObject({ status: 0 })
           expect(kekIn(home)).toBe(kekIn(lost))
           const setAside = globSync(`${home}/before-restore-*/keys/kek`).map((kek) => dirname(dirname(kek)))
