@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { TotalsReporter } from './scripts/closing-line.ts'
 import { LongestFirstSequencer } from './scripts/test/longest-first.ts'
@@ -32,7 +33,7 @@ export default defineConfig({
     testTimeout: 120_000, // generous, so that a busy machine doesn't fail tests
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
-    maxWorkers: '100%', // the default leaves one of two processors idle
+    maxWorkers: availableParallelism() + 1, // many tests wait for servers and timers
     sequence: { sequencer: LongestFirstSequencer },
     reporters: ['default', new TotalsReporter()],
     coverage: {

@@ -10,7 +10,7 @@ export const SLOWEST_TEST_FILES = [
   'test/lab/k3s-contract.test.ts',
   'test/lab/steps/etcd.test.ts',
   'test/kit/sim/sim.test.ts',
-  'packages/coordinator/src/targets/s3-store.test.ts',
+  'packages/coordinator/src/targets/s3/s3-store.test.ts',
 ] as const
 
 const rankOf = ({ moduleId }: TestSpecification): number => {

@@ -20,6 +20,7 @@ import {
   takeBackups,
   writeObjects,
 } from './drover/recovery-story.ts'
+import { runOnTerminal } from './drover/terminal.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -80,9 +81,23 @@ describe.skipIf(skipOrFail())('the machine with the coordinator and the only ser
   })
   afterAll(() => story.site.close())
 
-  test("the coordinator is recovered on the agent's host with only the key, and names the restore", async () => {
+  test("the agent's host lists its backups without installing anything", async () => {
+    await story.two.writeFile('/root/listing.key', story.key, 0o600)
+    expect(await runOn(story.two, 'drover-coordinator restore --key listing.key --list')).toContain(
+      ids.cluster,
+    )
+    await story.two.must('rm listing.key; test ! -e /opt/drover-coordinator')
+  })
+
+  test("the coordinator is recovered on the agent's host with the pasted key, and offers the restore", async () => {
     await story.one.powerCut()
-    const output = await recoverCoordinator(story.two, story.key)
+    const output = await runOnTerminal(story.two, 'drover-coordinator restore', [
+      [/paste/i, story.key],
+      [/on this machine\? \[y\/N]/, 'y'],
+      [/permanently lost, run .* now\?/, 'y'],
+      [/now\?[^]*type/i, 'home'],
+    ])
+    expect(output).not.toContain('AGE-SECRET-KEY-1')
     expect(output).toContain(`The coordinator is running at https://${story.two.address}:8443`)
     expect(output).toContain(guideCommand('--onto two'))
     const { admin, stranger } = story.site.lab
@@ -99,7 +114,7 @@ describe.skipIf(skipOrFail())('the machine with the coordinator and the only ser
   })
 
   test('the cluster is restored onto that host with every object', async () => {
-    await restoreClusterOnto(story.two, story.two)
+    await outputMatching(story.two, 'drover get runs | head -2', / done /)
     expect(await readObjects(story.two)).toEqual(story.objects)
     expect(await runOn(story.two, 'drover recovery')).not.toContain('refuse orders')
     await runOn(story.two, `${guideCommand('recovery confirm')} --yes`)

@@ -17,6 +17,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['api-level', 'level.set'],
   ['approve host', 'host.approve'],
   ['artifacts import', 'artifact.import'],
+  ['backup target list', 'target.list'],
   ['backup target update', 'target.update'],
   ['backup verify', 'drill.start'],
   ['cancel', 'run.cancel'],
