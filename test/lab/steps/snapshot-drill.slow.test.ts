@@ -100,7 +100,8 @@ curl -s --retry 60 --retry-delay 1 --retry-connrefused -ko /dev/null https://127
     const name = `damaged-${snapshot.datastore}`
     const sum = await one.host
       .must(`cp -r ${SNAPSHOTS}/${snapshot.name} ${SNAPSHOTS}/${name}; cd ${SNAPSHOTS}/${name}
-dd if=/dev/zero of=$(ls *.db) bs=4096 seek=1 count=20 conv=notrunc; sha256sum *.db`)
+dd if=/dev/zero of=$(ls *.db) bs=4096 seek=1 count=20 conv=notrunc
+truncate -r ${SNAPSHOTS}/${snapshot.name}/*.db *.db; sha256sum *.db`)
     return { ...snapshot, name, sha256: sum.slice(0, 64) }
   }
   const startDrillAndWaitForK3s = async (): Promise<string> => {
