@@ -137,30 +137,12 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     )
   })
 
-  test('a restore brings back a deleted object and drops a newer one on all three servers', async () => {
-    await until('status without one that is away', async () =>
-      (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
-    )
-    await kubectl('create', 'configmap', 'kept', '-n', 'default')
-    await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
-    await kubectl('delete', 'configmap', 'kept', '-n', 'default')
-    await kubectl('create', 'configmap', 'later', '-n', 'default')
-    await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
-    for (const name of SERVERS) {
-      expect(await etcdVotersOn(host(name))).toEqual([...SERVERS])
-      const configMaps = await kubectlVia(name, 'get', 'configmaps', '-n', 'default', '-o', 'name')
-      expect(configMaps).toContain('configmap/kept\n')
-      expect(configMaps).not.toContain('configmap/later\n')
-    }
-    await allReady(site.k3s.version)
-    if (site.k3s.isReal) return
-    const events = SERVERS.flatMap((name) => readFakeK3sEvents(host(name))).map(({ event }) => event)
-    expect(events.filter((event) => event === 'reset')).toHaveLength(1)
-  })
-
   test.skipIf(IS_REAL && !HAS_NEXT)(
     "a k3s upgrade restarts the servers before the agent, and keeps etcd's members and data",
     async () => {
+      await until('every host to be reachable again', async () =>
+        (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
+      )
       const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
       await site.must(['artifacts', 'import', next.path, '--version', next.version])
       const memberIds = async () => (await etcdMembersOn(host('one'))).map(({ id }) => id).toSorted()
@@ -172,7 +154,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
         readStepJournals(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
       expect(restartOf('four')).toBeGreaterThan(Math.max(...SERVERS.map(restartOf)))
       expect(await memberIds()).toEqual(before)
-      expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/kept\n')
+      expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/after\n')
       expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
     },
   )

@@ -1,4 +1,5 @@
 import type { Host } from '../host.ts'
+import { until } from '../until.ts'
 
 /**
  * A host's state, one item per line: files with checksums, units, links, addresses, routes, mounts,
@@ -73,10 +74,15 @@ const COPY_IN_PROGRESS =
 export const captureHostFingerprint = async (
   host: Host,
   { without = [] }: { readonly without?: readonly string[] } = {},
-): Promise<HostFingerprint> =>
-  [...new Set((await host.must(SCRIPT([...IGNORED_PATHS, ...without]))).split('\n'))]
+): Promise<HostFingerprint> => {
+  const text = await until('the Drover agent to finish measuring fsync', async () => {
+    const state = await host.must(SCRIPT([...IGNORED_PATHS, ...without]))
+    return state.includes('/.drover-fsync-probe') ? null : state
+  })
+  return [...new Set(text.split('\n'))]
     .filter((line) => line !== '' && !(without.includes('/var/lib/drover') && COPY_IN_PROGRESS.test(line)))
     .toSorted()
+}
 
 /** Lists the differences between two fingerprints, with `-` for removed lines and `+` for added ones. */
 export const diffFingerprints = (before: HostFingerprint, after: HostFingerprint): string[] => {
