@@ -1,5 +1,5 @@
 import { MAX_MANIFEST_CHARS } from '@drover/protocol'
-import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { parseSpec } from '@drover/protocol/spec'
 import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
 import { SMALL_SPEC } from '../../test/kit/coordinator/drive.ts'
 import { median, type BenchRow } from '../row.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type ClusterSpec, ClusterSpecSchema, type HostView, formatMessage } from '@drover/protocol'
+import { parseSpec } from '@drover/protocol/spec'
 import { parse } from 'yaml'
-import { parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { buildPlan } from '../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { buildHost, type TestHostSpec } from '../kit/builders/host.ts'
 import { buildPlannerInput } from '../kit/builders/planner-input.ts'

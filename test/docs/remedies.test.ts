@@ -6,8 +6,8 @@ import {
   createMessage,
   MESSAGES,
 } from '@drover/protocol'
+import { schemaKeysAt } from '@drover/protocol/spec'
 import { describe, expect, it } from 'vitest'
-import { schemaKeysAt } from '../../packages/coordinator/src/core/spec/parse/schema-keys.ts'
 
 /** Every remedy and next-step text that is shown to users. */
 const ADVICE: readonly string[] = [

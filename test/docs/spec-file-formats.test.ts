@@ -1,7 +1,7 @@
 import { decodeText } from '@drover/protocol/node'
 import { describe, expect, it } from 'vitest'
 import { parseDocument, visit } from 'yaml'
-import { type ParsedSpec, parseSpec } from '../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { globRepoFiles, readPage } from './pages.ts'
 
 type Transform = (text: string) => string | Uint8Array

@@ -7,6 +7,7 @@ import {
   type Role,
   STEPS,
 } from '@drover/protocol'
+import { parseSpec } from '@drover/protocol/spec'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { parseNodeSettings } from '../../../packages/agent/src/core/k3s/settings/node-settings.ts'
@@ -14,7 +15,6 @@ import { readAdoptionImpact } from '../../../packages/agent/src/inventory/read-s
 import { writeAdoptedSpec } from '../../../packages/coordinator/src/core/adoption/write-spec.ts'
 import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
-import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
 import { unmanagedK3sAgent, unmanagedK3sServer } from '../../kit/builders/existing-k3s.ts'
 import { filesInMemory } from '../../kit/builders/files-in-memory.ts'
 import { hostIdOf } from '../../kit/builders/host-id.ts'

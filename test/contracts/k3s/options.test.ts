@@ -2,8 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { expect, describe, it } from 'vitest'
-import { findOption, optionTable } from '../../../packages/coordinator/src/core/spec/options/options.ts'
-import { forbiddenOptionReason } from '../../../packages/coordinator/src/core/spec/options/managed-options.ts'
+import { findOption, optionTable, forbiddenOptionReason } from '@drover/protocol/spec'
 
 const VERSION = 'v1.36.2+k3s1'
 type Flag = { readonly on: string; readonly kind: string }

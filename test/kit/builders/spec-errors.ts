@@ -1,4 +1,4 @@
-import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { parseSpec } from '@drover/protocol/spec'
 
 export const VALID_SPEC = `cluster: prod
 k3s: { version: v1.36.2+k3s1, origin: release }

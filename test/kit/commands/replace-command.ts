@@ -1,4 +1,4 @@
-import { replaceHostInSpec } from '../../../packages/coordinator/src/core/spec/replace-host-in-spec.ts'
+import { replaceHostInSpec } from '@drover/protocol/spec'
 import { clusterNamed, hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 import { draftPlan } from './spec-command.ts'

@@ -1,9 +1,5 @@
 import { type FieldError, type Finding, formatMessage } from '@drover/protocol'
-import { type ParsedSpec, parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
-import {
-  needsUpstreamLookup,
-  chooseRelease,
-} from '../../../packages/coordinator/src/core/spec/release/choose-release.ts'
+import { type ParsedSpec, parseSpec, needsUpstreamLookup, chooseRelease } from '@drover/protocol/spec'
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
 import { withKeptDatastore } from '../../../packages/coordinator/src/core/planner/resolve/kept-datastore.ts'

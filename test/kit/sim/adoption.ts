@@ -1,4 +1,4 @@
-import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { parseSpec } from '@drover/protocol/spec'
 import { refreshInventories } from '../../../packages/coordinator/src/operations/plans/refresh-inventory.ts'
 import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
 import { planClusterDeletion } from '../../../packages/coordinator/src/operations/requests/requests.ts'

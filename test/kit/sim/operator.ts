@@ -1,5 +1,5 @@
 import { type Plan, formatMessage, type RunState } from '@drover/protocol'
-import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { parseSpec } from '@drover/protocol/spec'
 import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
 import { retryRun } from '../../../packages/coordinator/src/operations/control-run.ts'
 import type { SimCoordinator } from './coordinator.ts'

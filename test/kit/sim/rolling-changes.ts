@@ -1,4 +1,4 @@
-import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse/parse-spec.ts'
+import { parseSpec } from '@drover/protocol/spec'
 import { createPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
 import { planRotation } from '../../../packages/coordinator/src/operations/plan-rotation.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'

@@ -1,6 +1,6 @@
 import type { ClusterSpec, K3sConfig, Snapshot } from '@drover/protocol'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
-import { k3sOptionsFor } from '../core/spec/options/options.ts'
 
 const SERVER = '/var/lib/rancher/k3s/server'
 const DROP_INS = '/etc/rancher/k3s/config.yaml.d'

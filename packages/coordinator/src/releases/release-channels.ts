@@ -1,6 +1,5 @@
 import { K3sVersionSchema, type ProxySettings, proxySettingsFromEnv } from '@drover/protocol'
-import { expandShorthand } from '../core/spec/normalize/shorthands.ts'
-import type { UpstreamLookup } from '../core/spec/release/choose-release.ts'
+import { expandShorthand, type UpstreamLookup } from '@drover/protocol/spec'
 import { isInsecureUrl } from '@drover/protocol/node'
 import { httpGetWithTimeout, describeFetchError, readResponseText } from './http-get.ts'
 import type { ReleaseClientOptions } from './release-checksums.ts'

@@ -8,11 +8,11 @@ import {
   type ResolvedConfig,
   k3sUnitOf,
 } from '@drover/protocol'
+import { podNetworkOf } from '@drover/protocol/spec'
 import type { Context } from '../context/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
 import { findNetworkPathProblems } from '../core/paths/evaluate-paths.ts'
 import { finding } from '../core/planner/finding.ts'
-import { podNetworkOf } from '../core/spec/pod-network.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
 import { probeNetworkPaths, type PathProbeResults } from './probe-paths.ts'

@@ -1,13 +1,13 @@
-import type { Context } from '../context/context.ts'
-import type { ParsedSpec } from '../core/spec/parse/parse-spec.ts'
 import {
+  type ParsedSpec,
   needsUpstreamLookup,
   chooseRelease,
   type ReleaseChoice,
   type UpstreamLookup,
-} from '../core/spec/release/choose-release.ts'
-import type { VersionAliasQuery } from '../core/spec/release/version-alias.ts'
-import type { SpecFiles } from '../core/spec/parse/inline-files.ts'
+  type VersionAliasQuery,
+  type SpecFiles,
+} from '@drover/protocol/spec'
+import type { Context } from '../context/context.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>

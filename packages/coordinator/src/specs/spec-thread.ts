@@ -1,9 +1,8 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
+import { manifestSummaryCache, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
 import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
-import { manifestSummaryCache } from '../core/spec/manifests/manifest-summary.ts'
-import { type ParsedSpec, parseSpec } from '../core/spec/parse/parse-spec.ts'
 import { createLock } from '../system/lock.ts'
 import type { SpecWorkerJobs } from './spec-worker.ts'
 

@@ -1,10 +1,9 @@
 // The entry point of the thread that reads and writes large YAML: see spec-thread.ts.
 import { parentPort } from 'node:worker_threads'
+import { validateManifest, type ManifestSummary, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
 import { desiredManifests } from '../core/planner/addons/index.ts'
 import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
-import { validateManifest, type ManifestSummary } from '../core/spec/manifests/manifest-summary.ts'
-import { type ParsedSpec, parseSpec } from '../core/spec/parse/parse-spec.ts'
 
 /** The worker's jobs, with their inputs and results. Results include entries for the planner's caches. */
 export type SpecWorkerJobs = {

@@ -28,9 +28,11 @@ export const LabelsSchema = z.record(labelKey, labelValue)
 
 /** A taint: key, value (may be empty) and effect. */
 export const TaintSchema = z.strictObject({
-  key: labelKey,
-  value: labelValue.default(''),
-  effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']),
+  key: labelKey.describe('the key of the taint, such as example.org/gpu'),
+  value: labelValue.default('').describe('the value of the taint'),
+  effect: z
+    .enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
+    .describe("what happens to pods that don't tolerate the taint"),
 })
 
 /** Any interface name that Linux accepts, unless it starts like an IP address or a command-line option. */
@@ -39,27 +41,40 @@ const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~
 const cidr = z.union([z.cidrv4(), z.cidrv6()])
 
 /** Selects hosts by name, or by the labels that they got at enrolment. */
-const selector = { names: z.array(NameSchema).min(1).max(1000).optional(), select: LabelsSchema.optional() }
+const selector = {
+  names: z
+    .array(NameSchema)
+    .min(1)
+    .max(1000)
+    .optional()
+    .describe('hosts by name, as drover get hosts lists them'),
+  select: LabelsSchema.optional().describe('labels that a host must have, from drover join-command --label'),
+}
 
 const labelsAndTaints = {
-  labels: LabelsSchema.optional().describe('labels for their Nodes'),
-  taints: z.array(TaintSchema).max(16).optional(),
+  labels: LabelsSchema.optional().describe('labels for the Nodes'),
+  taints: z.array(TaintSchema).max(16).optional().describe('taints for the Nodes'),
 }
 
 const hostGroup = z.strictObject({ ...selector, ...labelsAndTaints })
 
-const ArtifactsSchema = z.strictObject({
-  binary: Sha256Schema.optional(),
-  images: z
+const binaryHash = (arch: string) =>
+  Sha256Schema.optional().describe(`the SHA-256 of the k3s binary for ${arch}`)
+
+const imageArchives = (arch: string) =>
+  z
     .array(
       z.strictObject({
-        name: z.string().regex(/^[a-z0-9][a-z0-9._-]{0,120}\.(?:tar|tar\.gz|tar\.zst)$/),
-        sha256: Sha256Schema,
+        name: z
+          .string()
+          .regex(/^[a-z0-9][a-z0-9._-]{0,120}\.(?:tar|tar\.gz|tar\.zst)$/)
+          .describe('the file name, ending in .tar, .tar.gz or .tar.zst'),
+        sha256: Sha256Schema.describe('the SHA-256 of the archive'),
       }),
     )
     .max(16)
-    .optional(),
-})
+    .optional()
+    .describe(`the image archives for ${arch} hosts`)
 
 const keepPeriods = (periods: string) =>
   z
@@ -73,7 +88,7 @@ const SnapshotsSchema = z.strictObject({
   schedule: CronSchema.default('0 */6 * * *').describe(
     'when each server takes a snapshot: minute, hour, day of the month, month, weekday',
   ),
-  timeZone: TimeZoneSchema.default('UTC'),
+  timeZone: TimeZoneSchema.default('UTC').describe("the schedule's IANA time zone, such as Europe/Berlin"),
   keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
   keepHourly: keepPeriods('hours'),
   keepDaily: keepPeriods('days'),
@@ -91,9 +106,9 @@ const UpgradeSchema = z.strictObject({
     .default(false)
     .describe('true: drain each node before k3s restarts; default: pods keep running'),
   window: TimeWindowSchema.optional().describe(
-    'when hosts may be upgraded and expiring certificates renewed; default: upgrades at any time, certificate renewal only on request',
+    'when hosts may be upgraded and expiring certificates renewed, such as Sat 02:00-05:00; default: upgrades at any time, certificate renewal only on request',
   ),
-  timeZone: TimeZoneSchema.default('UTC').describe("the window's time zone"),
+  timeZone: TimeZoneSchema.default('UTC').describe("the window's IANA time zone, such as Europe/Berlin"),
 })
 
 const reason = z
@@ -118,59 +133,75 @@ const VipSchema = z.strictObject({
 /** The desired state of one cluster. */
 export const ClusterSpecSchema = z
   .strictObject({
-    cluster: ClusterNameSchema,
-    k3s: z.strictObject({
-      version: K3sVersionSchema,
-      origin: z
-        .enum(['release', 'cache', 'file'])
-        .default('release')
-        .describe("the upstream release, the coordinator's cache, or the import folder on each host"),
-      sha256: z.strictObject({ amd64: Sha256Schema.optional(), arm64: Sha256Schema.optional() }).optional(),
-      images: z
-        .strictObject({ amd64: ArtifactsSchema.shape.images, arm64: ArtifactsSchema.shape.images })
-        .optional()
-        .describe('air-gap image archives by architecture'),
-    }),
+    cluster: ClusterNameSchema.describe("the cluster's name, which can't be changed later"),
+    k3s: z
+      .strictObject({
+        version: K3sVersionSchema.describe('the k3s release'),
+        origin: z
+          .enum(['release', 'cache', 'file'])
+          .default('release')
+          .describe(
+            "where hosts get k3s: the upstream release, the coordinator's cache, or the import folder on each host",
+          ),
+        sha256: z
+          .strictObject({ amd64: binaryHash('amd64'), arm64: binaryHash('arm64') })
+          .optional()
+          .describe('pins the k3s binary by architecture; default: the hashes from the cache or the release'),
+        images: z
+          .strictObject({ amd64: imageArchives('amd64'), arm64: imageArchives('arm64') })
+          .optional()
+          .describe('air-gap image archives by architecture'),
+      })
+      .describe('which k3s to install, and where from'),
     datastore: z
       .enum(['sqlite', 'etcd'])
       .optional()
-      .describe('default: SQLite with one server, etcd with more'),
+      .describe('where k3s stores its data; default: SQLite with one server, etcd with more'),
     etcd: z
       .strictObject({
         quotaGb: z
           .int()
           .min(2)
           .max(8)
-          .describe('the size quota of etcd on each server; a change restarts the servers one at a time'),
+          .describe(
+            'the size quota of etcd on each server, in GB; a change restarts the servers one at a time',
+          ),
       })
       .optional()
-      .describe('default: 2 GB'),
+      .describe('settings of the embedded etcd; default: a quota of 2 GB'),
     snapshots: z
       .union([z.literal(false), SnapshotsSchema])
       .prefault({})
-      .describe('false: take snapshots only on request'),
+      .describe('scheduled snapshots of the datastore; false: take snapshots only on request'),
     drills: z
       .union([z.literal(false), DrillsSpecSchema])
       .optional()
-      .describe('default: a restore drill every 7 days; false: only on request'),
-    servers: hostGroup.extend({
-      count: z.int().min(1).max(9).default(1),
-      spread: labelKey
-        .optional()
-        .describe('label of the failure domain to spread servers across, such as site'),
-      accept: AcceptedSchema.optional().describe('your reasons for settings that Drover otherwise refuses'),
-    }),
+      .describe('scheduled restore drills; default: one every 7 days; false: only on request'),
+    servers: hostGroup
+      .extend({
+        count: z
+          .int()
+          .min(1)
+          .max(9)
+          .default(1)
+          .describe('how many servers; an even number needs a reason in accept.even'),
+        spread: labelKey
+          .optional()
+          .describe('label of the failure domain to spread servers across, such as site'),
+        accept: AcceptedSchema.optional().describe('your reasons for settings that Drover otherwise refuses'),
+      })
+      .describe('the hosts that run the control plane'),
     repair: z
       .strictObject({
         after: z
           .string()
           .regex(/^(?:(?:[5-9]|[1-9][0-9]{1,3})m|[1-9][0-9]?h)$/, 'must be 5m or more, such as 15m or 2h')
-          .describe('how long a server must be down before a free host replaces it'),
+          .describe('how long a server must be down before a free host replaces it, such as 15m or 2h'),
       })
       .optional()
-      .describe('default: no host is replaced automatically'),
+      .describe('replaces a dead server with a free host; default: no host is replaced automatically'),
     upgrade: UpgradeSchema.optional().describe('how the hosts are upgraded to another k3s version'),
-    agents: hostGroup.optional(),
+    agents: hostGroup.optional().describe('the hosts that only run workloads; needs names or select'),
     nodes: z
       .record(NameSchema, z.strictObject(labelsAndTaints))
       .optional()
@@ -195,11 +226,18 @@ export const ClusterSpecSchema = z
             'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
           )
           .optional(),
-        pods: cidr.default(DEFAULT_NETWORK_RANGES[4].pods),
-        services: cidr.default(DEFAULT_NETWORK_RANGES[4].services),
+        pods: cidr
+          .default(DEFAULT_NETWORK_RANGES[4].pods)
+          .describe("CIDR of pods, which can't be changed later"),
+        services: cidr
+          .default(DEFAULT_NETWORK_RANGES[4].services)
+          .describe("CIDR of Services, which can't be changed later"),
       })
-      .prefault({}),
-    firewall: FirewallSpecSchema.optional().describe('default: Drover sets up no firewall'),
+      .prefault({})
+      .describe('the addresses of nodes, pods and Services'),
+    firewall: FirewallSpecSchema.optional().describe(
+      "blocks inbound traffic that the cluster and this section don't need; default: no firewall",
+    ),
     addons: z
       .array(AddonSpecSchema)
       .max(32)
@@ -212,17 +250,27 @@ export const ClusterSpecSchema = z
         /^[A-Za-z0-9](?:[A-Za-z0-9.:-]{0,252}[A-Za-z0-9])?$/,
         'must be a hostname or an address, without scheme and port',
       )
-      .optional(),
+      .optional()
+      .describe(
+        "hostname or address that kubeconfigs point to, without scheme and port; default: the virtual IP, or else the first server's address",
+      ),
     tlsSans: z
       .array(z.string().regex(/^[A-Za-z0-9*](?:[A-Za-z0-9.:-]{0,252}[A-Za-z0-9])?$/))
       .max(64)
-      .default([]),
+      .default([])
+      .describe("more names and addresses for the Kubernetes API's certificate"),
     options: z
       .record(z.string(), ConfigValueSchema)
       .default({})
       .describe('k3s options by flag name; options that Drover sets itself are refused'),
-    serverOptions: z.record(z.string(), ConfigValueSchema).default({}).describe('options for servers only'),
-    agentOptions: z.record(z.string(), ConfigValueSchema).default({}).describe('options for agents only'),
+    serverOptions: z
+      .record(z.string(), ConfigValueSchema)
+      .default({})
+      .describe('k3s options for servers only, which override options'),
+    agentOptions: z
+      .record(z.string(), ConfigValueSchema)
+      .default({})
+      .describe('k3s options for agents only, which override options'),
   })
   .meta({ id: 'ClusterSpec' })
 export type ClusterSpec = z.infer<typeof ClusterSpecSchema>

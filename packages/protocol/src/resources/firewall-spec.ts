@@ -31,8 +31,8 @@ export const FirewallSpecSchema = z.strictObject({
           .enum(['tcp', 'udp'])
           .default('tcp')
           .describe('the protocol of numeric ports; named ports have their own'),
-        to: z.enum(['anyone', 'admins', 'nodes', 'servers']),
-        on: z.enum(['all', 'servers', 'agents']).default('all'),
+        to: z.enum(['anyone', 'admins', 'nodes', 'servers']).describe('who can reach the ports'),
+        on: z.enum(['all', 'servers', 'agents']).default('all').describe('the hosts that open the ports'),
       }),
     )
     .max(16)

@@ -1,8 +1,5 @@
 import { type ClusterSpec, ClusterSpecSchema, type ConfigValue } from '@drover/protocol'
-import { checkLabels } from '../spec/checks/labels.ts'
-import { checkOptions } from '../spec/checks/options.ts'
-import type { K3sOption } from '../spec/options/option.ts'
-import { findOption, appliesToRole } from '../spec/options/options.ts'
+import { checkLabels, checkOptions, type K3sOption, findOption, appliesToRole } from '@drover/protocol/spec'
 import { canonicalFlagValues } from './effective-settings.ts'
 import type { AdoptableHost } from './adoptable-host.ts'
 

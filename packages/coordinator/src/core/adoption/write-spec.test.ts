@@ -1,6 +1,6 @@
 import type { ExistingK3s } from '@drover/protocol'
+import { parseSpec } from '@drover/protocol/spec'
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from '../spec/parse/parse-spec.ts'
 import type { AdoptableHost } from './adoptable-host.ts'
 import { type AdoptedSpecOptions, writeAdoptedSpec } from './write-spec.ts'
 

@@ -1,6 +1,6 @@
 import { type ExistingK3s, mergeCidrs } from '@drover/protocol'
+import { isUsableSan } from '@drover/protocol/spec'
 import { Document, isMap, isScalar, visit } from 'yaml'
-import { isUsableSan } from '../spec/checks/names.ts'
 import { defaultCidrFlags } from './effective-settings.ts'
 import type { AdoptableHost } from './adoptable-host.ts'
 import { findSharedSettings } from './shared-settings.ts'

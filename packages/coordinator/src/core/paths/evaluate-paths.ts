@@ -7,8 +7,8 @@ import {
   createMessage,
   formatNameList,
 } from '@drover/protocol'
+import { podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../planner/finding.ts'
-import { podNetworkOf } from '../spec/pod-network.ts'
 import type { ProbeEndpoint } from './choose-paths.ts'
 
 /** A measured network path, with the hosts at both ends. */

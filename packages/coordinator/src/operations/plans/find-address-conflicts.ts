@@ -8,15 +8,15 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import type { Context, PlanningDeps } from '../../context/context.ts'
-import { finding } from '../../core/planner/finding.ts'
 import {
   type AnnouncedAddresses,
   announcedAddressesOf,
   isInPool,
   type AddressPool,
   parseAddressPool,
-} from '../../core/spec/address-pool.ts'
+} from '@drover/protocol/spec'
+import type { Context, PlanningDeps } from '../../context/context.ts'
+import { finding } from '../../core/planner/finding.ts'
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 

@@ -1,10 +1,10 @@
 import { type AddonSpec, parseManifestHeader } from '@drover/protocol'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { k3sOptionsFor } from '../../spec/options/options.ts'
 import { clusterPorts } from '../firewall/cluster-ports.ts'
 import { type AddonManifest, desiredManifests } from './index.ts'
 

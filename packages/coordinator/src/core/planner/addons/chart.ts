@@ -8,8 +8,8 @@ import {
   type ChartValues as Values,
   type Json,
 } from '@drover/protocol'
+import { createTextCache, type TextCache } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
-import { createTextCache, type TextCache } from '../../spec/text-cache.ts'
 import type { AddonFile } from './addon-file.ts'
 
 const isValues = (value: Json | undefined): value is Values =>

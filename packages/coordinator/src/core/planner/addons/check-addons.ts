@@ -1,5 +1,5 @@
 import { type Finding, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
-import { isInPool, type AddressPool, parseAddressPool } from '../../spec/address-pool.ts'
+import { checkPoolIsFree, type AddressPool, parseAddressPool } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
@@ -38,11 +38,8 @@ const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
   const pool = parseAddressPool(text)
   if (pool === null) return []
   const members = remainingMembersOf(input)
-  const taken = addressesInUse(input, members).find(([ip]) => isInPool(pool, ip))
-  if (taken !== undefined)
-    return [
-      finding('fatal', createMessage('finding.pool-taken', { pool: text, ip: taken[0], whose: taken[1] })),
-    ]
+  const taken = checkPoolIsFree(text, addressesInUse(input, members))
+  if (taken.length > 0) return taken
   const reported = members.flatMap((member) => {
     const network = networkOf(input, member)
     return network === null ? [] : [{ member, network }]

@@ -1,5 +1,5 @@
 import { type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
-import { summarizeApprovedManifest } from '../../spec/manifests/manifest-summary.ts'
+import { summarizeApprovedManifest } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 

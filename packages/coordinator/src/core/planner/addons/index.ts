@@ -5,7 +5,7 @@ import {
   textDigest,
   renderManifest,
 } from '@drover/protocol'
-import { summarizeApprovedManifest } from '../../spec/manifests/manifest-summary.ts'
+import { summarizeApprovedManifest } from '@drover/protocol/spec'
 import { renderCertManager } from './cert-manager.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'

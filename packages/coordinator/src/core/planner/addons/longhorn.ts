@@ -1,5 +1,5 @@
 import { ADDON_CHARTS } from '@drover/protocol'
-import { disabledComponentsOf } from '../../spec/options/options.ts'
+import { disabledComponentsOf } from '@drover/protocol/spec'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer } from './addon-file.ts'
 

@@ -1,5 +1,5 @@
 import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
-import { disabledComponentsOf } from '../../spec/options/options.ts'
+import { disabledComponentsOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from '../firewall/openings.ts'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer } from './addon-file.ts'

@@ -6,7 +6,7 @@ import {
   type K3sConfig,
   type PlannerInput,
 } from '@drover/protocol'
-import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { apiUrl } from '../cluster-state/api-url.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'

@@ -7,7 +7,7 @@ import {
   differingSysctls,
   type SysctlValues,
 } from '@drover/protocol'
-import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { hasCurrentCredentials } from './rotated-credentials.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import type { Member } from '../cluster-state/members.ts'

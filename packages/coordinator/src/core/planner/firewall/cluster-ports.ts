@@ -7,9 +7,7 @@ import {
   type Message,
   createMessage,
 } from '@drover/protocol'
-import { knownAddon } from '../../spec/known-addons.ts'
-import { k3sOptionsFor } from '../../spec/options/options.ts'
-import { podNetworkOf } from '../../spec/pod-network.ts'
+import { knownAddon, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 
 /** Ports that the firewall allows, with their purpose. */
 export type PortOpening = AllowRule & { readonly why: Message; readonly isPodNetwork?: true }

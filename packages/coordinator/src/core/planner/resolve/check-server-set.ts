@@ -1,13 +1,5 @@
-import {
-  datastoreOf,
-  type Finding,
-  type HostId,
-  quorumOf,
-  createMessage,
-  desiredServerCount,
-  type ResolvedConfig,
-  toleratedFailures,
-} from '@drover/protocol'
+import { datastoreOf, type Finding, type HostId, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { checkEvenCount } from '@drover/protocol/spec'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
@@ -45,22 +37,6 @@ const checkLatency = (input: ResolveInput, pair: ServerPair): readonly Finding[]
   const why = input.spec.servers.accept?.distance
   if (why !== undefined) return [finding('note', createMessage('finding.rtt.meant', { ...args, why }), pair)]
   return [finding(areExisting ? 'note' : level, createMessage('finding.rtt', args), pair)]
-}
-
-/**
- * An even number of servers needs one more vote per write than the odd number below it, and tolerates no more
- * failures. The spec must accept it explicitly.
- */
-const checkEvenCount = (input: ResolveInput, servers: number): readonly Finding[] => {
-  const count = Math.max(servers, desiredServerCount(input.spec))
-  if (count < 2 || count % 2 === 1) return []
-  const args = { count, quorum: quorumOf(count), tolerates: toleratedFailures(count), less: count - 1 }
-  const why = input.spec.servers.accept?.even
-  return [
-    why === undefined
-      ? finding('fatal', createMessage('finding.even', args))
-      : finding('note', createMessage('finding.even.meant', { ...args, why })),
-  ]
 }
 
 /** A cluster can migrate from SQLite to etcd, but never back. */
@@ -127,7 +103,7 @@ const checkSingleEndpoint = (
 export const checkServerSet = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
   return [
-    ...checkEvenCount(input, servers.length),
+    ...checkEvenCount(input.spec, servers.length),
     ...checkDatastoreChange(input),
     ...serverPairsOf(servers).flatMap((pair) => checkLatency(input, pair)),
     ...checkEtcdTiming(input, resolved, servers),

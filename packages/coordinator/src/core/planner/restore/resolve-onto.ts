@@ -8,7 +8,7 @@ import {
   type PlannerInput,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { replaceHostInSpec } from '../../spec/replace-host-in-spec.ts'
+import { replaceHostInSpec } from '@drover/protocol/spec'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'

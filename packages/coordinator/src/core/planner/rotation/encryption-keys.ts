@@ -1,4 +1,4 @@
-import { k3sOptionsFor } from '../../spec/options/options.ts'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { credentialRotation } from '../desired-state/rotated-credentials.ts'
 import type { RotationKind } from './rotation-kind.ts'
 

@@ -12,7 +12,7 @@ import {
   announcedAddressesOf,
   parseAddressPool,
   poolsOverlap,
-} from '../../spec/address-pool.ts'
+} from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 

@@ -1,5 +1,5 @@
 import { datastoreOf, ETCD_PORTS } from '@drover/protocol'
-import { k3sOptionsFor } from '../../../spec/options/options.ts'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
 const COMMON_PORTS = ['tcp/6444', 'tcp/10010', 'tcp/10248', 'tcp/10249', 'tcp/10250', 'tcp/10256', 'udp/8472']

@@ -1,4 +1,4 @@
-import { k3sOptionsFor } from '../../../spec/options/options.ts'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import type { HostCheck } from './check.ts'
 
 /**

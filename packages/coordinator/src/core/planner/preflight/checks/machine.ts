@@ -1,6 +1,5 @@
 import { compareK3sVersions, type Role } from '@drover/protocol'
-import { k3sOptionsFor } from '../../../spec/options/options.ts'
-import { podNetworkOf } from '../../../spec/pod-network.ts'
+import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import type { HostCheck } from './check.ts'
 
 /** The minimum memory from the k3s requirements page. */

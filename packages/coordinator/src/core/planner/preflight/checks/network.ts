@@ -1,5 +1,5 @@
 import { type Cidr, cidrContains, cidrsOverlap, parseCidr } from '@drover/protocol'
-import { disabledComponentsOf } from '../../../spec/options/options.ts'
+import { disabledComponentsOf } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
 const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, cidr: string])[] => [

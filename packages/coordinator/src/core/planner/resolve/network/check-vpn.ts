@@ -9,9 +9,9 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { desiredFirewall } from '../../firewall/ruleset.ts'
-import { podNetworkOf } from '../../../spec/pod-network.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 
 /** Tailscale drops packets from this range on every other interface. */

@@ -1,0 +1,77 @@
+import { type AddonSpec, MAX_SPEC_REQUEST_BYTES } from '../../resources/addon-spec.ts'
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
+import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
+import { validateManifest } from '../manifests/manifest-summary.ts'
+import { parseAddressPool } from '../address-pool.ts'
+
+const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
+
+const manifestError = (text: string): string | null => {
+  if (FILE_NAME.test(text))
+    return "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
+  return validateManifest(text).fault
+}
+
+type Field = keyof AddonSpec
+
+/** The fields that every chart add-on accepts. */
+const CHART_FIELDS: readonly Field[] = ['name', 'version', 'chart', 'values']
+const MANIFEST_FIELDS: readonly Field[] = ['name', 'manifest']
+
+const fieldErrors = (addon: AddonSpec): readonly (readonly [Field, string])[] => {
+  const { name, manifest } = addon
+  const known = knownAddon(addon)
+  const allowed = known === undefined ? MANIFEST_FIELDS : [...CHART_FIELDS, ...known.fields]
+  const unexpected = (Object.keys(addon) as Field[]).filter((field) => !allowed.includes(field))
+  if (known === undefined && manifest === undefined) {
+    const names = Object.keys(KNOWN_ADDONS).join(', ')
+    return [['name', `needs manifest, with its Kubernetes objects: only ${names} are known by name`]]
+  }
+  return unexpected.map((field) => [field, `isn't for ${name}, which takes ${allowed.slice(1).join(', ')}`])
+}
+
+const poolErrors = ({ pool = [] }: AddonSpec): readonly (readonly [number, string])[] =>
+  pool.flatMap((text, at) =>
+    parseAddressPool(text) === null
+      ? [[at, "isn't a range: type the first and the last address, such as 10.0.0.100-10.0.0.150"] as const]
+      : [],
+  )
+
+const nameError = ({ name }: AddonSpec, isDuplicate: boolean): string | null => {
+  if (isDuplicate) return 'is listed twice'
+  return name.endsWith('-crds') ? 'must not end in -crds: Drover names files of its own so' : null
+}
+
+const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): readonly SpecIssue[] => {
+  const { name, manifest } = addon
+  const path = ['addons', at]
+  const reason = nameError(addon, all.findIndex((other) => other.name === name) < at)
+  if (reason !== null) return [{ path: [...path, 'name'], value: name, reason }]
+  const manifestProblem = manifest === undefined ? null : manifestError(manifest)
+  return [
+    ...fieldErrors(addon).map(([field, why]) => ({
+      path: [...path, field],
+      value: addon[field],
+      reason: why,
+    })),
+    ...poolErrors(addon).map(([index, why]) => ({
+      path: [...path, 'pool', index],
+      value: addon.pool?.[index],
+      reason: why,
+    })),
+    ...(manifestProblem === null
+      ? []
+      : [{ path: [...path, 'manifest'], value: manifest, reason: manifestProblem }]),
+  ]
+}
+
+/** Checks that add-ons have unique names and that k3s can apply them. */
+export const checkAddons = ({ addons = [] }: ClusterSpec): readonly SpecIssue[] => {
+  // Limit the total size of the manifests. Several add-ons can name the same file, so the request size limit
+  // doesn't bound it.
+  const total = addons.reduce((sum, { manifest = '' }) => sum + manifest.length, 0)
+  return total > MAX_SPEC_REQUEST_BYTES
+    ? [{ path: ['addons'], reason: 'its manifests together are larger than 1 MiB: apply some with kubectl' }]
+    : addons.flatMap((addon, at) => checkAddon(addon, addons, at))
+}

@@ -1,0 +1,36 @@
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import type { FieldError } from '../../resources/problem.ts'
+import { checkAddons } from './addons.ts'
+import { checkFirewallSpec } from './firewall.ts'
+import { checkHostSelection } from './hosts.ts'
+import { checkLabels } from './labels.ts'
+import { checkApiEndpointAndSans } from './names.ts'
+import { checkNetwork } from './network.ts'
+import { checkOptions } from './options.ts'
+import { checkTimeZones } from './time-zones.ts'
+import { checkK3sVersion } from './version.ts'
+import { checkVip } from './vip.ts'
+import { locateIssues, type YamlSource, type SpecIssue } from '../errors/spec-error.ts'
+
+/** A semantic check of a spec that already matches the schema. */
+export type SpecCheck = (spec: ClusterSpec) => readonly SpecIssue[]
+
+const CHECKS: readonly SpecCheck[] = [
+  checkK3sVersion,
+  checkHostSelection,
+  checkLabels,
+  checkNetwork,
+  checkApiEndpointAndSans,
+  checkVip,
+  checkFirewallSpec,
+  checkOptions,
+  checkTimeZones,
+  checkAddons,
+]
+
+/** Runs all semantic checks on a schema-valid spec, and returns the errors with their positions in the text. */
+export const checkSpec = (source: YamlSource, spec: ClusterSpec): readonly FieldError[] =>
+  locateIssues(
+    source,
+    CHECKS.flatMap((check) => check(spec)),
+  )

@@ -1,0 +1,69 @@
+import { type ClusterSpec, desiredServerCount } from '../../resources/cluster-spec.ts'
+import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
+
+const duplicates = (names: readonly string[], path: SpecPath): readonly SpecIssue[] =>
+  names.flatMap((name, index) =>
+    names.indexOf(name) < index ? [{ path: [...path, index], value: name, reason: 'is listed twice' }] : [],
+  )
+
+const isEmpty = ({ names, select }: { readonly names?: unknown; readonly select?: unknown }): boolean =>
+  names === undefined && select === undefined
+
+const checkServers = ({ servers: { names, select, count } }: ClusterSpec): readonly SpecIssue[] => {
+  if (names === undefined) return []
+  const issues = [...duplicates(names, ['servers', 'names'])]
+  if (select !== undefined)
+    issues.push({
+      path: ['servers', 'select'],
+      reason: 'use either names or select for the servers, not both',
+    })
+  if (count > 1 && count !== names.length) {
+    issues.push({
+      path: ['servers', 'count'],
+      value: count,
+      reason: `doesn't match the number of servers named (${names.length}): remove count`,
+    })
+  }
+  return issues
+}
+
+const checkAgents = ({ agents }: ClusterSpec): readonly SpecIssue[] => {
+  if (agents === undefined) return []
+  if (isEmpty(agents))
+    return [{ path: ['agents'], reason: 'needs names or select, to say which hosts are agents' }]
+  return duplicates(agents.names ?? [], ['agents', 'names'])
+}
+
+const checkDatastore = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const { datastore } = spec
+  if (datastore !== 'sqlite' || desiredServerCount(spec) === 1) return []
+  return [
+    {
+      path: ['datastore'],
+      value: datastore,
+      reason: `works with one server only, and there are ${String(desiredServerCount(spec))}: remove datastore, or set it to etcd`,
+    },
+  ]
+}
+
+const checkRepair = ({ repair, servers }: ClusterSpec): readonly SpecIssue[] =>
+  repair === undefined || servers.names === undefined
+    ? []
+    : [
+        {
+          path: ['repair'],
+          reason:
+            'needs servers.count, with or without servers.select: where servers are named, only you can say who is next',
+        },
+      ]
+
+/**
+ * Rejects hosts named twice, a count that contradicts the names, agents without names or a selector, and
+ * several servers on SQLite.
+ */
+export const checkHostSelection = (spec: ClusterSpec): readonly SpecIssue[] => [
+  ...checkServers(spec),
+  ...checkDatastore(spec),
+  ...checkAgents(spec),
+  ...checkRepair(spec),
+]

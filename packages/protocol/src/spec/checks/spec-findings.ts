@@ -1,0 +1,52 @@
+// The planner's findings that follow from the spec alone. `drover validate` reports them too.
+import { quorumOf, toleratedFailures } from '../../k3s/etcd.ts'
+import type { Message } from '../../message.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import type { Finding } from '../../plan.ts'
+import { type ClusterSpec, desiredServerCount } from '../../resources/cluster-spec.ts'
+import { isInPool, parseAddressPool } from '../address-pool.ts'
+import { hostPortsIn } from '../manifests/host-ports.ts'
+
+const finding = (level: Finding['level'], said: Message): Finding => ({ level, said, on: [] })
+
+/**
+ * An even number of servers needs one more vote per write than the odd number below it, and tolerates no more
+ * failures. The spec must accept it explicitly. `assigned` is the number of hosts chosen as servers.
+ */
+export const checkEvenCount = (spec: ClusterSpec, assigned = 0): readonly Finding[] => {
+  const count = Math.max(assigned, desiredServerCount(spec))
+  if (count < 2 || count % 2 === 1) return []
+  const args = { count, quorum: quorumOf(count), tolerates: toleratedFailures(count), less: count - 1 }
+  const why = spec.servers.accept?.even
+  return [
+    why === undefined
+      ? finding('fatal', createMessage('finding.even', args))
+      : finding('note', createMessage('finding.even.meant', { ...args, why })),
+  ]
+}
+
+/** Finds workloads that need the same host port. The pods of one of them would never start there. */
+export const hostPortConflictsIn = (spec: ClusterSpec): readonly Finding[] => {
+  const all = hostPortsIn(spec)
+  const firsts = new Map(all.toReversed().map((one) => [one.port, one]))
+  return all.flatMap(({ by, port, isEverywhere }) => {
+    const first = firsts.get(port)
+    if (first === undefined || first.by === by) return []
+    const args = { one: first.by, other: by, port }
+    return first.isEverywhere && isEverywhere
+      ? [finding('fatal', createMessage('finding.port-clash', args))]
+      : [finding('asks', createMessage('finding.port-shared', args))]
+  })
+}
+
+/** Refuses a load balancer pool that contains one of the `taken` addresses, each given with its owner. */
+export const checkPoolIsFree = (
+  text: string,
+  taken: readonly (readonly [ip: string, whose: string])[],
+): readonly Finding[] => {
+  const pool = parseAddressPool(text)
+  const [ip, whose = ''] = taken.find(([one]) => pool !== null && isInPool(pool, one)) ?? []
+  return ip === undefined
+    ? []
+    : [finding('fatal', createMessage('finding.pool-taken', { pool: text, ip, whose }))]
+}

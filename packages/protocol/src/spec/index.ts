@@ -1,0 +1,52 @@
+// Parses and validates specs, for the coordinator and the CLI. It is an entry point of its own, because it
+// needs two YAML parsers that the Drover agent must not load.
+export {
+  type AddressPool,
+  type AnnouncedAddresses,
+  announcedAddressesOf,
+  isInPool,
+  parseAddressPool,
+  poolsOverlap,
+} from './address-pool.ts'
+export {
+  checkSpecOffline,
+  type OfflineSpecCheck,
+  PLAN_ONLY_CHECKS,
+  type SpecRemark,
+} from './check-offline.ts'
+export { checkLabels } from './checks/labels.ts'
+export { isUsableSan } from './checks/names.ts'
+export { checkOptions } from './checks/options.ts'
+export { checkEvenCount, checkPoolIsFree, hostPortConflictsIn } from './checks/spec-findings.ts'
+export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
+export { knownAddon } from './known-addons.ts'
+export {
+  type ManifestSummary,
+  manifestSummaryCache,
+  summarizeApprovedManifest,
+  validateManifest,
+} from './manifests/manifest-summary.ts'
+export { expandShorthand } from './normalize/shorthands.ts'
+export { haveSameInheritedOptions } from './options/inherited-options.ts'
+export { forbiddenOptionReason } from './options/managed-options.ts'
+export type { K3sOption } from './options/option.ts'
+export {
+  appliesToRole,
+  disabledComponentsOf,
+  findOption,
+  k3sOptionsFor,
+  optionTable,
+} from './options/options.ts'
+export type { SpecFiles } from './parse/inline-files.ts'
+export { type ParsedSpec, parseSpec } from './parse/parse-spec.ts'
+export { schemaKeysAt } from './parse/schema-keys.ts'
+export { podNetworkOf } from './pod-network.ts'
+export {
+  chooseRelease,
+  needsUpstreamLookup,
+  type ReleaseChoice,
+  type UpstreamLookup,
+} from './release/choose-release.ts'
+export type { VersionAliasQuery } from './release/version-alias.ts'
+export { replaceHostInSpec } from './replace-host-in-spec.ts'
+export { createTextCache, type TextCache } from './text-cache.ts'

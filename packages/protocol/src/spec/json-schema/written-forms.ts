@@ -1,0 +1,146 @@
+// The short forms of `normalize/shorthands.ts` and the version aliases, in JSON Schema. Patterns avoid
+// Unicode classes and flags, which not every validator has.
+import type { Role } from '../../view.ts'
+import { KNOWN_ADDONS } from '../known-addons.ts'
+import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
+import { optionSchemas } from './option-schemas.ts'
+import { type SchemaNode, withoutKeywords, withTypes } from './schema-node.ts'
+
+type Form = (node: SchemaNode) => SchemaNode
+
+/** A string's pattern with the message that editors show in its place. */
+const matching = (pattern: string, what: string): SchemaNode => ({
+  pattern: `^(?:${pattern})$`,
+  patternErrorMessage: `Must be ${what}.`,
+})
+
+/** Adds a short form of the given types, and names it in the description. */
+const shortForm =
+  (example: string, types: readonly string[], keywords: SchemaNode): Form =>
+  (node) => ({
+    ...withTypes(node, ...types),
+    ...keywords,
+    description: [node.description ?? [], `short form: ${example}`].flat().join('; '),
+  })
+
+/** Replaces a field's rules, and keeps what it says about itself. */
+const replacedBy =
+  (rules: SchemaNode): Form =>
+  (node) => ({ ...withoutKeywords(node, 'anyOf', 'type', 'pattern', 'format'), ...rules })
+
+const VERSION = matching(
+  'stable|latest|v?\\d+\\.\\d+(?:\\.x|\\.\\d+(?:[+_-]k3s\\d+)?)?',
+  'stable, latest, a minor version such as 1.36, or a release tag such as v1.36.2+k3s1',
+)
+
+const NAME = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?'
+const HOST_NAMES = {
+  ...matching(`${NAME}(?:[ ,]+${NAME})*`, 'names of hosts'),
+  items: { type: ['string', 'integer'], ...matching(NAME, 'the name of a host') },
+  minItems: 1,
+}
+
+const PAIR = '[^=, ]+ *==? *[^=, ]*'
+const PAIRS = matching(`${PAIR}(?: *, *${PAIR})*`, 'labels such as role=server,site=a')
+const labels = shortForm('role=server,site=a', ['string', 'array'], {
+  ...PAIRS,
+  items: { type: 'string', ...PAIRS },
+})
+
+const taint = shortForm(
+  'key=value:NoSchedule',
+  ['string'],
+  matching('[^=: ]+(?:=[^=: ]*)?:(?:NoSchedule|PreferNoSchedule|NoExecute)', 'such as key=value:NoSchedule'),
+)
+
+/** A section that can also be turned on or off as a whole. */
+const optionalFeature: Form = (node) => ({
+  ...withoutKeywords(node, 'anyOf'),
+  ...node.anyOf?.find(({ type }) => type === 'object'),
+  type: ['object', 'boolean', 'string'],
+  ...matching('true|false|yes|no|on|off', 'false, or have fields of its own'),
+})
+
+const IPV4 = '\\d{1,3}(?:\\.\\d{1,3}){3}'
+const ADDRESS = `(?:${IPV4}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)`
+const CIDR = `${ADDRESS}[/ ](?:\\d{1,3}|${IPV4})`
+const VIP = matching(`${IPV4}(?:/\\d{1,2})?`, 'an IPv4 address such as 192.168.20.225')
+const text = (rules: SchemaNode): Form => replacedBy({ type: 'string', ...rules })
+const cidr = text(matching(CIDR, 'a CIDR such as 10.42.0.0/16'))
+const cidrOrInterface = text(
+  matching(
+    `${CIDR}|(?!-|\\d+\\.\\d+\\.)[^ /:]{1,15}`,
+    'a CIDR such as 10.0.0.0/24 or the name of an interface',
+  ),
+)
+const reason = text(matching('.{3,200}', 'a reason of 3 to 200 characters on one line'))
+
+const options =
+  (role: Role | null): Form =>
+  (node) => ({
+    ...withoutKeywords(node, 'propertyNames'),
+    properties: optionSchemas(role),
+    additionalProperties: false,
+  })
+
+/** The written form of each field that has one, by path. `*` stands for any list index. */
+export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
+  cluster: (node) => ({ ...node, not: { const: 'local' } }),
+  k3s: shortForm('k3s: stable', ['string'], VERSION),
+  'k3s.version': replacedBy({
+    description:
+      'the k3s release: stable, latest, a minor version such as 1.36, or a tag such as v1.36.2+k3s1; it stays pinned until you change it or pass --upgrade',
+    type: ['string', 'number'],
+    ...VERSION,
+    examples: ['stable', 'latest', NEWEST_KNOWN_K3S_MINOR],
+  }),
+  servers: shortForm('servers: 3, or a list of names', ['integer', 'string', 'array'], {
+    ...HOST_NAMES,
+    minimum: 1,
+    maximum: 9,
+  }),
+  agents: shortForm('a list of names', ['string', 'array'], HOST_NAMES),
+  'servers.names': (node) => ({ ...withTypes(node, 'string', 'integer'), ...HOST_NAMES }),
+  'agents.names': (node) => ({ ...withTypes(node, 'string', 'integer'), ...HOST_NAMES }),
+  'servers.select': labels,
+  'servers.labels': labels,
+  'servers.taints.*': taint,
+  'servers.accept.even': reason,
+  'servers.accept.distance': reason,
+  'agents.select': labels,
+  'agents.labels': labels,
+  'agents.taints.*': taint,
+  snapshots: optionalFeature,
+  'snapshots.schedule': text(
+    matching(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
+  ),
+  drills: optionalFeature,
+  'upgrade.batch': replacedBy({
+    type: ['integer', 'string'],
+    minimum: 1,
+    maximum: 1000,
+    ...matching('(?:100|[1-9][0-9]?)%|[1-9]\\d{0,3}', 'a number of agents, or a share such as 10%'),
+  }),
+  vip: shortForm('vip: 192.168.20.225', ['string'], VIP),
+  'vip.address': text(VIP),
+  'network.node': cidrOrInterface,
+  'network.external': cidrOrInterface,
+  'network.pods': cidr,
+  'network.services': cidr,
+  'firewall.admins.*': text(
+    matching(`${CIDR}|${ADDRESS}`, 'a network such as 203.0.113.0/24, or an address'),
+  ),
+  'addons.*': shortForm(
+    'the name of a built-in add-on',
+    ['string'],
+    matching(Object.keys(KNOWN_ADDONS).join('|'), `one of ${Object.keys(KNOWN_ADDONS).join(', ')}`),
+  ),
+  'addons.*.name': (node) => ({ ...node, examples: Object.keys(KNOWN_ADDONS) }),
+  'addons.*.manifest': (node) => ({
+    ...node,
+    description: 'a YAML file with its Kubernetes objects, relative to the spec, or the objects themselves',
+  }),
+  options: options(null),
+  serverOptions: options('server'),
+  agentOptions: options('agent'),
+}

@@ -1,0 +1,105 @@
+import { renderManifest } from '../../k3s/manifest.ts'
+import { textDigest } from '../../text/text-digest.ts'
+import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
+import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
+import { parseYamlLeniently } from './manifest-yaml.ts'
+import { createTextCache, type TextCache } from '../text-cache.ts'
+
+/** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
+type ManifestFile = { readonly suffix: string; readonly text: string; readonly sha256: string }
+
+/** Workload kinds, whose pods' names start with the workload's name. */
+const WORKLOADS: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet']
+
+const podsOf = ({ kind, name, namespace, fields }: KubeObject): readonly string[] => {
+  if (kind === 'Pod') return [`${namespace}/${name}`]
+  return WORKLOADS.includes(kind) && fieldAt(fields, 'spec', 'replicas') !== 0
+    ? [`${namespace}/${name}-`]
+    : []
+}
+
+const chartsOf = ({ kind, name, namespace }: KubeObject): readonly string[] =>
+  kind === 'HelmChart' ? [`${namespace}/${name}`] : []
+
+const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly ManifestFile[] => {
+  if (objects.length === 0) return []
+  const body = [...new Set(objects.map(({ text }) => text.trim()))].map((text) => `${text}\n`).join('---\n')
+  const text = renderManifest({ charts: objects.flatMap(chartsOf), pods: objects.flatMap(podsOf) }, body)
+  return [{ suffix, text, sha256: textDigest(text) }]
+}
+
+const isDefinition = ({ kind }: KubeObject): boolean => kind === 'CustomResourceDefinition'
+
+/**
+ * Splits a manifest's objects into files, keeping their original text. CRDs get their own file, because k3s
+ * never recovers if a CRD and its objects are removed from one file together.
+ */
+const manifestFiles = (objects: readonly KubeObject[]): readonly ManifestFile[] => [
+  ...fileOf('-crds', objects.filter(isDefinition)),
+  ...fileOf(
+    '',
+    objects.filter((object) => !isDefinition(object)),
+  ),
+]
+
+/** Everything Drover needs from a manifest, so that it is parsed only once. */
+export type ManifestSummary = {
+  /** Why the manifest isn't allowed in a spec, or null if it is valid. */
+  readonly fault: string | null
+  readonly files: readonly ManifestFile[]
+  readonly ports: readonly ManifestPort[]
+  /** The kind and name of each object whose deletion destroys data. */
+  readonly dataObjects: readonly string[]
+}
+
+const DATA_KINDS: readonly string[] = [
+  'PersistentVolumeClaim',
+  'PersistentVolume',
+  'Namespace',
+  'CustomResourceDefinition',
+]
+
+/** Secrets are rejected, because a spec is visible to all its readers and is stored on every server. */
+const isSecret = ({ kind, fields }: KubeObject): boolean =>
+  kind === 'Secret' && (fields['data'] !== undefined || fields['stringData'] !== undefined)
+
+const secretFault = (objects: readonly KubeObject[]): string | null => {
+  const secret = objects.find(isSecret)
+  return secret === undefined
+    ? null
+    : `secrets don't belong in a spec: create Secret ${secret.name} with kubectl, and leave it out here`
+}
+
+const summarize = (read: ParsedManifest): ManifestSummary => {
+  const objects = read.objects ?? []
+  return {
+    fault: read.fault ?? secretFault(objects),
+    files: manifestFiles(objects),
+    ports: manifestPorts(objects),
+    dataObjects: objects
+      .filter(({ kind }) => DATA_KINDS.includes(kind))
+      .map(({ kind, name }) => `${kind} ${name}`),
+  }
+}
+
+/** The cache size in characters: enough for 16 manifests at the size limit. */
+const CACHE_SIZE = 8_388_608
+
+/** Caches manifest summaries by text. Validation, planning and approval all need the same one. */
+export const manifestSummaryCache: TextCache<ManifestSummary> = createTextCache(CACHE_SIZE)
+const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
+
+/** Validates and summarizes a manifest, using the cache. */
+export const validateManifest = (text: string): ManifestSummary =>
+  manifestSummaryCache.get(text, () => summarize(parseManifestObjects(text)))
+
+/**
+ * Summarizes a manifest that was already approved, perhaps by an older Drover. Its objects are returned even
+ * if validation now rejects it, because k3s would delete any object missing from the files.
+ */
+export const summarizeApprovedManifest = (text: string): ManifestSummary => {
+  const summary = validateManifest(text)
+  return summary.fault === null
+    ? summary
+    : lenientSummaries.get(text, () => summarize(parseManifestObjects(text, parseYamlLeniently)))
+}

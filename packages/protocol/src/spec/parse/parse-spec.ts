@@ -1,0 +1,133 @@
+import type { Finding } from '../../plan.ts'
+import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spec.ts'
+import type { FieldError } from '../../resources/problem.ts'
+import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
+import { checkSpec } from '../checks/check-spec.ts'
+import { locateIssues, type YamlSource } from '../errors/spec-error.ts'
+import { specWarningsOf } from '../checks/spec-warnings.ts'
+import { findSecrets } from './find-secrets.ts'
+import { normalizeSpec } from '../normalize/normalize-spec.ts'
+import { normalizationNotes } from '../normalize/normalization-notes.ts'
+import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
+import { readYaml, type YamlReadResult } from './read-yaml.ts'
+import type { FoundRelease, ReleaseChoice } from '../release/choose-release.ts'
+import { type VersionAliasQuery, versionAliasIn, withK3sVersion } from '../release/version-alias.ts'
+import { schemaErrors } from './schema-errors.ts'
+import { type SpecFiles, inlineSpecFiles } from './inline-files.ts'
+
+/**
+ * The result of parsing a spec. If valid: the spec, notes on normalized fields, and its version alias, if
+ * any. If not: all errors, each with line, column, value, reason and the closest valid key.
+ */
+export type ParsedSpec =
+  | {
+      readonly spec: ClusterSpec
+      readonly faults: readonly []
+      readonly notes: readonly Finding[]
+      readonly versionWord: string | null
+    }
+  | {
+      readonly spec: null
+      readonly faults: readonly FieldError[]
+      /**
+       * Set if the spec uses a version alias that hasn't been resolved. The errors apply only if it stays
+       * unresolved.
+       */
+      readonly asked?: VersionAliasQuery
+    }
+
+type NormalizedSpec = ReturnType<typeof normalizeSpec>
+
+const refused = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
+
+const validate = (
+  source: YamlSource,
+  { value, understood }: NormalizedSpec,
+  release: FoundRelease | null,
+): ParsedSpec => {
+  const parsed = ClusterSpecSchema.safeParse(value)
+  if (!parsed.success) return refused(schemaErrors(source, parsed.error.issues))
+  const faults = checkSpec(source, parsed.data)
+  return faults.length > 0
+    ? refused(faults)
+    : {
+        spec: parsed.data,
+        faults: [],
+        notes: [
+          ...(release === null ? [] : [release.note]),
+          ...normalizationNotes(source, understood),
+          ...specWarningsOf(parsed.data),
+        ],
+        versionWord: release?.word ?? null,
+      }
+}
+
+const VERSION = ['k3s', 'version']
+/** If no release was found, the rest of the spec is validated against this version. */
+const PLACEHOLDER_VERSION = `${NEWEST_KNOWN_K3S_MINOR}.0+k3s1`
+
+/** Validates a spec, replacing a version alias with the chosen release. */
+const validateWithRelease = (
+  source: YamlSource,
+  normalized: NormalizedSpec,
+  release: ReleaseChoice | null,
+): ParsedSpec => {
+  const asked = versionAliasIn(normalized.value)
+  if (asked === null) return validate(source, normalized, null)
+  if (release === null) return { spec: null, faults: validate(source, normalized, null).faults, asked }
+  if (release.version !== null)
+    return validate(
+      source,
+      { ...normalized, value: withK3sVersion(normalized.value, release.version) },
+      release,
+    )
+  const [versionError] = locateIssues(source, [{ path: VERSION, value: asked.typed, reason: release.reason }])
+  const others = validate(
+    source,
+    { ...normalized, value: withK3sVersion(normalized.value, PLACEHOLDER_VERSION) },
+    null,
+  ).faults
+  return refused([...(versionError === undefined ? [] : [versionError]), ...others])
+}
+
+const asWritten = ({ doc }: YamlSource): NormalizedSpec => ({
+  value: doc.toJS({ maxAliasCount: 0 }),
+  understood: [],
+})
+
+const withFileContents = (normalized: NormalizedSpec, files: SpecFiles): NormalizedSpec => ({
+  ...normalized,
+  value: inlineSpecFiles(normalized.value, files),
+})
+
+const read = (
+  { source, faults }: YamlReadResult,
+  valueOf: (source: YamlSource) => NormalizedSpec,
+  release: ReleaseChoice | null,
+): ParsedSpec => {
+  if (faults.length > 0) return refused(faults)
+  const secrets = findSecrets(source)
+  return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, valueOf(source), release)
+}
+
+/**
+ * Parses and validates a spec, and never throws. A spec that isn't valid as written is normalized and
+ * validated again. `release` resolves its version alias, and `files` has the contents of the files it names.
+ */
+export const parseSpec = (
+  text: string,
+  release: ReleaseChoice | null = null,
+  files: SpecFiles = {},
+): ParsedSpec => {
+  const written = readYaml(text)
+  const parsed = written.isAmbiguous
+    ? refused([])
+    : read(written, (source) => withFileContents(asWritten(source), files), release)
+  if (parsed.spec !== null) return parsed
+  const plain = normalizePastedYaml(text)
+  return read(
+    plain === text ? written : readYaml(plain),
+    (source) => withFileContents(normalizeSpec(source), files),
+    release,
+  )
+}
