@@ -39,6 +39,9 @@ catalogs:
     age-encryption:
       specifier: 0.3.1
       version: 0.3.1
+    ajv:
+      specifier: 8.20.0
+      version: 8.20.0
     aws4fetch:
       specifier: 1.0.20
       version: 1.0.20
@@ -257,9 +260,6 @@ importers:
       fastify-type-provider-zod:
         specifier: 'catalog:'
         version: 7.0.0(@fastify/swagger@9.9.3)(fastify@5.12.8)(openapi-types@12.1.3)(zod@4.6.7)
-      js-yaml:
-        specifier: 'catalog:'
-        version: 4.3.3
       kysely:
         specifier: 'catalog:'
         version: 0.29.9
@@ -291,9 +291,6 @@ importers:
       '@types/better-sqlite3':
         specifier: 'catalog:'
         version: 9.6.0
-      '@types/js-yaml':
-        specifier: 'catalog:'
-        version: 4.0.9
       '@types/node':
         specifier: 'catalog:'
         version: 24.19.2
@@ -328,9 +325,15 @@ importers:
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.4.0
+      js-yaml:
+        specifier: 'catalog:'
+        version: 4.3.3
       tweetnacl:
         specifier: 'catalog:'
         version: 1.0.3
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -338,6 +341,9 @@ importers:
       '@drover/test':
         specifier: workspace:*
         version: link:../../test
+      '@types/js-yaml':
+        specifier: 'catalog:'
+        version: 4.0.9
       '@types/node':
         specifier: 'catalog:'
         version: 24.19.2
@@ -449,6 +455,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      ajv:
+        specifier: 'catalog:'
+        version: 8.20.0
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

@@ -26,6 +26,7 @@ catalog:
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
   age-encryption: 0.3.1
+  ajv: 8.20.0
   aws4fetch: 1.0.20
   axe-core: 4.14.1
   better-sqlite3: 13.2.0

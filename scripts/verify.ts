@@ -24,6 +24,7 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
   ],
   'shell: ci': ['shellcheck', '.ci/run'],
   'generated: openapi': [node, 'scripts/gen-openapi.ts', '--check'],
+  'generated: spec schema': [node, 'scripts/gen-spec-schema.ts', '--check'],
   'generated: step pages': [node, 'scripts/gen-steps-md.ts', '--check'],
   'generated: errors page': [node, 'scripts/gen-errors-md.ts', '--check'],
   'generated: checks page': [node, 'scripts/gen-checks-md.ts', '--check'],
