@@ -4,7 +4,12 @@ import type { Profile } from './client/profile.ts'
 
 /** All I/O that commands perform. Tests pass a fake. */
 export type Io = {
+  /** Prints text for people: on standard output, or with `-o json` on standard error. */
   readonly out: (text: string) => void
+  /** Set with `-o json`. Commands use it through `printResult` and `printFormatted`. */
+  readonly json?:
+    | { readonly write: (text: string) => void; readonly setResult: (value: unknown) => void }
+    | undefined
   readonly err: (text: string) => void
   readonly isTerminal: boolean
   /** The terminal's current width, or 0 without a terminal. */

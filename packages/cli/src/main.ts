@@ -3,14 +3,14 @@ import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
 import { decodeText, dial } from '@drover/protocol/node'
 import type { Io } from './io.ts'
-import { readProfile, writeProfile } from './client/profile.ts'
+import { readPinnedProfile, writeProfile } from './client/profile.ts'
 import { runCli } from './program.ts'
 
 const MAX_STDIN_BYTES = 1_048_576
 
 /** Returns the user's answer, or null after Ctrl-C or Ctrl-D. */
 const promptOnTerminal = async (question: string): Promise<string | null> => {
-  const lines = createInterface({ input: process.stdin, output: process.stdout })
+  const lines = createInterface({ input: process.stdin, output: process.stderr })
   const interrupted = new Promise<null>((resolve) => {
     lines.on('SIGINT', () => resolve(null))
     lines.on('close', () => resolve(null))
@@ -33,9 +33,9 @@ const io: Io = {
     return process.stdout.isTTY ? process.stdout.rows : 0
   },
   now: Date.now,
-  profile: () => readProfile(),
+  profile: readPinnedProfile,
   client: () =>
-    createClient(readProfile(), {
+    createClient(readPinnedProfile(), {
       err: io.err,
       sleep: io.sleep,
       onPinChange: (profile) => writeProfile(profile),

@@ -1,8 +1,10 @@
-import { Command, CommanderError, type Option } from 'commander'
+import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
 import { CliError } from './cli-error.ts'
+import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
 import { COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
+import { createOutput } from './output.ts'
 import { sanitizeLine, sanitizeText } from './sanitize-text.ts'
 
 /** The version of this build, injected by the bundler. */
@@ -29,7 +31,8 @@ export const buildProgram = (io: Io): Command => {
     })
     .addHelpText('after', '\nExit codes: 0 done, 1 failed, 2 usage, 3 waiting for approval or refused.')
   for (const command of COMMANDS) command(program, io)
-  for (const command of subcommandsOf(program))
+  addContextOption(program)
+  for (const command of [program, ...subcommandsOf(program)])
     for (const option of command.options) {
       rejectAmbiguousOption(command, option)
       if (Array.isArray(option.defaultValue))
@@ -37,6 +40,34 @@ export const buildProgram = (io: Io): Command => {
     }
   return program
 }
+
+const contextOption = (): Option =>
+  new Option(
+    '--context <name>',
+    `use this coordinator instead of the current one (or set ${CONTEXT_VARIABLE})`,
+  ).argParser(parseContextName)
+
+/** Accepts `--context` before and after any command. Only the main help lists it. */
+const addContextOption = (program: Command): void => {
+  program.addOption(contextOption())
+  for (const command of subcommandsOf(program)) command.addOption(contextOption().hideHelp())
+}
+
+/** Returns the value of `--context`, and removes it from the options that the command's action gets. */
+const takeContext = (command: Command | null): string | undefined => {
+  if (command === null) return undefined
+  const options = command.opts<{ context?: string }>()
+  const [own, outer] = [options.context, takeContext(command.parent)]
+  delete options.context
+  if (own !== undefined && outer !== undefined && own !== outer)
+    throw new CliError(2, '--context was given twice, with different values')
+  return own ?? outer
+}
+
+/** Checks the choices too, because `bundle -o json` names a folder. */
+const wantsJson = (command: Command): boolean =>
+  command.opts()['output'] === 'json' &&
+  command.options.some(({ long, argChoices }) => long === '--output' && argChoices !== undefined)
 
 /** Returns a command's subcommands at every depth. */
 export const subcommandsOf = ({ commands }: Command): readonly Command[] =>
@@ -63,9 +94,17 @@ const rejectEmptyOption = (command: Command, option: Option): void => {
 
 /** Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`. */
 export const runCli = async (argv: readonly string[], io: Io): Promise<number> => {
+  const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
-    await buildProgram(io).parseAsync([...argv], { from: 'user' })
+    await buildProgram(output.io)
+      .hook('preAction', (_program, command) => {
+        const context = takeContext(command)
+        if (context !== undefined) process.env[CONTEXT_VARIABLE] = context
+        if (wantsJson(command)) output.useJson()
+      })
+      .parseAsync([...argv], { from: 'user' })
+      .finally(output.finish)
     return 0
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2

@@ -4,6 +4,7 @@ import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Client } from '../client/client.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 export const RECOVERY_KEY_FILE_OPTION = [
   '--recovery-key-file <file>',
@@ -19,7 +20,8 @@ const openNew = (file: string): Promise<FileHandle> =>
 
 /** Creates a recovery key and shows it, or writes it to a file that only the user can read. */
 export const createRecoveryKey = async (io: Io, client: Client, file: string | undefined): Promise<void> => {
-  const show = (text: string): void => io.out(formatNewRecoveryKey({ text: sanitizeText(text) }))
+  const show = (text: string): void =>
+    printResult(io, { text }, formatNewRecoveryKey({ text: sanitizeText(text) }))
   if (file === undefined) return show((await client.call('recovery-key.create')).text)
   const handle = await openNew(file)
   let text: string | null = null
@@ -38,5 +40,5 @@ export const createRecoveryKey = async (io: Io, client: Client, file: string | u
   } finally {
     await handle.close()
   }
-  io.out(formatNewRecoveryKey({ file }))
+  printResult(io, { file }, formatNewRecoveryKey({ file }))
 }

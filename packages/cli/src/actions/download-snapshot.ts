@@ -8,6 +8,7 @@ import { CliError, errorMessageOf, fileErrorText } from '../cli-error.ts'
 import { fsyncPath } from '@drover/protocol/node'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
+import { printResult } from '../output.ts'
 
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
@@ -53,7 +54,9 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
   const snapshot = await findBackedUpSnapshot(io, cluster, name)
   const params = { name: cluster, snapshot: name }
   await saveDownload(() => io.client().open('copy.download', { params }), to, snapshot)
-  io.out(
+  printResult(
+    io,
+    { file: to, snapshot },
     `Saved to ${to}: snapshot ${name} of ${cluster}, ${formatSize(snapshot.bytes)}, ${pluralize(snapshot.objects, 'object')}, SHA-256 ${snapshot.sha256}. It contains all secrets of the cluster.\n`,
   )
 }

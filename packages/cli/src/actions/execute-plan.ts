@@ -3,6 +3,7 @@ import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { type PlanDetailOptions, printPlan } from './print-plan.ts'
+import { printResult } from '../output.ts'
 
 /**
  * Options for approving a plan. `yes` skips the prompt. `wait` follows the run to its end even without a
@@ -12,7 +13,7 @@ export type ApprovalOptions = PlanDetailOptions & { readonly yes?: boolean; read
 
 /** The `--yes` and `--wait` flags, shared by all commands that approve a plan. */
 export const [YES_OPTION, WAIT_OPTION] = [
-  ['--yes', 'approve without asking'],
+  ['-y, --yes', 'approve without asking'],
   ['--wait', 'follow the run until it ends (the default on a terminal)'],
 ] as const
 
@@ -24,9 +25,15 @@ export const throwOnPlanErrors = (plan: PlanResponse): void => {
     })
 }
 
+/** Prints a plan that the command may go on to approve. Until then, the result has no run. */
+export const showPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions = {}): void => {
+  printPlan(io, plan, detail)
+  printResult(io, { plan, run: null })
+}
+
 /** Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed. */
 export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
-  printPlan(io, plan, options)
+  showPlan(io, plan, options)
   throwOnPlanErrors(plan)
   if (plan.quiet) return
   if (options.yes !== true) await confirmPlan(io, plan)
@@ -42,6 +49,7 @@ export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): 
     .client()
     .call('forecast.approve', { params: { id: plan.id }, body: { hash: plan.hash } })
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${plan.cluster}\n`)
+  printResult(io, { plan, run })
   if (follow) await followRun(io, run.id, plan)
 }
 

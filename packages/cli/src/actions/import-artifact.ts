@@ -1,5 +1,6 @@
 import { closeSync, createReadStream, openSync, readSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import type { Artifact } from '@drover/protocol'
 import { artifactFileError, type ArtifactFile } from '../input/validate-artifact.ts'
 import { sha256OfFile } from '../bundle/download-file.ts'
 import { CliError } from '../cli-error.ts'
@@ -14,7 +15,7 @@ export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
 const KINDS = { k3s: 'a k3s binary', images: 'an image archive', chart: 'a Helm chart' } as const
 
 /** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
-export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<void> => {
+export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<Artifact> => {
   const { kind, arch, version } = metadata
   const size = sizeOf(file)
   const name = basename(file).toLowerCase()
@@ -39,6 +40,7 @@ export const importArtifact = async (io: Io, file: string, metadata: ArtifactMet
   io.out(
     `${artifact.name}  ${artifact.version}  ${artifact.arch}  ${String(artifact.size)} bytes  sha256 ${artifact.sha256}\n`,
   )
+  return artifact
 }
 
 const sizeOf = (file: string): number => {

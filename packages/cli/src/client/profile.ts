@@ -1,106 +1,138 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
-import { userInfo } from 'node:os'
-import { dirname, join } from 'node:path'
-import * as z from 'zod'
-import { decodeText } from '@drover/protocol/node'
+import { statSync } from 'node:fs'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { parsePastedJson } from './parse-pasted-json.ts'
+import { didYouMean } from '../input/did-you-mean.ts'
+import {
+  type Context,
+  contextPath,
+  envValue,
+  isContextName,
+  listContexts,
+  mainProfilePath,
+  switchContext,
+  unusedName,
+} from './contexts.ts'
+import { peekProfile, type Profile, readProfileFile, writeProfileFile } from './profile-file.ts'
 
-/**
- * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
- * Written by `drover init`.
- */
-export const ProfileSchema = z.strictObject({
-  version: z.literal(1),
-  url: z.string().regex(/^https:\/\/[^\s/?#@]+$/),
-  pin: z.string().regex(/^sha256\/\/[A-Za-z0-9+/]{43}=$/),
-  key: z.string().startsWith('drvk1_'),
-  token: z.string().startsWith('drvp1_'),
-  /**
-   * The coordinator's start counter (epoch) when it was last seen. Announcements of a new TLS key that carry
-   * an older epoch are ignored.
-   */
-  epoch: z.int().min(0).exactOptional(),
-})
-export type Profile = z.infer<typeof ProfileSchema>
+export { type Profile, ProfileSchema } from './profile-file.ts'
 
-/** Returns an environment variable, or null if it is unset or empty. */
-const envValue = (variable: string): string | null => process.env[variable] || null
+/** Selects a context for one process. `--context` sets it too. */
+export const CONTEXT_VARIABLE = 'DROVER_CONTEXT'
 
-/**
- * Returns $HOME, or the home directory from passwd if $HOME is unset or doesn't exist (as under cron, systemd
- * and `su`).
- */
-const homeDir = (): string => {
-  const fromEnv = envValue('HOME')
-  if (fromEnv !== null && existsSync(fromEnv)) return fromEnv
+export const parseContextName = (text: string): string => {
+  if (isContextName(text)) return text
+  throw new CliError(2, `${JSON.stringify(text.slice(0, 70))} isn't a valid context name`, {
+    remedy: 'Use up to 63 letters, digits, dots, dashes and underscores. List them with drover context list',
+  })
+}
+
+const requestedName = (): string | null => {
+  const name = envValue(CONTEXT_VARIABLE)
+  return name === null ? null : parseContextName(name)
+}
+
+/** Runs an operation on the profile's files, and explains a failure of the file system. */
+export const withProfileFiles = <T>(verb: 'read' | 'write', operation: () => T): T => {
   try {
-    return userInfo().homedir
-  } catch {
-    return fromEnv ?? '/nonexistent' // The user has no passwd entry, which is common in containers.
-  }
-}
-
-/** Returns the profile's path: $DROVER_PROFILE, or ~/.config/drover/profile.json. */
-export const profilePath = (): string =>
-  envValue('DROVER_PROFILE') ??
-  join(envValue('XDG_CONFIG_HOME') ?? join(homeDir(), '.config'), 'drover', 'profile.json')
-
-/** Reads the profile. Throws if other users can read or write it. */
-export const readProfile = (path = profilePath()): Profile => {
-  if (!existsSync(path))
-    throw new CliError(
-      1,
-      `no profile at ${path}: run \`drover init --advertise https://ADDRESS:8443\` on the coordinator, or copy its profile to this machine`,
-    )
-  if ((statSync(dirname(path)).mode & 0o002) !== 0)
-    throw new CliError(1, `anyone can write to the folder of ${path}: run chmod o-w ${dirname(path)}`)
-  const { mode, uid } = statSync(path)
-  if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
-  if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
-  const parsed = ProfileSchema.safeParse(parsePastedJson(decodeText(readFileSync(path))))
-  if (!parsed.success)
-    throw new CliError(
-      1,
-      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): log in again with \`drover login\``,
-    )
-  return { ...readEpoch(path, parsed.data.key), ...parsed.data }
-}
-
-/**
- * The coordinator's start counter (epoch) is stored in its own file next to the profile, because the first
- * released CLI rejects a profile with an `epoch` field.
- */
-const epochPath = (profile: string): string => `${profile}.epoch`
-
-const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
-
-/**
- * Reads the saved start counter (epoch) of the coordinator. Ignores one saved for a different coordinator
- * key, because an older CLI may have logged in to another coordinator without updating the epoch file.
- */
-const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
-  if (!existsSync(epochPath(path))) return {}
-  const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
-  return data?.key === key ? { epoch: data.epoch } : {}
-}
-
-const writePrivate = (path: string, value: object): void => {
-  const temporary = `${path}.${String(process.pid)}`
-  writeFileSync(temporary, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600 })
-  chmodSync(temporary, 0o600)
-  renameSync(temporary, path)
-}
-
-/** Writes the profile atomically, readable only by its owner. */
-export const writeProfile = ({ epoch, ...profile }: Profile, path = profilePath()): void => {
-  try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-    if (epoch !== undefined) writePrivate(epochPath(path), { key: profile.key, epoch })
-    writePrivate(path, profile)
+    return operation()
   } catch (error) {
-    throw new CliError(1, `can't write the profile ${path}: ${fileErrorText(error)}`, {
+    if (error instanceof CliError) throw error
+    throw new CliError(1, `can't ${verb} the profile ${mainProfilePath()}: ${fileErrorText(error)}`, {
       remedy: 'Set DROVER_PROFILE to a file in a folder that you own.',
     })
   }
+}
+
+/** Returns the context that commands use: the one that $DROVER_CONTEXT names, or else the current one. */
+export const selectedContext = (): Context | undefined => {
+  const requested = requestedName()
+  return withProfileFiles('read', listContexts).find(({ name, isCurrent }) =>
+    requested === null ? isCurrent : name === requested,
+  )
+}
+
+export const requireContext = (name: string): Context => {
+  const all = withProfileFiles('read', listContexts)
+  const found = all.find((one) => one.name === name)
+  if (found !== undefined) return found
+  const names = all.map((one) => one.name)
+  throw new CliError(1, `there is no context called ${name}`, {
+    remedy: `${names.length === 0 ? '' : `Contexts: ${names.join(', ')}.${didYouMean(name, names)} `}To add it: drover login --context ${name}`,
+  })
+}
+
+/** Returns the file of the selected context. */
+export const profilePath = (): string => {
+  const requested = requestedName()
+  return selectedContext()?.path ?? (requested === null ? mainProfilePath() : contextPath(requested))
+}
+
+const existingProfilePath = (): string => {
+  const requested = requestedName()
+  if (requested !== null) return requireContext(requested).path
+  const all = listContexts()
+  const [first] = all
+  if (first === undefined || all.some(({ isCurrent }) => isCurrent)) return profilePath()
+  throw new CliError(1, 'there is no current context', {
+    remedy: `Contexts: ${all.map(({ name }) => name).join(', ')}. Choose one: drover context use ${first.name}`,
+  })
+}
+
+/** Reads the selected context's profile, or the one at `path`. Throws if other users can read or write it. */
+export const readProfile = (path?: string): Profile =>
+  withProfileFiles('read', () => readProfileFile(path ?? existingProfilePath()))
+
+/**
+ * Reads the selected context's profile, and keeps this process on that context. Otherwise `drover context
+ * use` in another terminal would move a running command to another coordinator.
+ */
+export const readPinnedProfile = (): Profile => {
+  const context = selectedContext()
+  if (context !== undefined) process.env[CONTEXT_VARIABLE] = context.name
+  return readProfile()
+}
+
+const nameForUrl = (url: string): string =>
+  (URL.parse(url)?.hostname ?? '')
+    .replaceAll(/[^A-Za-z0-9.]+/g, '-')
+    .slice(0, 58)
+    .replaceAll(/^[.-]+|[.-]+$/g, '') || 'coordinator'
+
+const holds = ({ path }: Context, { key }: Profile): boolean =>
+  statSync(path).size === 0 || peekProfile(path)?.key === key
+
+/** Chooses the context for a coordinator that isn't the selected one: its existing context, or a new one. */
+const otherContextName = (profile: Profile): string => {
+  const [all, requested] = [listContexts(), requestedName()]
+  const names = all.map(({ name }) => name)
+  if (requested !== null && !names.includes(requested)) return requested
+  return all.find((one) => holds(one, profile))?.name ?? unusedName(nameForUrl(profile.url), names)
+}
+
+const saveInContext = (profile: Profile): void => {
+  const selected = selectedContext()
+  if (selected !== undefined && holds(selected, profile)) return writeProfileFile(profile, selected.path)
+  if (requestedName() === null && listContexts().length === 0)
+    return writeProfileFile(profile, mainProfilePath())
+  const name = otherContextName(profile)
+  writeProfileFile(profile, listContexts().find((one) => one.name === name)?.path ?? contextPath(name))
+  switchContext(name)
+  if (requestedName() !== null) process.env[CONTEXT_VARIABLE] = name
+}
+
+/**
+ * Saves a profile in the selected context, or at `path`. It never replaces the login of another coordinator:
+ * in that case the profile gets a context of its own, which becomes the current one.
+ */
+export const writeProfile = (profile: Profile, path?: string): void =>
+  withProfileFiles('write', () =>
+    path === undefined ? saveInContext(profile) : writeProfileFile(profile, path),
+  )
+
+/** Returns a line that names the selected context after a login, or nothing if there is no other. */
+export const contextNotice = (): string => {
+  const name = selectedContext()?.name ?? ''
+  const others = listContexts().filter((one) => one.name !== name)
+  const [other] = others
+  if (other === undefined) return ''
+  return `This is the context ${name}. You are still logged in to ${others.map((one) => one.name).join(', ')}; to switch: drover context use ${other.name}\n`
 }

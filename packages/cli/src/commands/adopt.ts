@@ -4,7 +4,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
 
@@ -47,6 +47,8 @@ export const adopt: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover adopt home --from node-1,node-2,node-3')
     .action(async (name: string, options: Options) => {
       const file = options.file ?? `${name}.yaml`
       const client = io.client()

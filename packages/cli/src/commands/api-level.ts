@@ -3,10 +3,10 @@ import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { outputOption, parseTokenId } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
-type Options = { readonly forToken?: string; readonly output: 'text' | 'json' }
+type Options = { readonly forToken?: string }
 
 const HELP = `
 Level 1 works with every drover 0.1.0. Level 2 returns more data, but needs a CLI that has the "token" command.
@@ -24,10 +24,8 @@ export const apiLevel: CliCommand = (program, io) => {
     .option('--for-token <id>', 'set it only for this API token (drover get tokens)')
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action((level: string | undefined, { forToken, output }: Options) =>
-      forToken === undefined
-        ? handleDefaultLevel(io, level, output)
-        : setTokenLevel(io, level, { forToken, output }),
+    .action((level: string | undefined, { forToken }: Options) =>
+      forToken === undefined ? handleDefaultLevel(io, level) : setTokenLevel(io, level, forToken),
     )
 }
 
@@ -46,23 +44,15 @@ const levelsText = ({ default: level, newest, tokens }: ApiLevels): string =>
     ),
   ].join('')
 
-const handleDefaultLevel = async (
-  io: Io,
-  given: string | undefined,
-  output: Options['output'],
-): Promise<void> => {
+const handleDefaultLevel = async (io: Io, given: string | undefined): Promise<void> => {
   const body = given === undefined ? null : { level: parseLevel(given) }
   const levels = await (body === null
     ? io.client().call('level.read')
     : io.client().call('level.set', { body }))
-  io.out(output === 'json' ? jsonText(levels) : sanitizeText(levelsText(levels)))
+  printResult(io, levels, sanitizeText(levelsText(levels)))
 }
 
-const setTokenLevel = async (
-  io: Io,
-  given: string | undefined,
-  { forToken: id, output }: Required<Options>,
-): Promise<void> => {
+const setTokenLevel = async (io: Io, given: string | undefined, id: string): Promise<void> => {
   parseTokenId(id)
   if (given === undefined)
     throw new CliError(2, '--for-token needs a level', {
@@ -71,9 +61,9 @@ const setTokenLevel = async (
   const level = given === 'default' ? null : parseLevel(given)
   const token = await io.client().call('level.token', { params: { id }, body: { level } })
   const gets = level === null ? "the installation's default" : `level ${String(level)}`
-  io.out(
-    output === 'json'
-      ? jsonText(token)
-      : sanitizeText(`With token ${id} (${token.name}), clients that request no API level get ${gets}.\n`),
+  printResult(
+    io,
+    token,
+    sanitizeText(`With token ${id} (${token.name}), clients that request no API level get ${gets}.\n`),
   )
 }

@@ -2,6 +2,7 @@ import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import {
   type ApprovalOptions,
   executePlan,
+  showPlan,
   throwOnPlanErrors,
   WAIT_OPTION,
   YES_OPTION,
@@ -11,9 +12,9 @@ import type { CliCommand } from '../command.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
-import { type PlanDetailOptions, printPlan, STEPS_OPTION } from '../actions/print-plan.ts'
+import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /**
  * The cluster or spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest
@@ -100,12 +101,12 @@ export const plan: CliCommand = (program, io) => {
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
     .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover plan -f home.yaml')
     .hook('preAction', (command) => checkSpecSource('plan', command.args[0], command.opts()))
     .action(
       async (cluster: string | undefined, options: PlanDetailOptions & SpecOptions & { output: string }) => {
         const response = await requestPlan(io, { ...options, cluster }, true)
-        if (options.output === 'json') io.out(jsonText(response))
-        else printPlan(io, response, options)
+        printResult(io, response, renderPlan(response, { ...options, columns: io.columns }))
         throwOnPlanErrors(response)
         if (!response.quiet && options.output !== 'json')
           io.out(`\nApprove it with: drover approve ${response.id}\n`)
@@ -121,11 +122,20 @@ export const apply: CliCommand = (program, io) => {
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('apply'))
     .option(...FILE_OPTION)
     .option(...YES_OPTION)
+    .option('--dry-run', 'only show the plan, as drover plan does')
     .option(...WAIT_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover apply -f home.yaml')
     .hook('preAction', (command) => checkSpecSource('apply', command.args[0], command.opts()))
-    .action(async (cluster: string | undefined, options: ApprovalOptions & SpecOptions) =>
-      executePlan(io, await requestPlan(io, { ...options, cluster }), options),
+    .action(
+      async (cluster: string | undefined, options: ApprovalOptions & SpecOptions & { dryRun?: true }) => {
+        const response = await requestPlan(io, { ...options, cluster }, options.dryRun)
+        if (options.dryRun !== true) return executePlan(io, response, options)
+        showPlan(io, response, options)
+        throwOnPlanErrors(response)
+        io.out('\nThis was a dry run: nothing was changed.\n')
+      },
     )
 }

@@ -2,7 +2,8 @@ import { approvePlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument, parsePlanId } from '../input/arguments.ts'
+import { nameArgument, parsePlanId, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /** `drover approve PLAN` and `drover approve host NAME` */
 export const approve: CliCommand = (program, io) => {
@@ -14,13 +15,18 @@ export const approve: CliCommand = (program, io) => {
     .argument('<plan>', 'ID of the plan, or the word host')
     .argument('[name]', 'name of the host')
     .option('--wait', 'follow the run until it ends')
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      '\nExample: drover approve fc-abcdefghijklmnop --wait\n         drover approve host node-4',
+    )
     .action(async (target: string, name: string | undefined, options: { wait?: boolean }) => {
       if (target === 'host') {
         if (options.wait === true)
           throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
         if (name === undefined) throw new CliError(2, 'which host? drover approve host NAME')
         const host = await io.client().call('host.approve', { params: { name: nameArgument(name) } })
-        io.out(`${host.name} is now ${host.state}\n`)
+        printResult(io, host, `${host.name} is now ${host.state}\n`)
         return
       }
       parsePlanId(target)

@@ -1,13 +1,15 @@
 import { type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Option } from 'commander'
-import { K3sVersionSchema } from '@drover/protocol'
+import { type Artifact, K3sVersionSchema } from '@drover/protocol'
 import type { ArtifactFile } from '../input/validate-artifact.ts'
 import { readBundle, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { outputOption } from '../input/arguments.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 
@@ -25,6 +27,8 @@ export const artifacts: CliCommand = (program, io) => {
         .choices(['k3s', 'images', 'chart'])
         .default('k3s'),
     )
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover artifacts import k3s --version v1.36.2+k3s1')
     .action(async (_verb: string, file: string, { version, arch, kind }: Options) => {
       if (statOrThrow(file).isDirectory()) return importBundle(io, file)
       if (version === undefined)
@@ -34,7 +38,7 @@ export const artifacts: CliCommand = (program, io) => {
         )
       const read = K3sVersionSchema.safeParse(version)
       if (!read.success) throw new CliError(2, `--version ${read.error.issues[0]?.message ?? ''}`)
-      return importArtifact(io, file, { arch, kind, version: read.data })
+      printResult(io, { imported: [await importArtifact(io, file, { arch, kind, version: read.data })] })
     })
 }
 
@@ -54,8 +58,13 @@ const importBundle = async (io: Io, folder: string): Promise<void> => {
       .filter(({ missing }) => missing !== true)
       .map(({ sha256 }) => sha256),
   )
+  const imported: Artifact[] = []
   for (const { name, kind, arch, sha256 } of files)
     if (cached.has(sha256)) io.out(`${name} is already in the cache\n`)
-    else await importArtifact(io, join(folder, name), { kind, arch, sha256, version })
-  io.out(`Now plan the cluster: drover plan -f ${join(folder, bundleSpecFileName(cluster))}\n`)
+    else imported.push(await importArtifact(io, join(folder, name), { kind, arch, sha256, version }))
+  printResult(
+    io,
+    { imported },
+    `Now plan the cluster: drover plan -f ${join(folder, bundleSpecFileName(cluster))}\n`,
+  )
 }

@@ -12,8 +12,9 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readAudit } from '../queries/audit.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
-import { parseDurationMinutes } from '../input/arguments.ts'
+import { parseDurationMinutes, outputOption } from '../input/arguments.ts'
 import { tryParseJson } from '../client/parse-pasted-json.ts'
+import { printResult, printFormatted } from '../output.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
@@ -112,10 +113,13 @@ const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void
     recorded.filter((one) => missing.has(formatHead(one))),
     first,
   )
-  if (first === null || last === null) return io.out('The audit log is empty.\n')
+  if (first === null || last === null)
+    return printResult(io, { first: null, last: null, head: null }, 'The audit log is empty.\n')
   if (file === undefined && isStartMissing(first, io.now()))
     throw brokenLogError(`the lines before ${String(first.seq)} are missing`)
-  io.out(
+  printResult(
+    io,
+    { first: first.seq, last: last.seq, head: formatHead(last) },
     `Lines ${String(first.seq)} to ${String(last.seq)} are intact.${note}\nSave this command elsewhere. It detects whether the log is later truncated or rewritten:\ndrover audit verify --head ${formatHead(last)}\n`,
   )
 }
@@ -129,6 +133,11 @@ export const audit: CliCommand = (program, io) => {
     .argument('[file]', "an export to verify, instead of the coordinator's log")
     .option('--since <time>', "how far back to export, or to compare with the hosts' records, such as 30d")
     .option('--head <line>', 'verify that it still has this line, as an earlier verify printed it')
+    .addOption(outputOption('output format; an export is always JSON lines'))
+    .addHelpText(
+      'after',
+      '\nExample: drover audit verify\n         drover audit export --since 30d > audit.jsonl',
+    )
     .action(async (what: string, file: string | undefined, { since, head }: Options) => {
       const from = since === undefined ? 0 : io.now() - parseDurationMinutes(since) * 60_000
       if (what === 'verify') {
@@ -138,6 +147,6 @@ export const audit: CliCommand = (program, io) => {
       }
       if (file !== undefined || head !== undefined)
         throw new CliError(2, 'use: drover audit export [--since 30d] > FILE')
-      for await (const entry of readAudit(io, from)) io.out(jsonLine(entry))
+      for await (const entry of readAudit(io, from)) printFormatted(io, jsonLine(entry))
     })
 }

@@ -5,8 +5,9 @@ import { refuseExistingFile, saveDownload } from '../actions/download-snapshot.t
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
 import { formatSize } from '../render/text/units.ts'
+import { printResult } from '../output.ts'
 
 const cannotWrite = (path: string) => (error: NodeJS.ErrnoException) => {
   throw new CliError(2, `can't write ${path}: ${fileErrorText(error)}`)
@@ -20,6 +21,8 @@ export const backupDownload: CliCommand = (group, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<name>', 'name of the snapshot', snapshotArgument)
     .requiredOption('--to <folder>', 'the folder for the two files')
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup download home before-upgrade --to backups')
     .action(async (cluster: string, name: string, { to }: { to: string }) => {
       const params = { name: cluster, snapshot: name }
       const { id, bytes, sha256, recipients, text } = await withFetchedBackup(io, cluster, () =>
@@ -38,6 +41,10 @@ export const backupDownload: CliCommand = (group, io) => {
         recipients.length === 0
           ? 'Only the coordinator can open it. Run drover backup key create, then download it again.'
           : `To open it: age -d -i KEY-FILE ${archive} | tar x`
-      io.out(`Saved ${archive} (${formatSize(bytes)}) and its manifest.\n${next}\n`)
+      printResult(
+        io,
+        { archive, manifest, bytes, sha256 },
+        `Saved ${archive} (${formatSize(bytes)}) and its manifest.\n${next}\n`,
+      )
     })
 }

@@ -2,16 +2,15 @@ import type { BackupHosts } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { renderTable } from '../render/text/table.ts'
 import { formatAge, formatSize } from '../render/text/units.ts'
+import { printResult } from '../output.ts'
 
 type Options = {
   readonly only?: readonly string[]
   readonly exclude?: readonly string[]
   readonly budget?: number | 'default'
   readonly reset?: true
-  readonly output: 'text' | 'json'
 }
 
 const UNITS: Readonly<Record<string, number>> = {
@@ -92,8 +91,9 @@ export const backupHosts: CliCommand = (backup, io) => {
       const view = await (isChange
         ? io.client().call('backup-host.set', { body })
         : io.client().call('backup-host.list'))
-      if (options.output === 'json') return io.out(jsonText(view))
-      io.out(
+      printResult(
+        io,
+        view,
         isChange
           ? `${renderSettings(view)}Copies move in the background. To see where they are: drover backup hosts\n`
           : `${renderHosts(view, io.now())}\n${renderSettings(view)}${renderProblems(view)}`,

@@ -4,10 +4,11 @@ import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-r
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { renderTable } from '../render/text/table.ts'
 import { formatAge } from '../render/text/units.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
+import { outputOption } from '../input/arguments.ts'
 
 /** The error doesn't repeat the argument, which may be a secret key pasted by mistake. */
 const recipientArgument = (text: string): string => {
@@ -17,26 +18,31 @@ const recipientArgument = (text: string): string => {
   })
 }
 
-const listKeys = async (io: Io, output: string): Promise<void> => {
+const listKeys = async (io: Io): Promise<void> => {
   const keys = await io.client().call('recovery-key.list')
-  if (output === 'json') return io.out(jsonText(keys))
+
   if (keys.length === 0)
-    return io.out('There is no recovery key. Create one with: drover backup key create\n')
+    return printResult(io, keys, 'There is no recovery key. Create one with: drover backup key create\n')
   const rows = keys.map(({ recipient, addedAt, by }) => [
     recipient,
     formatAge(io.now(), addedAt),
     sanitizeLine(by),
   ])
-  io.out(renderTable(['PUBLIC KEY', 'AGE', 'ADDED BY'], rows))
+  printResult(io, keys, renderTable(['PUBLIC KEY', 'AGE', 'ADDED BY'], rows))
 }
 
 /** `drover backup key create|add|list|remove` */
 export const backupKey: CliCommand = (group, io) => {
-  const key = group.command('key').description('manage the recovery keys, which open every backup')
+  const key = group
+    .command('key')
+    .description('manage the recovery keys, which open every backup')
+    .addHelpText('after', '\nExample: drover backup key list')
   key
     .command('create')
     .description('create a recovery key and show it once')
     .option(...RECOVERY_KEY_FILE_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup key create --recovery-key-file recovery-key.txt')
     .action((options: { recoveryKeyFile?: string }) =>
       createRecoveryKey(io, io.client(), options.recoveryKeyFile),
     )
@@ -44,9 +50,13 @@ export const backupKey: CliCommand = (group, io) => {
     .command('add')
     .description('add your own age key as a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup key add "$(age-keygen -y key.txt)"')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.add', { params: { recipient } })
-      io.out(
+      printResult(
+        io,
+        { recipient, coordinatorKey: io.profile().key },
         `New backups are now encrypted to this key, and existing ones follow in the background.\nKeep the coordinator's public key with it, because a recovery checks backups against that:\n# coordinator: ${io.profile().key}\n`,
       )
     })
@@ -56,13 +66,20 @@ export const backupKey: CliCommand = (group, io) => {
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(['table', 'json']).default('table'),
     )
-    .action((options: { output: string }) => listKeys(io, options.output))
+    .addHelpText('after', '\nExample: drover backup key list')
+    .action(() => listKeys(io))
   key
     .command('remove')
     .description('stop encrypting new backups to a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup key remove "$(age-keygen -y key.txt)"')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.remove', { params: { recipient } })
-      io.out('New backups are no longer encrypted to this key. It still opens the existing ones.\n')
+      printResult(
+        io,
+        { recipient },
+        'New backups are no longer encrypted to this key. It still opens the existing ones.\n',
+      )
     })
 }

@@ -7,10 +7,10 @@ import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
 import { formatSize } from '../render/text/units.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 type Options = Readonly<Partial<Record<'target' | `keep${string}`, string>>> & {
   readonly dryRun?: true
-  readonly output: 'text' | 'json'
 }
 
 const EXAMPLES = `
@@ -97,8 +97,11 @@ const run = async (io: Io, cluster: string | undefined, options: Options): Promi
   const entries = await (isDryRun
     ? io.client().call('retention.list', { query })
     : pruneNow(io, cluster, where))
-  if (options.output === 'json') io.out(renderList(entries, LISTING, 'json'))
-  else io.out(sanitizeText(`${renderList(entries, LISTING, 'table')}\n${summarize(entries, isDryRun)}\n`))
+  printResult(
+    io,
+    entries,
+    sanitizeText(`${renderList(entries, LISTING, 'table')}\n${summarize(entries, isDryRun)}\n`),
+  )
   const errors = new Set(
     entries.flatMap(({ target, error }) =>
       error === undefined ? [] : `${target ?? 'coordinator'}: ${error}`,

@@ -7,14 +7,14 @@ import type { Io } from '../io.ts'
 import { formatRetention, targetListing } from '../render/resources/backup-targets.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 const EXAMPLES = `
 Examples:
   drover backup target add offsite s3://backups/drover --endpoint s3.example.com --credentials-file s3.env
   drover backup target add nas /mnt/nas/drover --keep-monthly 12`
 
-const printLines = (io: Io, lines: readonly string[]): void =>
-  io.out(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+const textOf = (lines: readonly string[]): string => lines.map((line) => `${sanitizeLine(line)}\n`).join('')
 
 const scopeOf = ({ clusters, retention }: TargetResponse): string =>
   `It gets the backups of ${clusters?.join(', ') ?? 'all clusters'} and of the coordinator, and keeps: ${formatRetention(retention)}.`
@@ -29,16 +29,21 @@ const addCommand = (group: Command, io: Io): void =>
       .argument('<name>', 'name for the target', nameArgument)
       .argument('<url>', "s3://BUCKET/PREFIX, or a folder that is mounted on the coordinator's machine"),
   )
+    .addOption(outputOption())
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, url: string, options: TargetOptions) => {
       const body = await newTargetOf(io, { name, url }, options)
-      printLines(io, [`Testing ${url} …`])
+      io.out(textOf([`Testing ${url} …`]))
       const { target, notes } = await io.client().call('target.add', { body })
-      printLines(io, [
-        `Added the ${targetKindOf(url) === 's3' ? 'S3' : 'folder'} target ${name}. ${scopeOf(target)}`,
-        ...notes,
-        'To follow the uploads: drover backup target list',
-      ])
+      printResult(
+        io,
+        { target, notes },
+        textOf([
+          `Added the ${targetKindOf(url) === 's3' ? 'S3' : 'folder'} target ${name}. ${scopeOf(target)}`,
+          ...notes,
+          'To follow the uploads: drover backup target list',
+        ]),
+      )
     })
 
 const updateCommand = (group: Command, io: Io): void =>
@@ -50,10 +55,12 @@ const updateCommand = (group: Command, io: Io): void =>
   )
     .option('--credentials-from-env', 'replace the credentials with those in the AWS_* variables')
     .option('--all-clusters', 'upload the backups of all clusters again')
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup target update offsite --keep-monthly 6')
     .action(async (name: string, options: TargetOptions) => {
       const body = await targetChangeOf(io, options)
       const { target, notes } = await io.client().call('target.update', { params: { name }, body })
-      printLines(io, [`Updated the target ${name}. ${scopeOf(target)}`, ...notes])
+      printResult(io, { target, notes }, textOf([`Updated the target ${name}. ${scopeOf(target)}`, ...notes]))
     })
 
 /** `drover backup target add|list|update|test|remove` */
@@ -61,18 +68,20 @@ export const backupTarget: CliCommand = (backup, io) => {
   const group = backup
     .command('target')
     .description('manage the S3 buckets and folders to which backups are uploaded')
+    .addHelpText('after', '\nExample: drover backup target add nas /mnt/nas/drover')
   addCommand(group, io)
   group
     .command('list')
     .description('list the targets, what they hold, and why any is failing')
     .addOption(outputOption())
-    .action(async ({ output }: { readonly output: 'text' | 'json' }) => {
+    .addHelpText('after', '\nExample: drover backup target list')
+    .action(async () => {
       const targets = await io.client().call('target.list')
-      if (output === 'json') return io.out(renderList(targets, targetListing(io.now()), 'json'))
-      io.out(sanitizeText(renderList(targets, targetListing(io.now()), 'table')))
-      printLines(
+      const errors = targets.flatMap(({ name, error }) => (error === null ? [] : ['', `${name}: ${error}`]))
+      printResult(
         io,
-        targets.flatMap(({ name, error }) => (error === null ? [] : ['', `${name}: ${error}`])),
+        targets,
+        sanitizeText(renderList(targets, targetListing(io.now()), 'table')) + textOf(errors),
       )
     })
   updateCommand(group, io)
@@ -80,19 +89,27 @@ export const backupTarget: CliCommand = (backup, io) => {
     .command('test')
     .description('write, read and delete a file in a target')
     .argument('<name>', 'name of the target', nameArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup target test offsite')
     .action(async (name: string) => {
-      printLines(io, [`Testing ${name} …`])
+      io.out(`Testing ${name} …\n`)
       const { target, notes } = await io.client().call('target.test', { params: { name } })
-      printLines(io, [`${name} (${target.url}) works.`, ...notes])
+      printResult(io, { target, notes }, textOf([`${name} (${target.url}) works.`, ...notes]))
     })
   group
     .command('remove')
     .description('stop uploading to a target and forget its credentials; the backups in it stay')
     .argument('<name>', 'name of the target', nameArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover backup target remove offsite')
     .action(async (name: string) => {
-      const { url } = await io.client().call('target.remove', { params: { name } })
-      printLines(io, [
-        `Removed the target ${name}. The backups in ${url} stay there, and are no longer pruned.`,
-      ])
+      const target = await io.client().call('target.remove', { params: { name } })
+      printResult(
+        io,
+        { target },
+        textOf([
+          `Removed the target ${name}. The backups in ${target.url} stay there, and are no longer pruned.`,
+        ]),
+      )
     })
 }

@@ -4,8 +4,8 @@ import { CliError, isNotFoundError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { formatAge } from '../render/text/units.ts'
+import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 1000
 
@@ -65,13 +65,14 @@ export const backupVerify: CliCommand = (group, io) => {
     .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (name: string, { output, ...request }: DrillRequest & { output: 'text' | 'json' }) => {
-      const drill = await start(io, name, request)
-      const taken = formatAge(io.now(), drill.takenAt)
-      io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
-      const result = await waitForResult(io, name, drill)
-      if (output === 'json') io.out(jsonText(result))
-      if (result.outcome !== 'passed') throw errorOf(name, result)
-      if (output === 'text') io.out(describePassed(result))
-    })
+    .action(
+      async (name: string, { output: _output, ...request }: DrillRequest & { output: 'text' | 'json' }) => {
+        const drill = await start(io, name, request)
+        const taken = formatAge(io.now(), drill.takenAt)
+        io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
+        const result = await waitForResult(io, name, drill)
+        printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
+        if (result.outcome !== 'passed') throw errorOf(name, result)
+      },
+    )
 }

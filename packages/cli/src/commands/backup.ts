@@ -21,5 +21,6 @@ export const backup: CliCommand = (program, io) => {
   const group = program
     .command('backup')
     .description('manage backups and the keys that open them; to list backups: drover get backups')
+    .addHelpText('after', '\nExample: drover backup verify home')
   for (const register of SUBCOMMANDS) register(group, io)
 }

@@ -69,6 +69,7 @@ export const bundle: CliCommand = (program, io) => {
         .default(['amd64']),
     )
     .option('--from <url>', 'base URL of the k3s releases', K3S_RELEASES_URL)
+    .addHelpText('after', '\nExample: drover bundle -f home.yaml -o home-bundle')
     .action(async ({ file, output, arch, from }: Options) => {
       const { text, cluster, folder: specFolder } = await readSpec(io, file)
       const release: ReleaseSource = {

@@ -4,13 +4,13 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchHostChecks } from '../queries/host-checks.ts'
 import { renderHostChecks, hasFatalCheck } from '../render/resources/host-checks.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { renderNetworkCheck } from '../render/resources/network-check.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | 'wide' | 'json' }
 
-const checkHost = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
+const checkHost = async (io: Io, name: string, { role }: Options): Promise<void> => {
   const result = await fetchHostChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
   if (result === null) {
     // "Not found" means either an unknown host or a coordinator too old for this route. Reading the host
@@ -22,9 +22,7 @@ const checkHost = async (io: Io, name: string, { role, output }: Options): Promi
     throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
       remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,
     })
-  io.out(
-    output === 'json' ? jsonText(result) : renderHostChecks(result, { now: io.now(), columns: io.columns }),
-  )
+  printResult(io, result, renderHostChecks(result, { now: io.now(), columns: io.columns }))
   if (hasFatalCheck(result) && !result.started)
     throw new CliError(3, `${name} isn't ready for k3s`, {
       remedy: `Fix what is marked ERROR, then run drover check host ${name} again.`,
@@ -35,7 +33,7 @@ const checkNetwork = async (io: Io, name: string, { role, output }: Options): Pr
   if (role !== undefined) throw new CliError(2, `--role is only for a host: drover check network ${name}`)
   if (output !== 'json') io.err(`The hosts of ${name} are probing each other, for 25 s at most.\n`)
   const result = await io.client().call('cluster.check-network', { params: { name } })
-  io.out(output === 'json' ? jsonText(result) : renderNetworkCheck(result, output === 'wide'))
+  printResult(io, result, renderNetworkCheck(result, output === 'wide'))
   if (result.findings.some(({ level }) => level !== 'note'))
     throw new CliError(3, `the network between the hosts of ${name} has problems`, {
       remedy: `Fix what is marked ERROR or WARNING, then run drover check network ${name} again.`,
@@ -66,7 +64,7 @@ export const check: CliCommand = (program, io) => {
     )
     .addHelpText(
       'after',
-      '\nThe hosts take new measurements, which takes a few seconds.\nExit codes: 0 passed, 3 the host has an ERROR or the network has a problem.',
+      '\nThe hosts take new measurements, which takes a few seconds.\nExit codes: 0 passed, 3 the host has an ERROR or the network has a problem.\n\nExample: drover check host node-1\n         drover check network home',
     )
     .action((what: keyof typeof CHECKS, name: string, options: Options) => CHECKS[what](io, name, options))
 }

@@ -5,6 +5,8 @@ import type { CliCommand } from '../command.ts'
 import { completeCommandLine, type ResourceNameLookup } from '../completion/complete.ts'
 import { COMPLETION_SCRIPTS } from '../completion/scripts.ts'
 import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { outputOption } from '../input/arguments.ts'
 
 /** `drover completion bash|zsh|fish` */
 export const completion: CliCommand = (program, io) => {
@@ -12,8 +14,14 @@ export const completion: CliCommand = (program, io) => {
     .command('completion')
     .description('print the shell script that completes commands and names with Tab')
     .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(COMPLETION_SCRIPTS)))
-    .addHelpText('after', '\nExample: echo "source <(drover completion bash)" >> ~/.bashrc')
-    .action((shell: keyof typeof COMPLETION_SCRIPTS) => io.out(COMPLETION_SCRIPTS[shell]))
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      '\nExample: drover completion bash > ~/.local/share/bash-completion/completions/drover',
+    )
+    .action((shell: keyof typeof COMPLETION_SCRIPTS) =>
+      printResult(io, { shell, script: COMPLETION_SCRIPTS[shell] }, COMPLETION_SCRIPTS[shell]),
+    )
 }
 
 /**

@@ -8,7 +8,7 @@ import { fetchConditions } from '../queries/conditions.ts'
 import { renderConditionSection } from '../render/resources/conditions.ts'
 import { describeHost } from '../render/resources/describe-host.ts'
 import { renderEtcdSection } from '../render/resources/etcd.ts'
-import { jsonText, yamlText } from '../render/text/json-yaml.ts'
+import { yamlText } from '../render/text/json-yaml.ts'
 import { fetchHostChecks } from '../queries/host-checks.ts'
 import { fetchRun, fetchClusterRun } from '../queries/run.ts'
 import { describeRun } from '../render/runs/describe-run.ts'
@@ -17,6 +17,7 @@ import { renderClusterStatus } from '../render/resources/status.ts'
 import { renderFailureImpact } from '../render/resources/failure-impact.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /** The kinds of resource that `drover describe` supports, each with a function that fetches and renders it. */
 const KINDS = {
@@ -80,10 +81,11 @@ export const describe: CliCommand = (program, io) => {
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(['text', 'json', 'yaml']).default('text'),
     )
+    .addHelpText('after', '\nExample: drover describe host node-1')
     .action(
       async (what: keyof typeof KINDS, name: string, options: PlanDetailOptions & { output: string }) => {
         const { resource, text } = await KINDS[what](io, name, options)
-        if (options.output === 'json') io.out(jsonText(resource))
+        if (options.output === 'json') printResult(io, resource)
         else if (options.output === 'yaml') io.out(yamlText(resource))
         else io.out(await text())
       },

@@ -1,5 +1,6 @@
 import type { CliCommand } from '../command.ts'
-import { parsePlanId } from '../input/arguments.ts'
+import { parsePlanId, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /** `drover discard PLAN` */
 export const discard: CliCommand = (program, io) => {
@@ -7,8 +8,10 @@ export const discard: CliCommand = (program, io) => {
     .command('discard')
     .description('discard a plan that is waiting for approval')
     .argument('<plan>', 'ID of the plan', parsePlanId)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover discard fc-abcdefghijklmnop')
     .action(async (id: string) => {
-      const { cluster } = await io.client().call('forecast.discard', { params: { id } })
-      io.out(`Plan ${id} is discarded; ${cluster} stays as it is.\n`)
+      const discarded = await io.client().call('forecast.discard', { params: { id } })
+      printResult(io, discarded, `Plan ${id} is discarded; ${discarded.cluster} stays as it is.\n`)
     })
 }

@@ -8,10 +8,10 @@ import { fetchClusters } from '../queries/clusters.ts'
 import { explainNotFound } from '../queries/conditions.ts'
 import { renderDiagnosis } from '../render/resources/conditions.ts'
 import { NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { requireNewFile, writeSupportBundle } from '../support-bundle/write-bundle.ts'
+import { printResult } from '../output.ts'
 
-type Options = { readonly bundle?: string; readonly output: 'text' | 'json' }
+type Options = { readonly bundle?: string }
 
 const HELP = `
 Exit codes: 0 healthy, 1 the checks couldn't run, 3 a condition isn't True.
@@ -51,14 +51,14 @@ const runChecks = async (io: Io, cluster: string | undefined): Promise<Checked> 
   }
 }
 
-const printReports = (io: Io, { reports, failure }: Checked, output: Options['output']): void => {
+const printReports = (io: Io, { reports, failure }: Checked): void => {
   if (reports.length === 0 && failure !== null) return
-  if (output === 'json') return io.out(jsonText(reports))
+
   const view = { now: io.now(), columns: io.columns }
   const texts = reports
     .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
     .map((report) => renderDiagnosis(report, view))
-  io.out(texts.length === 0 ? `${NO_CLUSTERS_TEXT}\n` : texts.join('\n'))
+  printResult(io, reports, texts.length === 0 ? `${NO_CLUSTERS_TEXT}\n` : texts.join('\n'))
 }
 
 const throwUnlessHealthy = ({ reports, failure }: Checked): void => {
@@ -80,10 +80,10 @@ export const doctor: CliCommand = (program, io) => {
     .option('--bundle <file>', 'also save logs, plans, events and versions as a tar.gz, with secrets masked')
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (cluster: string | undefined, { bundle: path, output }: Options) => {
+    .action(async (cluster: string | undefined, { bundle: path }: Options) => {
       if (path !== undefined) await requireNewFile(path)
       const checked = await runChecks(io, cluster)
-      printReports(io, checked, output)
+      printReports(io, checked)
       // A bundle is useful even if the coordinator is down or too old, but not for a mistyped name.
       if (path !== undefined && checked.failure?.code !== 'resource.unknown')
         await writeSupportBundle(io, {

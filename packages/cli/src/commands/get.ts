@@ -30,6 +30,7 @@ import { renderTopology } from '../render/resources/topology.ts'
 import { renderTopologySvg } from '../render/resources/topology-svg.ts'
 import { versionListing } from '../render/resources/versions.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
+import { printFormatted } from '../output.ts'
 
 /** Optional filters for a list: cluster, source address and time. */
 type ListFilters = {
@@ -141,7 +142,7 @@ const printProbedPorts = async (
     .client()
     .call('cluster.ports', { params: { name: requireCluster('ports', cluster) }, query: { from } })
   const probed = await probePorts(io, await fetchTopology(io, cluster), asked)
-  io.out(renderList(probed, PROBED_PORT_LISTING, output))
+  printFormatted(io, renderList(probed, PROBED_PORT_LISTING, output))
   if (probed.some(contradictsFirewallRules))
     throw new CliError(3, "some ports aren't as declared", {
       remedy: `Check that the hosts see this machine as ${from}, and look for another firewall on the way.`,
@@ -253,7 +254,7 @@ export const get: CliCommand = (program: Command, io) => {
       if (output !== 'svg')
         return options.probe === true
           ? printProbedPorts(io, output, { cluster, from })
-          : io.out((await LISTS[kind]?.(io, output, { cluster, from, since })) ?? '')
+          : printFormatted(io, (await LISTS[kind]?.(io, output, { cluster, from, since })) ?? '')
       if (kind !== 'topology')
         throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
       return io.out(renderTopologySvg(await fetchTopology(io, cluster)))

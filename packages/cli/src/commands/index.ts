@@ -9,6 +9,7 @@ import { backup } from './backup.ts'
 import { bundle } from './bundle.ts'
 import { check } from './check.ts'
 import { completeWords, completion } from './completion.ts'
+import { context } from './context.ts'
 import { describe } from './describe.ts'
 import { discard } from './discard.ts'
 import { doctor } from './doctor.ts'
@@ -17,7 +18,7 @@ import { init, login } from './init.ts'
 import { joinCommand } from './join-command.ts'
 import { kubeconfig } from './kubeconfig.ts'
 import { logs } from './logs.ts'
-import { deleteCluster, remove } from './remove.ts'
+import { deleteResource } from './delete.ts'
 import { mute, unmute } from './mute.ts'
 import { notify } from './notify.ts'
 import { open } from './open.ts'
@@ -35,6 +36,7 @@ import { token } from './token.ts'
 export const COMMANDS: readonly CliCommand[] = [
   init,
   login,
+  context,
   token,
   rotate,
   joinCommand,
@@ -66,8 +68,7 @@ export const COMMANDS: readonly CliCommand[] = [
   bundle,
   artifacts,
   replace,
-  remove,
-  deleteCluster,
+  deleteResource,
   release,
   apiLevel,
   completion,

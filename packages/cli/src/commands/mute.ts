@@ -5,10 +5,10 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption, parseDurationMinutes } from '../input/arguments.ts'
 import { explainNotFound } from '../queries/conditions.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
+import { printResult } from '../output.ts'
 
 type Type = Condition['type']
-type Options = { readonly host?: string; readonly output: 'text' | 'json' }
+type Options = { readonly host?: string }
 
 const TYPES: readonly Type[] = [...HOST_CONDITIONS, ...CLUSTER_CONDITIONS]
 const MAX_REASON_LENGTH = 200
@@ -56,7 +56,7 @@ export const mute: CliCommand = (program, io) => {
     .addOption(outputOption())
     .addHelpText('after', MUTE_HELP)
     .action(async (name: string, type: Type, options: Options & { reason: string; for?: number }) => {
-      const { host, reason, output } = options
+      const { host, reason } = options
       const until = options.for === undefined ? null : io.now() + options.for * 60_000
       const body = { ...hostField(type, host), reason, until }
       const report = await io
@@ -65,10 +65,10 @@ export const mute: CliCommand = (program, io) => {
         .catch((error: unknown) => explainNotFound(io, name, error))
       const end = until === null ? '' : ` until ${utcTimeFormatter(io.now())(until)}`
       const undo = `drover unmute ${name} ${type}`
-      io.out(
-        output === 'json'
-          ? jsonText(report)
-          : `Muted ${type} on ${host ?? name}${end}. To undo it: ${undo}${host === undefined ? '' : ` --host ${host}`}\n`,
+      printResult(
+        io,
+        report,
+        `Muted ${type} on ${host ?? name}${end}. To undo it: ${undo}${host === undefined ? '' : ` --host ${host}`}\n`,
       )
     })
 }
@@ -82,12 +82,13 @@ export const unmute: CliCommand = (program, io) => {
     .addArgument(conditionArgument())
     .addOption(hostOption())
     .addOption(outputOption())
-    .action(async (name: string, type: Type, { host, output }: Options) => {
+    .addHelpText('after', '\nExample: drover unmute home DiskAvailable --host node-2')
+    .action(async (name: string, type: Type, { host }: Options) => {
       const query = hostField(type, host)
       const report = await io
         .client()
         .call('condition.unmute', { params: { name, type }, query })
         .catch((error: unknown) => explainNotFound(io, name, error))
-      io.out(output === 'json' ? jsonText(report) : `Unmuted ${type} on ${host ?? name}.\n`)
+      printResult(io, report, `Unmuted ${type} on ${host ?? name}.\n`)
     })
 }

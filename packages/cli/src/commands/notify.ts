@@ -8,7 +8,8 @@ import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
   readonly format?: NotificationChannelBody['form']
@@ -35,7 +36,9 @@ const addChannel = async (io: Io, name: string, { format, ...options }: Options)
     receiver.form === 'webhook'
       ? `Alerts are signed with this secret, which isn't shown again:\n${secret}\n`
       : ''
-  io.out(
+  printResult(
+    io,
+    { channel: receiver, ...(receiver.form === 'webhook' && { secret }) },
     `Drover now sends alerts to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${secretNote}`,
   )
 }
@@ -47,12 +50,14 @@ const testChannels = async (io: Io, only: string | undefined): Promise<void> => 
     throw new CliError(1, 'there are no notification channels', {
       remedy: 'Add one with: drover notify add NAME --to URL',
     })
-  const failed: string[] = []
+  const results: { name: string; at: string; failure: string | null }[] = []
   for (const name of names) {
     const { at, failure } = await io.client().call('receiver.test', { params: { name } })
     io.out(`${sanitizeLine(`${name} (${at}): ${failure ?? 'arrived'}`)}\n`)
-    if (failure !== null) failed.push(name)
+    results.push({ name, at, failure })
   }
+  printResult(io, results)
+  const failed = results.filter(({ failure }) => failure !== null).map(({ name }) => name)
   if (failed.length > 0)
     throw new CliError(1, `the test didn't arrive at ${failed.join(', ')}`, {
       remedy: "Check its address, and that the coordinator's machine can reach it.",
@@ -78,17 +83,24 @@ export const notify: CliCommand = (program, io) => {
     .option('--cluster <name>', 'only alerts about this cluster', nameArgument)
     .option('--quiet <hours>', 'quiet hours, in which only critical alerts are sent, such as 22:00-07:00')
     .option('--time-zone <zone>', 'time zone of the quiet hours (default: UTC)')
+    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover notify add phone --format ntfy --to https://ntfy.example.com/drover --quiet 22:00-07:00',
     )
-    .action(async (what: string, name: string | undefined, options: Options) => {
-      if (what !== 'add' && Object.keys(options).length > 0)
-        throw new CliError(2, 'these options only work with drover notify add')
-      if (what === 'test') return testChannels(io, name)
-      if (name === undefined) throw new CliError(2, `which channel? drover notify ${what} NAME`)
-      if (what === 'add') return addChannel(io, name, options)
-      await io.client().call('receiver.remove', { params: { name } })
-      io.out(`Drover no longer sends alerts to ${name}.\n`)
-    })
+    .action(
+      async (
+        what: string,
+        name: string | undefined,
+        { output: _output, ...options }: Options & { output: string },
+      ) => {
+        if (what !== 'add' && Object.keys(options).length > 0)
+          throw new CliError(2, 'these options only work with drover notify add')
+        if (what === 'test') return testChannels(io, name)
+        if (name === undefined) throw new CliError(2, `which channel? drover notify ${what} NAME`)
+        if (what === 'add') return addChannel(io, name, options)
+        await io.client().call('receiver.remove', { params: { name } })
+        printResult(io, { name }, `Drover no longer sends alerts to ${name}.\n`)
+      },
+    )
 }

@@ -1,6 +1,6 @@
 import type { CliCommand } from '../command.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /** `drover open [--wall]` */
 export const open: CliCommand = (program, io) => {
@@ -9,11 +9,12 @@ export const open: CliCommand = (program, io) => {
     .description('print a link that signs a browser in to the web page, with the permissions of your token')
     .option('--wall', 'for a wall display: read-only, with no idle timeout')
     .addOption(outputOption())
-    .action(async ({ wall = false, output }: { readonly wall?: boolean; readonly output: string }) => {
+    .addHelpText('after', '\nExample: drover open')
+    .action(async ({ wall = false }: { readonly wall?: boolean }) => {
       const link = await io.client().call('session.link', { body: { wall } })
       const url = `${io.profile().url}/sign-in${new URL(link.url).hash}`
-      if (output === 'json') return io.out(jsonText({ ...link, url }))
-      io.out(`${url}\n`)
+      printResult(io, { ...link, url }, `${url}\n`)
+      if (io.json !== undefined) return
       io.err(
         `\nOpen this link within a minute; it works once. Your browser will warn of the coordinator's certificate:\naccept it only if its SHA-256 fingerprint is\n${link.fingerprint}\n`,
       )

@@ -4,8 +4,9 @@ import { followLogs, RECENT_LOGS_QUERY } from '../follow/follow-logs.ts'
 import type { Io } from '../io.ts'
 import { findLogSource } from '../queries/component-logs.ts'
 import { renderLogLines, renderMissingHosts } from '../render/resources/component-logs.ts'
-import { jsonLine, jsonText } from '../render/text/json-yaml.ts'
+import { jsonLine } from '../render/text/json-yaml.ts'
 import { parseDurationMinutes } from '../input/arguments.ts'
+import { printResult, printFormatted } from '../output.ts'
 
 /** The flags of `drover logs` that control the amount and format of the output. */
 export type LogOptions = {
@@ -43,8 +44,8 @@ const createPrinter =
   (logs: ComponentLogs): void => {
     const hasContent = logs.lines.length + logs.gaps.length + logs.missing.length > 0
     if (output !== 'json') io.out(renderLogLines(logs))
-    else if (!follow) io.out(jsonText(logs))
-    else if (hasContent) io.out(jsonLine(logs))
+    else if (!follow) printResult(io, logs)
+    else if (hasContent) printFormatted(io, jsonLine(logs))
     io.err(renderMissingHosts(logs))
     if (logs.more)
       io.err(`these are the last ${String(logs.lines.length)} lines; there are more since then\n`)

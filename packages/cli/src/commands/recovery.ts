@@ -5,21 +5,19 @@ import { createClient } from '../client/client.ts'
 import { ProfileSchema, profilePath, writeProfile } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
-type Options = { readonly yes?: boolean; readonly wait?: boolean; readonly output: string }
+type Options = { readonly yes?: boolean; readonly wait?: boolean }
 
 const confirm = async (
   io: Io,
   report: CoordinatorRecovery,
-  { yes, output }: Options,
+  { yes }: Options,
 ): Promise<CoordinatorRecovery> => {
-  // With -o json, standard output must contain only the result document.
-  const print = output === 'json' ? io.err : io.out
-  print(`${renderRecoveryReport(report)}\n`)
+  io.out(`${renderRecoveryReport(report)}\n`)
   const answer = yes === true ? 'yes' : await io.ask('Turn them on? Paused runs stay paused. [y/N] ')
   if (!/^y(?:es)?$/i.test(answer?.trim() ?? ''))
     throw new CliError(3, "the restore isn't confirmed; nothing was changed", {
@@ -37,7 +35,7 @@ const connect = async (io: Io, args: readonly string[]): Promise<void> => {
   const client = createClient(profile, { ...io, onPinChange: (next) => void (profile = next) })
   await client.call('access.own')
   writeProfile(profile)
-  io.out(`${profilePath()} now uses the coordinator at ${url}.\n`)
+  printResult(io, { url, profile: profilePath() }, `${profilePath()} now uses the coordinator at ${url}.\n`)
 }
 
 /** A disconnected Drover agent searches for its coordinator every 10 to 20 seconds. */
@@ -71,7 +69,9 @@ const ACTIONS_HELP = `
 Actions:
   confirm       turn repair, catch-up, certificate renewal and pruning back on
   lost HOST...  declare servers permanently lost, so that a recovered coordinator stops waiting for them
-  connect URL   make this drover command use the coordinator's new address`
+  connect URL   make this drover command use the coordinator's new address
+
+Example: drover recovery confirm`
 
 /** `drover recovery [confirm | lost HOST... | connect URL]` */
 export const recovery: CliCommand = (program, io) => {
@@ -80,7 +80,7 @@ export const recovery: CliCommand = (program, io) => {
     .description('after a restore of the coordinator: show what differs from the backup, and what to do next')
     .addArgument(new Argument('[action]', 'see below').choices(['confirm', 'lost', 'connect']))
     .argument('[arguments...]', "the action's hosts or URL")
-    .option('--yes', 'confirm without asking')
+    .option('-y, --yes', 'confirm without asking')
     .option('--wait', 'first wait up to 30 seconds for the hosts to reconnect')
     .addOption(outputOption())
     .addHelpText('after', ACTIONS_HELP)
@@ -91,9 +91,7 @@ export const recovery: CliCommand = (program, io) => {
       if (options.wait === true) await awaitHosts(io)
       const report = await readReport(io, action, args)
       const result = action === 'confirm' && report.held ? await confirm(io, report, options) : report
-      io.out(
-        options.output === 'json' ? jsonText(result) : `${renderRecoveryReport(result)}${nextStep(result)}`,
-      )
+      printResult(io, result, `${renderRecoveryReport(result)}${nextStep(result)}`)
     })
 }
 

@@ -2,7 +2,7 @@ import { Argument } from 'commander'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
 
 /** `drover release cluster NAME` */
 export const release: CliCommand = (program, io) => {
@@ -17,6 +17,8 @@ export const release: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover release cluster home')
     .action(async (_what: string, name: string, options: ApprovalOptions & { readonly without?: string[] }) =>
       executePlan(
         io,

@@ -2,7 +2,7 @@ import { Argument } from 'commander'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
 
 /** `drover replace host NAME [--with HOST]` */
 export const replace: CliCommand = (program, io) => {
@@ -15,6 +15,8 @@ export const replace: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover replace host node-2 --with node-4')
     .action(async (_what: string, name: string, options: ApprovalOptions & { readonly with?: string }) => {
       const plan = await io.client().call('host.replace', {
         params: { name },

@@ -1,10 +1,9 @@
-import { approvePlan, discardIfDeclined, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { approvePlan, discardIfDeclined, showPlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { confirmByTypingName } from '../input/confirm-name.ts'
-import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
+import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
 
 type Options = {
   readonly snapshot?: string
@@ -39,6 +38,8 @@ export const restore: CliCommand = (program, io) => {
     .option('--with-k3s', 'also roll back k3s to the version that took the snapshot')
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
     .option(...WAIT_OPTION)
+    .addOption(insufficientYesOption())
+    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover restore home --latest')
     .hook('preAction', (command) => {
       const { snapshot, latest = false } = command.opts<Options>()
@@ -59,7 +60,7 @@ export const restore: CliCommand = (program, io) => {
           },
         }),
       )
-      printPlan(io, plan)
+      showPlan(io, plan)
       await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
         async (error: unknown) => {
           await discardIfDeclined(io, plan, options.confirm ?? null)

@@ -7,7 +7,8 @@ import type { Io } from '../io.ts'
 import { profilePath, writeProfile } from '../client/profile.ts'
 import { formatTokenPermissions } from '../queries/current-token.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */
 export const rotate: CliCommand = (program, io) => {
@@ -24,6 +25,7 @@ export const rotate: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover rotate certificates home\nA rotated API token keeps its role and expiry date.',
@@ -43,7 +45,9 @@ const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void
   const { token, access } = await oldClient.call('access.rotate')
   writeProfile({ ...io.profile(), token })
   await oldClient.call('access.end')
-  io.out(
+  printResult(
+    io,
+    { access, profile: profilePath() },
     `Your profile in ${profilePath()} has a new token (${formatTokenPermissions(access, io.now())}); the old one no longer works.\n`,
   )
 }

@@ -3,7 +3,8 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { nameArgument } from '../input/arguments.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 const runArgument = (text: string): string => {
   if (!/^run-[a-z2-7]{16}$/.test(text))
@@ -17,9 +18,15 @@ export const cancel: CliCommand = (program, io) => {
     .command('cancel')
     .description('stop a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover cancel run-abcdefghijklmnop')
     .action(async (id: string) => {
       const run = await io.client().call('run.cancel', { params: { id } })
-      io.out(`Run ${run.id} is now ${run.state}. Continue it with: drover retry ${run.id}\n`)
+      printResult(
+        io,
+        { run },
+        `Run ${run.id} is now ${run.state}. Continue it with: drover retry ${run.id}\n`,
+      )
     })
 }
 
@@ -29,9 +36,15 @@ export const pause: CliCommand = (program, io) => {
     .command('pause')
     .description('pause a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover pause run-abcdefghijklmnop')
     .action(async (id: string) => {
       const run = await io.client().call('run.pause', { params: { id } })
-      io.out(`Run ${run.id} is now ${run.state}. Continue it with: drover resume ${run.id}\n`)
+      printResult(
+        io,
+        { run },
+        `Run ${run.id} is now ${run.state}. Continue it with: drover resume ${run.id}\n`,
+      )
     })
 }
 
@@ -43,7 +56,7 @@ const reportAndFollow = async (
   run: RunResponse,
   { wait }: { readonly wait?: boolean },
 ): Promise<void> => {
-  io.out(`Run ${run.id} is now ${run.state}.\n`)
+  printResult(io, { run }, `Run ${run.id} is now ${run.state}.\n`)
   if (wait !== true) return
   await followRun(io, run.id, await io.client().call('forecast.read', { params: { id: run.forecast } }))
 }
@@ -55,6 +68,8 @@ export const resume: CliCommand = (program, io) => {
     .description('continue a paused run')
     .argument('<run>', 'ID of the run', runArgument)
     .option(...WAIT_FLAG)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover resume run-abcdefghijklmnop')
     .action(async (id: string, options: { wait?: boolean }) =>
       reportAndFollow(io, await io.client().call('run.resume', { params: { id } }), options),
     )
@@ -72,6 +87,8 @@ export const retry: CliCommand = (program, io) => {
       nameArgument,
     )
     .option(...WAIT_FLAG)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover retry run-abcdefghijklmnop --wait')
     .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {
       const { forceDrain } = options
       const query = forceDrain === undefined ? {} : { forceDrain }

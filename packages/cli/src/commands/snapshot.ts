@@ -6,10 +6,11 @@ import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
-import { confirmByTypingName } from '../input/confirm-name.ts'
+import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
 import { downloadSnapshot } from '../actions/download-snapshot.ts'
-import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
@@ -40,6 +41,8 @@ export const snapshot: CliCommand = (program, io) => {
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted datastore, in SQLite format')
     .option(...WAIT_OPTION)
+    .addOption(insufficientYesOption())
+    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover snapshot create home && drover get snapshots home')
     .action(
       async (
@@ -80,19 +83,27 @@ const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): 
       })
     state = request.state
   }
-  io.out(await describeNewSnapshot(io, cluster, snapshotNameForRequest(RequestIdSchema.parse(created.id))))
+  await printNewSnapshot(io, cluster, snapshotNameForRequest(RequestIdSchema.parse(created.id)))
 }
 
 /** Waits for the host to report the new snapshot and describes it. On timeout, gives only its name. */
-const describeNewSnapshot = async (io: Io, cluster: string, name: string): Promise<string> => {
+const printNewSnapshot = async (io: Io, cluster: string, name: string): Promise<void> => {
   const began = io.now()
   for (;;) {
     const all = await io.client().call('snapshot.list')
     const found = all.find((one) => one.name === name && one.cluster === cluster)
     if (found !== undefined)
-      return `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`
+      return printResult(
+        io,
+        found,
+        `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`,
+      )
     if (io.now() - began > LISTING_TIMEOUT_MS)
-      return `took snapshot ${name} of ${cluster}; its server hasn't listed it yet\n`
+      return printResult(
+        io,
+        { name, cluster },
+        `took snapshot ${name} of ${cluster}; its server hasn't listed it yet\n`,
+      )
     await io.sleep(POLL_INTERVAL_MS)
   }
 }
@@ -105,7 +116,11 @@ const deleteSnapshot = async (
   await confirmByTypingName(io, { name, warning: "This can't be undone.", given: options.confirm })
   if (await existsOnlyAsBackup(io, cluster, name)) {
     await io.client().call('copy.delete', { params: { name: cluster, snapshot: name } })
-    return io.out(`deleted the backup of snapshot ${name} of ${cluster}\n`)
+    return printResult(
+      io,
+      { plan: null, run: null },
+      `deleted the backup of snapshot ${name} of ${cluster}\n`,
+    )
   }
   const plan = await io.client().call('snapshot.delete', { params: { name: cluster, snapshot: name } })
   printPlan(io, plan)

@@ -9,13 +9,13 @@ import { healthSummaryOf, fetchOverview, summariesOf } from '../queries/overview
 import { fetchClusterRun } from '../queries/run.ts'
 import { alignColumns } from '../render/text/columns.ts'
 import { findingRows } from '../render/runs/findings.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { type ClusterStatus, NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
 import { summaryLines } from '../render/resources/summaries.ts'
 import { renderLines } from '../render/text/render-lines.ts'
 import { watchStatus } from '../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> =>
   Promise.all(
@@ -81,7 +81,7 @@ export const status: CliCommand = (program, io) => {
           output: options.output,
         })
       if (options.output === 'json') {
-        io.out(jsonText(await fetchClustersWithSummary(io, name)))
+        printResult(io, await fetchClustersWithSummary(io, name))
         return warnIfTokenExpiresSoon(io)
       }
       const findings = name === undefined ? await fetchCoordinatorFindings(io) : []

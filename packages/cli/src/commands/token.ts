@@ -10,8 +10,8 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { formatTokenPermissions, fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { nameArgument, parseDurationMinutes, outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 type TokenOptions = {
   readonly role?: ApiRole
@@ -37,22 +37,22 @@ export const token: CliCommand = (program, io) => {
       '\nExample: drover token create --role viewer --name anna --for 30d\nList tokens with drover get tokens, and revoke one with drover remove token ID.',
     )
     .action((what: 'create' | 'show', { output, ...requested }: Options) =>
-      what === 'create' ? createToken(io, requested, output) : printOwnToken(io, requested, output),
+      what === 'create' ? createToken(io, requested, output) : printOwnToken(io, requested),
     )
 }
 
-const printOwnToken = async (io: Io, requested: TokenOptions, output: Options['output']): Promise<void> => {
+const printOwnToken = async (io: Io, requested: TokenOptions): Promise<void> => {
   const [flag] = Object.keys(requested)
   if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
   const access = await fetchCurrentTokenInfo(io.client())
   if (access === null)
     throw new CliError(1, "the coordinator is too old to report a token's owner: upgrade it")
-  io.out(output === 'json' ? jsonText(access) : `${formatWhoAmI(access, io.now())}.\n`)
+  printResult(io, access, `${formatWhoAmI(access, io.now())}.\n`)
 }
 
 const createToken = async (io: Io, requested: TokenOptions, output: Options['output']): Promise<void> => {
   const login = await io.client().call('access.make', { body: bodyOf(requested) })
-  if (output === 'json') return io.out(jsonText(login))
+  if (output === 'json') return printResult(io, login)
   const { id, name } = login.access
   io.out(`${loginLine(login)}\n`)
   io.err(

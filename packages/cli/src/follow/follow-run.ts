@@ -8,6 +8,7 @@ import { fetchRun } from '../queries/run.ts'
 import { continueRunCommand, renderRun, isRunActive } from '../render/runs/run.ts'
 import { runResultLines } from '../render/runs/run-result.ts'
 import { createProgressLines } from './progress-lines.ts'
+import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 1000
 const MAX_OUTAGE_MS = 120_000
@@ -18,7 +19,7 @@ const MAX_OUTAGE_MS = 120_000
  * the next command.
  */
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
-  const screen = io.isTerminal ? createLiveDisplay(io, plan) : createLineDisplay(io)
+  const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
   let lastResponseAt = io.now()
   for (;;) {
@@ -32,6 +33,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
     if (run !== null) {
       lastResponseAt = io.now()
       screen.show(run)
+      printResult(io, { plan, run })
       if (run.state === 'done') io.out(sanitizeText(`${runResultLines(run, plan).join('\n')}\n`))
       if (!isRunActive(run)) return throwUnlessDone(run)
       await runProbes(run).catch((error: unknown) =>
@@ -46,6 +48,9 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
 
 /** Displays a run's progress. `showError` prints why the display couldn't be updated. */
 type RunDisplay = { readonly show: (run: RunResponse) => void; readonly showError: (why: string) => void }
+
+const createDisplay = (io: Io, plan: PlanResponse): RunDisplay =>
+  io.isTerminal && io.json === undefined ? createLiveDisplay(io, plan) : createLineDisplay(io)
 
 const throwUnlessDone = (run: RunResponse): RunResponse => {
   if (run.state === 'done') return run

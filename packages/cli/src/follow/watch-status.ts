@@ -14,6 +14,7 @@ import {
 import { healthSummaryOf, subscribeToOverview } from '../queries/overview.ts'
 import { headlineOf } from '../render/resources/summaries.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
+import { printFormatted } from '../output.ts'
 
 const POLL_INTERVAL_MS = 1000
 /** Clusters are refetched after this long even without a change, so that the displayed ages stay correct. */
@@ -122,7 +123,7 @@ const createPipeDisplay = (io: Io): WatchDisplay => {
 const withoutAges = (key: string, value: unknown): unknown => (key === 'seenAt' ? undefined : value)
 
 const createJsonDisplay = (io: Io): WatchDisplay => {
-  const printChanges = createChangePrinter(io.out)
+  const printChanges = createChangePrinter((text) => printFormatted(io, text))
   const printError = createChangePrinter((text) => io.err(`${text}\n`))
   return {
     update: (statuses) => {

@@ -1,3 +1,4 @@
+import { Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
@@ -12,6 +13,12 @@ export type NameConfirmation = {
 }
 
 /**
+ * Commands that destroy data accept `-y`, so that its users are told about `--confirm`, but still need the
+ * name.
+ */
+export const insufficientYesOption = (): Option => new Option('-y, --yes').hideHelp()
+
+/**
  * Makes the user confirm a destructive action by typing a name. Without a terminal, `--confirm` is required.
  * Throws if the name doesn't match.
  */
@@ -22,7 +29,7 @@ export const confirmByTypingName = async (
   const answer =
     given ?? (io.isTerminal ? await io.ask(`${warning} To continue, type the name ${name}: `) : null)
   if (answer === null)
-    throw new CliError(3, 'this needs your confirmation', { remedy: `Add --confirm ${name}` })
+    throw new CliError(3, 'this needs your confirmation by name', { remedy: `Add --confirm ${name}` })
   if (answer.trim() !== name) throw new CliError(3, `the answer isn't ${name}, so nothing was changed`)
   return name
 }

@@ -1,0 +1,89 @@
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import * as z from 'zod'
+import { decodeText } from '@drover/protocol/node'
+import { CliError } from '../cli-error.ts'
+import { parsePastedJson } from './parse-pasted-json.ts'
+
+/**
+ * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
+ * Written by `drover init`.
+ */
+export const ProfileSchema = z.strictObject({
+  version: z.literal(1),
+  url: z.string().regex(/^https:\/\/[^\s/?#@]+$/),
+  pin: z.string().regex(/^sha256\/\/[A-Za-z0-9+/]{43}=$/),
+  key: z.string().startsWith('drvk1_'),
+  token: z.string().startsWith('drvp1_'),
+  /**
+   * The coordinator's start counter (epoch) when it was last seen. Announcements of a new TLS key that carry
+   * an older epoch are ignored.
+   */
+  epoch: z.int().min(0).exactOptional(),
+})
+export type Profile = z.infer<typeof ProfileSchema>
+
+/** Reads the profile. Throws if other users can read or write it. */
+export const readProfileFile = (path: string): Profile => {
+  if (!existsSync(path))
+    throw new CliError(1, `no profile at ${path}`, {
+      remedy: 'Set up a coordinator with drover up, or log in to an existing one with drover login',
+    })
+  if ((statSync(dirname(path)).mode & 0o002) !== 0)
+    throw new CliError(1, `anyone can write to the folder of ${path}: run chmod o-w ${dirname(path)}`)
+  const { mode, uid } = statSync(path)
+  if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
+  if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
+  const parsed = ProfileSchema.safeParse(parsePastedJson(decodeText(readFileSync(path))))
+  if (!parsed.success)
+    throw new CliError(
+      1,
+      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): log in again with \`drover login\``,
+    )
+  return { ...readEpoch(path, parsed.data.key), ...parsed.data }
+}
+
+/**
+ * The coordinator's start counter (epoch) is stored in its own file next to the profile, because the first
+ * released CLI rejects a profile with an `epoch` field.
+ */
+export const epochPath = (profile: string): string => `${profile}.epoch`
+
+const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
+
+/**
+ * Reads the saved start counter (epoch) of the coordinator. Ignores one saved for a different coordinator
+ * key, because an older CLI may have logged in to another coordinator without updating the epoch file.
+ */
+const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
+  if (!existsSync(epochPath(path))) return {}
+  const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
+  return data?.key === key ? { epoch: data.epoch } : {}
+}
+
+export const writePrivate = (path: string, content: string | Uint8Array): void => {
+  const temporary = `${path}.${String(process.pid)}`
+  writeFileSync(temporary, content, { mode: 0o600, flush: true })
+  chmodSync(temporary, 0o600)
+  renameSync(temporary, path)
+}
+
+const toJson = (value: object): string => `${JSON.stringify(value, null, 2)}\n`
+
+/** Writes a profile atomically, readable only by its owner. */
+export const writeProfileFile = ({ epoch, ...profile }: Profile, path: string): void => {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  if (epoch !== undefined) writePrivate(epochPath(path), toJson({ key: profile.key, epoch }))
+  writePrivate(path, toJson(profile))
+}
+
+const CoordinatorSchema = z.object({ url: z.string(), key: z.string() })
+
+/** Tells which coordinator a file is for, even if it isn't usable as a profile. */
+export const peekProfile = (path: string): Pick<Profile, 'url' | 'key'> | null => {
+  try {
+    return CoordinatorSchema.parse(parsePastedJson(decodeText(readFileSync(path))))
+  } catch {
+    return null
+  }
+}

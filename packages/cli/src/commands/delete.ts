@@ -1,0 +1,118 @@
+import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import type { Io } from '../io.ts'
+import { confirmByTypingName } from '../input/confirm-name.ts'
+import { printPlan } from '../actions/print-plan.ts'
+import { nameArgument, parseTokenId, outputOption } from '../input/arguments.ts'
+import { nounArgument } from '../input/nouns.ts'
+import { printResult } from '../output.ts'
+
+const WARNING = "This can't be undone."
+
+type Options = {
+  readonly confirm?: string
+  readonly yes?: true
+  readonly without: string[]
+  readonly wait?: true
+}
+
+const HELP = `
+What happens to each:
+  cluster   k3s is uninstalled from all its hosts, and its data is deleted
+  host      Drover forgets it; it must not be in a cluster
+  token     it is revoked
+  artifact  it is removed from the coordinator's cache
+
+Example: drover delete host node-4
+         drover delete cluster home --confirm home`
+
+/** `drover delete cluster|host|token|artifact NAME` */
+export const deleteResource: CliCommand = (program, io) => {
+  program
+    .command('delete')
+    .alias('remove')
+    .description('delete a cluster, a host, a token or a cached file')
+    .addArgument(nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact']))
+    .argument(
+      '<name>',
+      'name of the cluster or host, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
+    )
+    .option('--confirm <name>', 'the name again, instead of typing it when asked')
+    .option('-y, --yes', 'delete a host without asking; a cluster needs --confirm')
+    .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
+    .option(...WAIT_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', HELP)
+    .action(async (what: string, argument: string, options: Options) => {
+      if (what === 'cluster') return deleteCluster(io, nameArgument(argument), options)
+      if (options.without.length > 0 || options.wait === true)
+        throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
+      if (what === 'artifact') return removeArtifact(io, argument)
+      const name = nameArgument(argument)
+      return what === 'token' ? revokeToken(io, parseTokenId(name)) : removeHost(io, name, options)
+    })
+}
+
+const deleteCluster = async (io: Io, name: string, options: Options): Promise<void> => {
+  const client = io.client()
+  const confirm = await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
+  const plan = await client.call('cluster.delete', {
+    params: { name },
+    body: { confirm, without: options.without },
+  })
+  printPlan(io, plan)
+  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+}
+
+const removeHost = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {
+  await confirmByTypingName(io, { name, warning: WARNING, given: confirm ?? (yes && name) })
+  await io.client().call('host.remove', { params: { name } })
+  printResult(
+    io,
+    { name },
+    `${name} has been removed. To remove the Drover agent as well, run this on the host: sudo sh /opt/drover/current/install.sh --uninstall\n`,
+  )
+}
+
+/** Revokes a token. Hosts that already enrolled with it are unaffected. */
+const revokeToken = async (io: Io, id: string): Promise<void> => {
+  const revoked = await io.client().call('token.revoke', { params: { id } })
+  const { twins, related } = revoked
+  printResult(io, revoked, `token ${id} has been revoked; hosts that enrolled with it stay enrolled\n`)
+  if (twins !== undefined)
+    io.out(`Also revoked, because they were rotated from it: ${sanitizeLine(twins.join(', '))}\n`)
+  if (related !== undefined)
+    io.out(
+      `Still valid, and possibly held by the same person: ${sanitizeLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
+    )
+}
+
+/** Removes a cached file by name, or by a prefix of its hash if the name is ambiguous. */
+const removeArtifact = async (io: Io, argument: string): Promise<void> => {
+  const client = io.client()
+  const found = (await client.call('artifact.list')).filter(
+    ({ name, sha256 }) =>
+      name === argument || (argument.length >= 8 && sha256.startsWith(argument.toLowerCase())),
+  )
+  const [artifact] = found
+  if (artifact === undefined || found.length > 1)
+    throw new CliError(
+      2,
+      artifact === undefined
+        ? `there is no ${argument} in the cache`
+        : `${String(found.length)} files are called ${argument}`,
+      { remedy: 'Use the first 8 or more digits of its SHA-256: drover get artifacts -o wide' },
+    )
+  const { usedBy } = await client.call('artifact.remove', { params: { sha256: artifact.sha256 } })
+  printResult(
+    io,
+    { ...artifact, usedBy },
+    `${artifact.name} ${artifact.version} ${artifact.arch} has been removed from the cache\n`,
+  )
+  if (usedBy.length > 0)
+    io.out(
+      `The hosts of ${usedBy.join(', ')} have it installed. New hosts there will need it: import it again, or let them download it.\n`,
+    )
+}

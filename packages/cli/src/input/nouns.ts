@@ -1,0 +1,29 @@
+import { Argument, InvalidArgumentError } from 'commander'
+import { didYouMean } from './did-you-mean.ts'
+
+/** Other words that people use for a kind of resource, and those of earlier releases. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ['add-on', 'addon'],
+  ['cert', 'certificate'],
+  ['firing', 'job'],
+  ['receiver', 'channel'],
+  ['topologie', 'topology'],
+])
+
+const stemOf = (word: string): string => {
+  const singular = word.toLowerCase().replace(/s$/, '')
+  return SYNONYMS.get(singular) ?? singular
+}
+
+/** Finds a noun in the singular or plural, or by a synonym. A node is a host unless `nouns` has both. */
+export const findNoun = (text: string, nouns: readonly string[]): string | undefined =>
+  nouns.find((noun) => stemOf(noun) === stemOf(text)) ??
+  (stemOf(text) === 'node' ? findNoun('host', nouns) : undefined)
+
+/** The `<what>` argument of a command. Its value is one of `nouns`, however the user spelled it. */
+export const nounArgument = (description: string, nouns: readonly string[]): Argument =>
+  new Argument('<what>', description).choices(nouns).argParser((text) => {
+    const noun = findNoun(text, nouns)
+    if (noun !== undefined) return noun
+    throw new InvalidArgumentError(`Allowed choices are ${nouns.join(', ')}.${didYouMean(text, nouns)}`)
+  })

@@ -1,0 +1,46 @@
+import type { Io } from './io.ts'
+import { jsonText } from './render/text/json-yaml.ts'
+
+/**
+ * Reports a command's result: `value` with `-o json`, and `text` otherwise. The value is printed when the
+ * command ends, also if it fails, and a later call replaces it. So a command can build on another one's code
+ * and still print one document.
+ */
+export const printResult = (io: Io, value: unknown, text = ''): void =>
+  io.json === undefined ? io.out(text) : io.json.setResult(value)
+
+/** Writes output that is already in the requested format, such as a list or one document of a stream. */
+export const printFormatted = (io: Io, text: string): void => (io.json?.write ?? io.out)(text)
+
+/** `io` passes everything through until `useJson` is called. `finish` prints the result, if there is one. */
+export type Output = { readonly io: Io; readonly useJson: () => void; readonly finish: () => void }
+
+/**
+ * Implements `-o json` for all commands: standard output is reserved for JSON, and text goes to standard
+ * error.
+ */
+export const createOutput = (base: Io): Output => {
+  let json: Io['json']
+  let result: unknown
+  return {
+    io: {
+      ...base,
+      out: (text) => (json === undefined ? base.out(text) : base.err(text)),
+      get json() {
+        return json
+      },
+      get columns() {
+        return base.columns
+      },
+      get rows() {
+        return base.rows
+      },
+    },
+    useJson: () => {
+      json = { write: base.out, setResult: (value) => void (result = value) }
+    },
+    finish: () => {
+      if (result !== undefined) base.out(jsonText(result))
+    },
+  }
+}
