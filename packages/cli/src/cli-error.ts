@@ -34,6 +34,16 @@ export const fileErrorText = (error: unknown): string => {
   return errno === undefined ? errorMessageOf(error) : getSystemErrorMessage(errno)
 }
 
+/** Returns a command's error as a CliError, also if it is that of a file operation. Rethrows bugs. */
+export const asCliError = (error: unknown): CliError => {
+  if (error instanceof CliError) return error
+  const { path, errno } = (error ?? {}) as NodeJS.ErrnoException
+  if (path === undefined || errno === undefined) throw error
+  return new CliError(1, `${path}: ${fileErrorText(error)}`, {
+    remedy: 'Check the path and its permissions, then run the command again.',
+  })
+}
+
 /** A rejection handler for optional data: turns a CliError into null, and rethrows bugs. */
 export const nullOnCliError = (error: unknown): null => {
   if (error instanceof CliError) return null

@@ -34,7 +34,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['ge'],
     ['get'],
     ['get', 'everything'],
-    ['get', 'hosts', 'more'],
+    ['get', 'members', 'home', 'more'],
     ['get', 'hosts', '--wide'],
     ['get', 'hosts', '-o'],
     ['get', 'hosts', '-o', 'xml'],
@@ -73,7 +73,8 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['restore', 'home'],
     ['restore', 'home', '--latest', '--snapshot', 'x'],
     ['restore', 'home', '--snapshot', '..'],
-    ['get', 'hosts', 'home'],
+    ['get', 'tokens', '--cluster', 'home'],
+    ['status', '--watch', '--check'],
     ['status', '-o', 'yaml'],
     ['plan', '-f', 'x', '-o', 'wide'],
     ...['0', '-1', '1e9', '5 minutes', 'NaN', '', '1.5', '1001'].map((count) => [

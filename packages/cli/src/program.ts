@@ -1,10 +1,12 @@
 import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
-import { CliError } from './cli-error.ts'
+import { asCliError, CliError } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
 import { COMMANDS } from './commands/index.ts'
+import { addMainHelp } from './help.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
+import { withKnownNames } from './queries/unknown-name.ts'
 import { sanitizeLine, sanitizeText } from './sanitize-text.ts'
 
 /** The version of this build, injected by the bundler. */
@@ -16,7 +18,7 @@ const DEFAULT_HELP_COLUMNS = 100
 export const buildProgram = (io: Io): Command => {
   const width = (): number => (io.columns > 0 ? io.columns : DEFAULT_HELP_COLUMNS)
   const program = new Command('drover')
-    .description('Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.')
+
     .version(VERSION)
     .enablePositionalOptions()
     .showHelpAfterError('(see --help)')
@@ -29,8 +31,9 @@ export const buildProgram = (io: Io): Command => {
       getOutHasColors: () => false,
       getErrHasColors: () => false,
     })
-    .addHelpText('after', '\nExit codes: 0 done, 1 failed, 2 usage, 3 waiting for approval or refused.')
+
   for (const command of COMMANDS) command(program, io)
+  addMainHelp(program)
   addContextOption(program)
   for (const command of [program, ...subcommandsOf(program)])
     for (const option of command.options) {
@@ -108,9 +111,9 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
     return 0
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
-    if (!(error instanceof CliError)) throw error
-    io.err(renderError(error))
-    return error.exitCode
+    const failure = await withKnownNames(io, asCliError(error))
+    io.err(renderError(failure))
+    return failure.exitCode
   }
 }
 

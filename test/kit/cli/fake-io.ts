@@ -61,7 +61,7 @@ export const FAKE_ADMIN_TOKEN = {
  */
 const defaultResponse = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return FAKE_ADMIN_TOKEN
-  if (line === 'GET /api/v1/findings') return []
+  if (line === 'GET /api/v1/findings' || line === 'GET /api/v1/forecasts') return []
   return /\/(?:checks|live|conditions)$/.test(line)
     ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
     : undefined

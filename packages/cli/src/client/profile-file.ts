@@ -27,7 +27,7 @@ export type Profile = z.infer<typeof ProfileSchema>
 export const readProfileFile = (path: string): Profile => {
   if (!existsSync(path))
     throw new CliError(1, `no profile at ${path}`, {
-      remedy: 'Set up a coordinator with drover up, or log in to an existing one with drover login',
+      remedy: 'Set up a coordinator with drover up HOST, or log in to an existing one with drover login',
     })
   if ((statSync(dirname(path)).mode & 0o002) !== 0)
     throw new CliError(1, `anyone can write to the folder of ${path}: run chmod o-w ${dirname(path)}`)

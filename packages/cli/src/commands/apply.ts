@@ -122,7 +122,7 @@ export const apply: CliCommand = (program, io) => {
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('apply'))
     .option(...FILE_OPTION)
     .option(...YES_OPTION)
-    .option('--dry-run', 'only show the plan, as drover plan does')
+    .option('--dry-run', 'only show the plan')
     .option(...WAIT_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)

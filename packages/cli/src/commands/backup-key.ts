@@ -51,7 +51,7 @@ export const backupKey: CliCommand = (group, io) => {
     .description('add your own age key as a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
     .addOption(outputOption())
-    .addHelpText('after', '\nExample: drover backup key add "$(age-keygen -y key.txt)"')
+    .addHelpText('after', '\nExample: drover backup key add PUBLIC-KEY')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.add', { params: { recipient } })
       printResult(
@@ -73,7 +73,7 @@ export const backupKey: CliCommand = (group, io) => {
     .description('stop encrypting new backups to a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
     .addOption(outputOption())
-    .addHelpText('after', '\nExample: drover backup key remove "$(age-keygen -y key.txt)"')
+    .addHelpText('after', '\nExample: drover backup key remove PUBLIC-KEY')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.remove', { params: { recipient } })
       printResult(

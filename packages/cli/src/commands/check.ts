@@ -1,5 +1,6 @@
-import { Argument, Option } from 'commander'
+import { Option } from 'commander'
 import { CliError } from '../cli-error.ts'
+import { nounArgument } from '../input/nouns.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchHostChecks } from '../queries/host-checks.ts'
@@ -49,7 +50,7 @@ export const check: CliCommand = (program, io) => {
     .description(
       'check whether a host meets the requirements of k3s, or whether the hosts of a cluster can reach each other; changes nothing',
     )
-    .addArgument(new Argument('<what>', 'what to check').choices(Object.keys(CHECKS)))
+    .addArgument(nounArgument('what to check', Object.keys(CHECKS)))
     .argument('<name>', 'name of the host, or of the cluster', nameArgument)
     .addOption(
       new Option(

@@ -88,8 +88,7 @@ describe('logs --component', () => {
 
   it.each([
     [['--since', '1h']],
-    [['--follow']],
-    [['-o', 'json']],
+
     [['-n', '1000']],
     [['--component', 'etcd', '--unit', 'k3s']],
     [['--component', 'etcd', '--since', 'yesterday']],

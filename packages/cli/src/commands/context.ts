@@ -36,7 +36,7 @@ const list = (io: Io): void => {
     io,
     views,
     views.length === 0
-      ? 'No contexts yet. Set up a coordinator with drover up, or log in to one with drover login\n'
+      ? 'No contexts yet. Set up a coordinator with drover up HOST, or log in to one with drover login\n'
       : renderTable(['CURRENT', 'NAME', 'COORDINATOR'], rows),
   )
   warnOfOverride(io)
@@ -109,16 +109,16 @@ export const context: CliCommand = (program, io) => {
     .action(() => current(io))
   subcommand(group, 'use', 'drover context use lab')
     .description('make a context the current one')
-    .argument('<name>', 'name of the context', parseContextName)
+    .argument('<context>', 'its name', parseContextName)
     .action((name: string) => use(io, name))
   subcommand(group, 'rename', 'drover context rename default home')
     .description('rename a context')
-    .argument('<name>', 'name of the context', parseContextName)
+    .argument('<context>', 'its name', parseContextName)
     .argument('<new-name>', 'its new name', parseContextName)
     .action((from: string, to: string) => rename(io, from, to))
   subcommand(group, 'delete', 'drover context delete lab')
     .alias('remove')
     .description("forget a login; the coordinator isn't changed")
-    .argument('<name>', 'name of the context', parseContextName)
+    .argument('<context>', 'its name', parseContextName)
     .action((name: string) => remove(io, name))
 }

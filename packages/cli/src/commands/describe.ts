@@ -1,7 +1,8 @@
-import { Argument, Option } from 'commander'
+import { Option } from 'commander'
 import { stringify } from 'yaml'
 import { type ClusterResponse, groupSimilar, formatMessageGroup, type HostResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
+import { nounArgument } from '../input/nouns.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchConditions } from '../queries/conditions.ts'
@@ -75,7 +76,7 @@ export const describe: CliCommand = (program, io) => {
   program
     .command('describe')
     .description('show everything Drover knows about a host, cluster, plan or run, and how old each fact is')
-    .addArgument(new Argument('<what>', 'host, cluster, plan or run').choices(Object.keys(KINDS)))
+    .addArgument(nounArgument('host, cluster, plan or run', Object.keys(KINDS)))
     .argument('<name>', 'name of the host or cluster, or ID of the plan or run', nameArgument)
     .option(...STEPS_OPTION)
     .addOption(

@@ -1,6 +1,6 @@
 import type { ClusterConditions, ClusterResponse } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { asCliError, CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
@@ -22,11 +22,6 @@ type Checked = {
   readonly clusters: readonly ClusterResponse[]
   readonly reports: readonly ClusterConditions[]
   readonly failure: CliError | null
-}
-
-const asCliError = (error: unknown): CliError => {
-  if (error instanceof CliError) return error
-  throw error
 }
 
 const runChecks = async (io: Io, cluster: string | undefined): Promise<Checked> => {

@@ -1,147 +1,34 @@
-import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
-import type { Topology } from '@drover/protocol'
+import { type Command, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { probePorts, contradictsFirewallRules } from '../queries/probe-ports.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
+import { parseLabelSelector } from '../input/label-selector.ts'
+import { nounArgument } from '../input/nouns.ts'
 import type { Io } from '../io.ts'
-import { readAuditedRequests } from '../queries/audit.ts'
-import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
-import { listConditions } from '../queries/conditions.ts'
-import { AUDIT_LISTING } from '../render/resources/audit.ts'
-import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
-import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
-import { renderConditionList } from '../render/resources/conditions.ts'
-import { renderEtcdMembers } from '../render/resources/etcd.ts'
-import { scheduledJobListing } from '../render/resources/scheduled-jobs.ts'
-import {
-  artifactListing,
-  clusterListing,
-  hostListing,
-  runListing,
-  snapshotListing,
-  tokenListing,
-  type TokenWithOwner,
-} from '../render/resources/listings.ts'
-import { renderList, type OutputFormat, OUTPUT_FORMATS } from '../render/text/list-output.ts'
-import { PROBED_PORT_LISTING, renderPorts } from '../render/resources/ports.ts'
-import { notificationChannelListing } from '../render/resources/notification-channels.ts'
-import { taskListing } from '../render/resources/tasks.ts'
-import { renderTopology } from '../render/resources/topology.ts'
-import { renderTopologySvg } from '../render/resources/topology-svg.ts'
-import { versionListing } from '../render/resources/versions.ts'
-import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
+import { fetchTopology, LISTS, printList } from '../lists/index.ts'
+import type { ListDefinition, ListQuery } from '../lists/list-definition.ts'
 import { printFormatted } from '../output.ts'
+import { contradictsFirewallRules, probePorts } from '../queries/probe-ports.ts'
+import { PROBED_PORT_LISTING } from '../render/resources/ports.ts'
+import { renderTopologySvg } from '../render/resources/topology-svg.ts'
+import { OUTPUT_FORMATS, type OutputFormat, renderList } from '../render/text/list-output.ts'
 
-/** Optional filters for a list: cluster, source address and time. */
-type ListFilters = {
-  readonly cluster?: string | undefined
-  readonly from?: string | undefined
-  readonly since?: string | undefined
-}
-
-type Options = {
+type Kind = keyof typeof LISTS
+type Options = Pick<ListQuery, 'cluster' | 'selector' | 'from' | 'since'> & {
   readonly output: OutputFormat | 'svg'
-  readonly from?: string
   readonly probe?: true
-  readonly since?: string
 }
 
-const requireCluster = (kind: string, cluster: string | undefined): string => {
-  if (cluster === undefined) throw new CliError(2, `which cluster? drover get ${kind} CLUSTER`)
-  return cluster
-}
+const KINDS = Object.keys(LISTS) as readonly Kind[]
 
-const inCluster = <T extends { readonly cluster: string | null }>(
-  all: readonly T[],
-  cluster: string | undefined,
-): readonly T[] => all.filter((one) => cluster === undefined || one.cluster === cluster)
-
-const fetchTopology = (io: Io, cluster: string | undefined): Promise<Topology> =>
-  io.client().call('cluster.topology', { params: { name: requireCluster('topology', cluster) } })
-
-const LISTS: Readonly<Record<string, (io: Io, output: OutputFormat, asked: ListFilters) => Promise<string>>> =
-  {
-    hosts: async (io, output) =>
-      renderList(await io.client().call('host.list'), hostListing(io.now()), output),
-    clusters: async (io, output) =>
-      renderList(await io.client().call('cluster.list'), clusterListing(io.now()), output),
-    conditions: async (io, output, { cluster }) =>
-      renderConditionList(await listConditions(io, cluster), output, io.now()),
-    runs: async (io, output, { cluster }) => {
-      const query = cluster === undefined ? {} : { cluster }
-      return renderList(await io.client().call('run.list', { query }), runListing(io.now()), output)
-    },
-    tokens: async (io, output) => renderList(await fetchTokens(io), tokenListing(io.now()), output),
-    artifacts: async (io, output) =>
-      renderList(await io.client().call('artifact.list'), artifactListing(io.now()), output),
-    snapshots: async (io, output, { cluster }) => {
-      const all = await io.client().call('snapshot.list')
-      return renderList(inCluster(all, cluster), snapshotListing(io.now()), output)
-    },
-    backups: async (io, output, { cluster }) => {
-      const snapshots = inCluster(await io.client().call('snapshot.list'), cluster)
-      const statuses = (await fetchBackupStatus(io, cluster)) ?? []
-      return renderBackups(backupRowsOf(snapshots, statuses), statuses, {
-        output,
-        now: io.now(),
-        columns: io.columns,
-      })
-    },
-    'backup-status': async (io, output, { cluster }) => {
-      const statuses = await fetchBackupStatus(io, cluster)
-      if (statuses === null)
-        throw new CliError(1, 'the coordinator is too old to report the status of backups', {
-          remedy: 'Upgrade it to Drover 0.5.0 or later. Until then, see: drover get backups',
-        })
-      return renderBackupStatus(statuses, { output, now: io.now(), columns: io.columns })
-    },
-    members: async (io, output, { cluster }) => {
-      const params = { name: requireCluster('members', cluster) }
-      return renderEtcdMembers(await io.client().call('cluster.members', { params }), output, io.now())
-    },
-    ports: async (io, output, { cluster, from }) => {
-      const params = { name: requireCluster('ports', cluster) }
-      const query = from === undefined ? {} : { from }
-      return renderPorts(await io.client().call('cluster.ports', { params, query }), output)
-    },
-    topology: async (io, output, { cluster }) => renderTopology(await fetchTopology(io, cluster), output),
-    jobs: async (io, output, { cluster }) => {
-      const all = await io.client().call('firing.list')
-      return renderList(inCluster(all, cluster), scheduledJobListing(io.now()), output)
-    },
-    certificates: async (io, output, { cluster }) => {
-      const all = await io.client().call('certificate.list')
-      const wanted = inCluster(all, cluster)
-      return renderList(certificateRows(wanted, output), certificateListing(io.now()), output)
-    },
-    channels: async (io, output) =>
-      renderList(await io.client().call('receiver.list'), notificationChannelListing(io.now()), output),
-    tasks: async (io, output) =>
-      renderList(await io.client().call('task.list'), taskListing(io.now()), output),
-    audit: async (io, output, { cluster, since = '7d' }) => {
-      const all = await readAuditedRequests(io, parseDurationMinutes(since) * 60_000)
-      return renderList(inCluster(all, cluster), AUDIT_LISTING, output)
-    },
-    versions: async (io, output, { cluster }) => {
-      const all = await io.client().call('version.list')
-      return renderList(inCluster(all, cluster), versionListing, output)
-    },
-  }
-
-const printProbedPorts = async (
-  io: Io,
-  output: OutputFormat,
-  { cluster, from }: ListFilters,
-): Promise<void> => {
+const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: ListQuery): Promise<void> => {
   if (from === undefined)
     throw new CliError(
       2,
       "--probe needs this machine's address as the hosts see it: drover get ports CLUSTER --from ADDRESS --probe",
     )
-  const asked = await io
-    .client()
-    .call('cluster.ports', { params: { name: requireCluster('ports', cluster) }, query: { from } })
-  const probed = await probePorts(io, await fetchTopology(io, cluster), asked)
+  const asked = await io.client().call('cluster.ports', { params: { name }, query: { from } })
+  const probed = await probePorts(io, await fetchTopology(io, name), asked)
   printFormatted(io, renderList(probed, PROBED_PORT_LISTING, output))
   if (probed.some(contradictsFirewallRules))
     throw new CliError(3, "some ports aren't as declared", {
@@ -149,66 +36,79 @@ const printProbedPorts = async (
     })
 }
 
-/** Fetches all tokens, adding the owner and cluster to API tokens. */
-const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
-  const client = io.client()
-  const [all, access] = await Promise.all([client.call('token.list'), client.call('access.list')])
-  const apiTokens = new Map(access.map((one) => [one.id, one]))
-  return all.map((token) => {
-    const { name, cluster, createdBy } = apiTokens.get(token.id) ?? {}
-    return name === undefined || cluster === undefined
-      ? token
-      : { ...token, name, cluster, createdBy: createdBy ?? token.createdBy }
-  })
+const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
+  const accepts = (one: Kind, flag: NonNullable<ListDefinition['flags']>[number]): boolean =>
+    (LISTS[one] as ListDefinition).flags?.includes(flag) === true
+  for (const flag of ['selector', 'since', 'from', 'probe'] as const)
+    if (options[flag] !== undefined && !accepts(kind, flag))
+      throw new CliError(
+        2,
+        `--${flag} is only for ${KINDS.filter((one) => accepts(one, flag)).join(' and ')}`,
+        {
+          remedy: 'Leave it out.',
+        },
+      )
+  if (options.output === 'svg' && kind !== 'topology')
+    throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
 }
 
-const CLUSTER_SCOPED_LISTS: readonly string[] = [
-  'conditions',
-  'runs',
-  'snapshots',
-  'backups',
-  'backup-status',
-  'jobs',
-  'members',
-  'ports',
-  'topology',
-  'certificates',
-  'versions',
-  'audit',
-]
+/** After these words, the first argument has always been a cluster, and an unknown one an empty list. */
+const CLUSTER_FIRST: readonly string[] = ['runs', 'snapshots', 'jobs', 'firings', 'audit', 'versions']
 
-/** Rejects arguments and flags that the requested list doesn't support. */
-const rejectUnsupportedOptions = (
-  kind: string,
+/** Decides which of the arguments is the cluster, as far as that is possible without the coordinator. */
+const splitArguments = (
+  kind: Kind,
+  [typed = '', ...words]: readonly string[],
   cluster: string | undefined,
-  { from, probe, since }: Options,
-): void => {
-  if (since !== undefined && kind !== 'audit')
-    throw new CliError(2, `--since is only for audit: drover get audit --since ${since}`)
-  if (cluster !== undefined && !CLUSTER_SCOPED_LISTS.includes(kind))
-    throw new CliError(2, `unexpected argument ${JSON.stringify(cluster)}; use: drover get ${kind}`)
-  if (from !== undefined && kind !== 'ports')
-    throw new CliError(2, `--from is only for ports: drover get ports CLUSTER --from ${from}`)
-  if (probe === true && kind !== 'ports')
-    throw new CliError(2, '--probe is only for ports: drover get ports CLUSTER --from ADDRESS --probe')
+) => {
+  const { takesNames }: ListDefinition = LISTS[kind]
+  const [first, ...rest] = words
+  const isClusterFirst = CLUSTER_FIRST.includes(typed)
+  // The list of runs is too long to filter here, so their cluster must be known before the request.
+  const mayBeName = takesNames === true && (typed !== 'runs' || /^run-[a-z2-7]{16}$/.test(first ?? ''))
+  if (cluster !== undefined) return { cluster, names: words }
+  if (mayBeName)
+    return { cluster, names: words, toleratesUnknownCluster: isClusterFirst && rest.length === 0 }
+  return { cluster: first, names: rest, toleratesUnknownCluster: isClusterFirst }
 }
 
-/** Maps the old names of lists, which are still accepted, to their current names. */
-const LIST_ALIASES: Readonly<Record<string, string>> = { firings: 'jobs', receivers: 'channels' }
+/** Builds the query from the command line. Throws if the list doesn't support it. */
+const queryOf = (command: Command): Omit<ListQuery, 'output'> => {
+  const [[kind], options] = [command.processedArgs as [Kind], command.opts<Options>()]
+  const list: ListDefinition = LISTS[kind]
+  rejectUnsupportedFlags(kind, options)
+  const query = { ...options, ...splitArguments(kind, command.args, options.cluster) }
+  if (query.cluster === undefined && list.cluster === 'required')
+    throw new CliError(2, `which cluster? drover get ${kind} CLUSTER`)
+  if (query.cluster !== undefined && list.cluster === undefined)
+    throw new CliError(2, `${kind} can't be listed by cluster`, { remedy: 'Leave out --cluster.' })
+  if (query.names.length > 0 && list.takesNames !== true)
+    throw new CliError(
+      2,
+      `unexpected argument ${JSON.stringify(query.names[0])}; use: drover get ${kind} CLUSTER`,
+    )
+  return query
+}
 
-const listArgument = (): Argument => {
-  const names = Object.keys(LISTS)
-  return new Argument('<what>', 'what to list').choices(names).argParser((text) => {
-    if (names.includes(text)) return text
-    const name = Object.hasOwn(LIST_ALIASES, text) ? LIST_ALIASES[text] : undefined
-    if (name === undefined) throw new InvalidArgumentError(`Allowed choices are ${names.join(', ')}.`)
-    return name
-  })
+/** The names of snapshots and cached files may have characters that other names can't. */
+const validateNames = (kind: Kind, { cluster, names = [] }: Omit<ListQuery, 'output'>): void => {
+  if (cluster !== undefined) nameArgument(cluster)
+  if (kind !== 'artifacts') names.forEach(kind === 'snapshots' ? snapshotArgument : nameArgument)
 }
 
 const HELP = `
-Among the lists:
+Lists, also in the singular:
+  hosts         the machines; alias: nodes
+  clusters      the clusters
+  spec          a cluster's approved spec, ready to edit and apply
   conditions    the health of clusters and their hosts
+  events        what Drover did and noticed: the last 100, or all --since a time
+  plans         the last 100 plans, including those that wait for approval
+  runs          the executions of approved plans
+  addons        the add-ons, and whether they are ready
+  tokens        API tokens and join tokens
+  artifacts     the files in the coordinator's cache
+  snapshots     the snapshots, and where they are
   backups       each backup, where it is, and what would be lost now
   backup-status only what would be lost now; -o json has every detail
   members       a cluster's etcd members
@@ -221,42 +121,44 @@ Among the lists:
   audit         the audit log
   versions      the versions of k3s and Drover
 
-Example: drover get hosts -o wide
+Example: drover get hosts -l zone=a -o wide
+         drover get host node-1 -o json
+         drover get spec home > home.yaml
          drover get ports home --from 203.0.113.7`
 
-/** `drover get WHAT [CLUSTER] [-o …]` */
-export const get: CliCommand = (program: Command, io) => {
+/** `drover get WHAT [NAME…] [-l SELECTOR] [-o …]` */
+export const get: CliCommand = (program, io) => {
   program
     .command('get')
     .description('list hosts, clusters, runs, snapshots and other resources')
-    .addArgument(listArgument())
-    .argument('[cluster]', `only for this cluster (${CLUSTER_SCOPED_LISTS.join(', ')})`, nameArgument)
+    .addArgument(nounArgument('what to list', KINDS))
+    .argument('[names...]', 'only those with these names, or only those of this cluster')
     .addOption(
       new Option('-o, --output <format>', 'output format; svg draws a topology')
         .choices([...OUTPUT_FORMATS, 'svg'])
         .default('table'),
     )
+    .option(
+      '-l, --selector <selector>',
+      "only those with these labels, such as zone=a or 'zone in (a,b),!gpu' (hosts, tokens)",
+      parseLabelSelector,
+    )
+    .option('--cluster <name>', 'only those of this cluster', nameArgument)
     .option('--from <address>', 'only ports that can be reached from there (ports)')
     .option(
       '--probe',
       'connect to each TCP port from this machine, whose address is --from; exit code 3 if one differs from the rules (ports; alias: --dial)',
     )
     .addOption(new Option('--dial').implies({ probe: true }).hideHelp())
-    .option('--since <time>', 'how far back, such as 12h or 30d (audit; default: 7d)')
+    .option('--since <time>', 'how far back, such as 12h or 30d (events; audit, with a default of 7d)')
     .addHelpText('after', HELP)
-    .hook('preAction', (command) => {
-      const [kind, cluster] = command.processedArgs as [string, string | undefined]
-      rejectUnsupportedOptions(kind, cluster, command.opts())
-      if (['members', 'ports', 'topology'].includes(kind)) requireCluster(kind, cluster)
-    })
-    .action(async (kind: string, cluster: string | undefined, options: Options) => {
-      const { output, from, since } = options
-      if (output !== 'svg')
-        return options.probe === true
-          ? printProbedPorts(io, output, { cluster, from })
-          : printFormatted(io, (await LISTS[kind]?.(io, output, { cluster, from, since })) ?? '')
-      if (kind !== 'topology')
-        throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
-      return io.out(renderTopologySvg(await fetchTopology(io, cluster)))
+    .hook('preAction', (command) => void queryOf(command))
+    .action(async (...[kind, , { output, probe }, command]: [Kind, string[], Options, Command]) => {
+      const query = queryOf(command)
+      validateNames(kind, query)
+      if (output === 'svg') return io.out(renderTopologySvg(await fetchTopology(io, query.cluster)))
+      return probe === true
+        ? printProbedPorts(io, { ...query, output })
+        : printList(io, LISTS[kind], { ...query, output })
     })
 }

@@ -31,8 +31,9 @@ import { snapshot } from './snapshot.ts'
 import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './run-control.ts'
 import { token } from './token.ts'
+import { version } from './version.ts'
 
-/** All commands, in the order that the help lists them. */
+/** All commands. Each also needs a line in `help.ts`. */
 export const COMMANDS: readonly CliCommand[] = [
   init,
   login,
@@ -72,5 +73,6 @@ export const COMMANDS: readonly CliCommand[] = [
   release,
   apiLevel,
   completion,
+  version,
   completeWords,
 ]

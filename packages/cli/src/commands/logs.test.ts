@@ -1,7 +1,9 @@
+import { createFakeIo, responsesInSequence } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
+import { runCli } from '../program.ts'
 
 describe('logs', () => {
   it('`drover logs` prints a notice when the systemd unit has no log lines', async () => {
@@ -44,4 +46,42 @@ describe('logs', () => {
       expect([code, message.err]).toEqual([1, expect.stringContaining(next)])
     },
   )
+})
+
+describe('logs of a unit', () => {
+  const journal = (...lines: readonly string[]) => ({ host: 'node-1', unit: 'k3s-agent', lines })
+
+  it.each(['agent', null])('`--unit k3s` finds k3s-agent on a host whose role is %s', async (role) => {
+    const { said } = await runCliCommand(['logs', 'node-1', '--unit', 'k3s', '-o', 'json'], {
+      answers: {
+        'GET /api/v1/hosts/node-1': { ...SAMPLE_HOST, role },
+        'GET /api/v1/hosts/node-1/logs?unit=k3s-agent&lines=1': journal('a'),
+        'GET /api/v1/hosts/node-1/logs?unit=k3s-agent&lines=200': journal('a'),
+      },
+    })
+    expect(JSON.parse(said.out)).toEqual(journal('a'))
+  })
+
+  it('`-f` prints each line once, outlasts an unreachable host, and reports a gap', async () => {
+    const responses = [
+      journal('a', 'b', 'b'),
+      journal('a', 'b', 'b'),
+      new CliError(1, 'offline'),
+      journal('b', 'b', 'b', 'c'),
+      journal('z'),
+    ]
+    const io = createFakeIo({
+      answers: {
+        'GET /api/v1/hosts/node-1/logs?unit=drover-agent&lines=999': responsesInSequence(
+          ...responses,
+          new Error('the end'),
+        ),
+      },
+    })
+    await expect(runCli(['logs', 'node-1', '-f', '-n', '1'], io)).rejects.toThrow('the end')
+    expect(io.said).toEqual({
+      out: 'b\nb\nc\nz\n',
+      err: 'offline; retrying every 2 s\n-- lines may be missing here --\n',
+    })
+  })
 })

@@ -3,9 +3,12 @@ import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/pro
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import { followUnitLogs } from '../follow/follow-unit-logs.ts'
+import { jsonLine } from '../render/text/json-yaml.ts'
 import type { Io } from '../io.ts'
 import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
+import { printResult, printFormatted } from '../output.ts'
 
 const linesArgument = (text: string): string => {
   if (!/^[1-9][0-9]{0,3}$/.test(text))
@@ -29,7 +32,7 @@ export const logs: CliCommand = (program, io) => {
     .description('show the last log lines of a service on a host, or of one component of k3s in a cluster')
     .argument('<host>', 'name of the host, or with --component of a host or cluster', nameArgument)
     .addOption(
-      new Option('--unit <unit>', 'which service')
+      new Option('--unit <unit>', 'which service; k3s finds the right unit on servers and agents')
         .choices(['drover-agent', 'k3s', 'k3s-agent'])
         .default('drover-agent'),
     )
@@ -44,12 +47,17 @@ export const logs: CliCommand = (program, io) => {
       linesArgument,
     )
     .option('--since <time>', 'only lines newer than this, such as 30m, 2h or 1d; needs --component')
-    .option('--follow', 'keep showing new lines until you press Ctrl-C; needs --component')
-    .addOption(outputOption('output format; json needs --component'))
-    .addHelpText('after', '\nExample: drover logs home --component etcd --since 1h')
+    .option('-f, --follow', 'keep showing new lines until you press Ctrl-C')
+    .addOption(outputOption('output format; json with --follow prints one document per line'))
+    .addHelpText(
+      'after',
+      '\nExample: drover logs node-1 --unit k3s -f\n         drover logs home --component etcd --since 1h',
+    )
     .action(async (name: string, { component, ...options }: Options) =>
       component === undefined
-        ? printUnitLogs(io, name, options)
+        ? printUnitLogs(io, name, options).catch(async (error: unknown) => {
+            throw await withClusterHint(io, name, error)
+          })
         : printComponentLogs(io, { name, component }, options),
     )
 }
@@ -67,23 +75,43 @@ const withClusterHint = async (io: Io, name: string, error: unknown): Promise<un
   })
 }
 
+/** Agents run k3s as `k3s-agent`. A host outside any cluster may have either unit. */
+const findUnit = async (io: Io, name: string, unit: Options['unit']): Promise<Options['unit']> => {
+  if (unit !== 'k3s') return unit
+  const { role } = await io.client().call('host.read', { params: { name } })
+  if (role !== null) return role === 'agent' ? 'k3s-agent' : 'k3s'
+  const { lines } = await io
+    .client()
+    .call('host.logs', { params: { name }, query: { unit: 'k3s-agent', lines: '1' } })
+  return lines.length > 0 ? 'k3s-agent' : 'k3s'
+}
+
+const MAX_UNIT_LINES = '999'
+
+const textOf = (lines: readonly string[]): string => sanitizeText(lines.map((line) => `${line}\n`).join(''))
+
 const printUnitLogs = async (io: Io, name: string, options: Options): Promise<void> => {
-  const { unit, lines = '200', since, follow, output } = options
-  if (since !== undefined || follow === true || output === 'json')
-    throw new CliError(2, '--since, --follow and -o json need --component', {
+  const { lines = '200', since, follow } = options
+  if (since !== undefined)
+    throw new CliError(2, '--since needs --component', {
       remedy: `For example: drover logs ${name} --component k3s --since 1h`,
     })
   if (lines.length > 3)
     throw new CliError(2, `--lines ${lines} is too many: the limit is 999, or 9999 with --component`)
-  const response = await io
-    .client()
-    .call('host.logs', { params: { name }, query: { unit, lines } })
-    .catch(async (error: unknown) => {
-      throw await withClusterHint(io, name, error)
+  const unit = await findUnit(io, name, options.unit)
+  const read = () =>
+    io.client().call('host.logs', {
+      params: { name },
+      query: { unit, lines: follow === true ? MAX_UNIT_LINES : lines },
     })
+  const response = await read()
   if (response.lines.length === 0)
     io.err(
       `the journal on ${name} has no lines from ${unit}${unit === 'drover-agent' ? '' : `; drover describe host ${name} shows what runs there`}\n`,
     )
-  io.out(sanitizeText(response.lines.map((line) => `${line}\n`).join('')))
+  if (follow !== true) return printResult(io, response, textOf(response.lines))
+  const show = (some: readonly string[]): void =>
+    printFormatted(io, io.json === undefined ? textOf(some) : jsonLine({ ...response, lines: some }))
+  show(response.lines.slice(-Number(lines)))
+  return followUnitLogs(io, { first: response.lines, read: async () => (await read()).lines, show })
 }

@@ -1,5 +1,5 @@
-import { Argument } from 'commander'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { nounArgument } from '../input/nouns.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
@@ -9,7 +9,7 @@ export const replace: CliCommand = (program, io) => {
   program
     .command('replace')
     .description('replace a permanently lost host with a free host: the best match, or the one you name')
-    .addArgument(new Argument('<what>', 'host').choices(['host']))
+    .addArgument(nounArgument('host', ['host']))
     .argument('<name>', 'name of the lost host', nameArgument)
     .option('--with <host>', 'the host that takes its place, if the spec names its hosts', nameArgument)
     .option(...STEPS_OPTION)

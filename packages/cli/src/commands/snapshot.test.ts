@@ -212,6 +212,7 @@ describe('restore', () => {
 
 describe('get snapshots', () => {
   const answers = {
+    'GET /api/v1/clusters': [],
     'GET /api/v1/snapshots': [
       SNAPSHOT,
       { ...SNAPSHOT, name: 'x', cluster: 'other', bytes: 400, opens: false },

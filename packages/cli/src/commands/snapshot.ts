@@ -5,6 +5,7 @@ import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
+import { LISTS, printList } from '../lists/index.ts'
 import { formatSize } from '../render/text/units.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
@@ -18,41 +19,44 @@ const SNAPSHOT_TIMEOUT_MS = 600_000
 const LISTING_TIMEOUT_MS = 20_000
 
 type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to?: string }
-type Subcommand = 'create' | 'now' | 'delete' | 'download'
+type Subcommand = 'list' | 'create' | 'now' | 'delete' | 'download'
 
-/**
- * `drover snapshot now CLUSTER`, `drover snapshot delete CLUSTER NAME` and `drover snapshot download CLUSTER
- * NAME --to FILE`
- */
+/** `drover snapshot create|list|delete|download CLUSTER [NAME]` */
 export const snapshot: CliCommand = (program, io) => {
   program
     .command('snapshot')
-    .description('take a snapshot of a cluster now, delete one, or download its backup')
+    .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
     .addArgument(
-      new Argument('<what>', 'create (or now), delete or download').choices([
+      new Argument('<what>', 'create (or now), list, delete or download').choices([
         'create',
+        'list',
         'now',
         'delete',
         'download',
       ]),
     )
-    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('[cluster]', 'name of the cluster; optional for list', nameArgument)
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted datastore, in SQLite format')
     .option(...WAIT_OPTION)
     .addOption(insufficientYesOption())
     .addOption(outputOption())
-    .addHelpText('after', '\nExample: drover snapshot create home && drover get snapshots home')
+    .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')
+    .hook('preAction', ({ args: [what = '', cluster] }) => {
+      if (what !== 'list' && cluster === undefined)
+        throw new CliError(2, `which cluster? drover snapshot ${what} CLUSTER`)
+    })
     .action(
       async (
-        ...[what, cluster, name, options]: [
+        ...[what, cluster = '', name, options]: [
           what: Subcommand,
-          cluster: string,
+          cluster: string | undefined,
           name: string | undefined,
           options: Options,
         ]
       ) => {
+        if (what === 'list') return listSnapshots(io, cluster, name)
         if (what === 'create' || what === 'now') return takeSnapshot(io, cluster, name)
         if (name === undefined)
           throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
@@ -64,6 +68,13 @@ export const snapshot: CliCommand = (program, io) => {
       },
     )
 }
+
+const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promise<void> =>
+  printList(io, LISTS.snapshots, {
+    output: io.json === undefined ? 'table' : 'json',
+    cluster: cluster || undefined,
+    names: name === undefined ? [] : [name],
+  })
 
 const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): Promise<void> => {
   if (name !== undefined)

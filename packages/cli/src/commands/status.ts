@@ -1,9 +1,12 @@
-import type { RouteResponse } from '@drover/protocol'
+import { Option } from 'commander'
+import { formatNameList, type RouteResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
-import { nullOnCliError } from '../cli-error.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchClusters } from '../queries/clusters.ts'
+import { listConditions } from '../queries/conditions.ts'
+import { isWaitingPlan } from '../render/resources/plans.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
 import { healthSummaryOf, fetchOverview, summariesOf } from '../queries/overview.ts'
 import { fetchClusterRun } from '../queries/run.ts'
@@ -25,9 +28,21 @@ const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly
     })),
   )
 
+/** A cluster exists only once its first plan is approved, so such a plan is shown here. */
+const noClustersText = async (io: Io): Promise<string> => {
+  const plans = (await io.client().call('forecast.list').catch(nullOnCliError)) ?? []
+  const lines = plans
+    .filter(isWaitingPlan)
+    .map(
+      ({ id, cluster }) =>
+        `Plan ${id} for the new cluster ${cluster} is waiting for approval: drover approve ${id}\n`,
+    )
+  return sanitizeText(lines.join('')) || `${NO_CLUSTERS_TEXT}\n`
+}
+
 const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
   const statuses = await fetchStatuses(io, name)
-  if (statuses.length === 0) return `${NO_CLUSTERS_TEXT}\n`
+  if (statuses.length === 0) return noClustersText(io)
   const overview = await fetchOverview(io)
   return [
     ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
@@ -58,37 +73,62 @@ const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
 const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
   findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
 
-/** `drover status [CLUSTER] [--watch]` */
+const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
+  if (io.json !== undefined) {
+    printResult(io, await fetchClustersWithSummary(io, name))
+    return warnIfTokenExpiresSoon(io)
+  }
+  const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
+  io.out(`${await buildStatusText(io, name)}${renderCoordinatorFindings(findings, io.columns)}`)
+  await warnIfTokenExpiresSoon(
+    io,
+    findings.map(({ said: message }) => message.args['id']),
+  )
+}
+
+/** Having no cluster fails too, so that a check against the wrong coordinator doesn't pass. */
+const throwUnlessHealthy = async (io: Io, name: string | undefined): Promise<void> => {
+  const reports = await listConditions(io, name)
+  if (reports.length === 0)
+    throw new CliError(3, 'there is no cluster to check', {
+      remedy: 'To see which coordinator this is: drover version',
+    })
+  const names = reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
+  const [first] = names
+  if (first !== undefined)
+    throw new CliError(3, `${formatNameList(names)} ${names.length === 1 ? "isn't" : "aren't"} healthy`, {
+      remedy: `To see every condition: drover doctor ${first}`,
+    })
+}
+
+const HELP = `
+Exit codes with --check: 0 healthy, 3 not healthy or no cluster, 1 the health couldn't be read.
+--watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.
+
+Example: drover status home --check`
+
+/** `drover status [CLUSTER] [--watch | --check]` */
 export const status: CliCommand = (program, io) => {
   program
     .command('status')
     .description('show the health of clusters, their runs, and what they are waiting for')
     .argument('[cluster]', 'only this cluster', nameArgument)
     .option(
-      '--watch',
+      '-w, --watch',
       'keep watching until you press Ctrl-C: a live view on a terminal, a line for each change in a pipe',
     )
+    .addOption(new Option('--check', 'exit with 3 unless every cluster is healthy').conflicts('watch'))
     .addOption(outputOption('output format; json with --watch prints one document for each change'))
-    .addHelpText(
-      'after',
-      "\n--watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.",
+    .addHelpText('after', HELP)
+    .action(
+      async (
+        name: string | undefined,
+        { watch, check, output }: { watch?: true; check?: true; output: string },
+      ) => {
+        if (watch === true)
+          return watchStatus(io, { cluster: name, fetchStatuses: () => fetchStatuses(io, name), output })
+        await printStatus(io, name)
+        if (check === true) await throwUnlessHealthy(io, name)
+      },
     )
-    .action(async (name: string | undefined, options: { watch?: boolean; output: string }) => {
-      if (options.watch === true)
-        return watchStatus(io, {
-          cluster: name,
-          fetchStatuses: () => fetchStatuses(io, name),
-          output: options.output,
-        })
-      if (options.output === 'json') {
-        printResult(io, await fetchClustersWithSummary(io, name))
-        return warnIfTokenExpiresSoon(io)
-      }
-      const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
-      io.out(`${await buildStatusText(io, name)}${renderCoordinatorFindings(findings, io.columns)}`)
-      await warnIfTokenExpiresSoon(
-        io,
-        findings.map(({ said: message }) => message.args['id']),
-      )
-    })
 }

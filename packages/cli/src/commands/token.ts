@@ -9,6 +9,7 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
+import { LISTS, printList } from '../lists/index.ts'
 import { formatTokenPermissions, fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { nameArgument, parseDurationMinutes, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
@@ -21,12 +22,14 @@ type TokenOptions = {
 }
 type Options = TokenOptions & { readonly output: 'text' | 'json' }
 
-/** `drover token create --role ROLE` and `drover token show` */
+/** `drover token create|list|show` */
 export const token: CliCommand = (program, io) => {
   program
     .command('token')
-    .description("create an API token for a person or a program, or show your own token's permissions")
-    .addArgument(new Argument('<what>', 'create or show').choices(['create', 'show']))
+    .description(
+      "create an API token for a person or a program, list the tokens, or show your own token's permissions",
+    )
+    .addArgument(new Argument('<what>', 'create, list or show').choices(['create', 'list', 'show']))
     .addOption(new Option('--role <role>', 'its permissions').choices(API_ROLES))
     .option('--name <name>', 'its owner, shown in lists and events (default: yours)')
     .option('--for <time>', 'how long it works: 12h, 30d, up to 365d (default: 30d, or as long as your own)')
@@ -34,16 +37,19 @@ export const token: CliCommand = (program, io) => {
     .addOption(outputOption())
     .addHelpText(
       'after',
-      '\nExample: drover token create --role viewer --name anna --for 30d\nList tokens with drover get tokens, and revoke one with drover remove token ID.',
+      '\nExample: drover token create --role viewer --name anna --for 30d\nRevoke a token with drover delete token ID.',
     )
-    .action((what: 'create' | 'show', { output, ...requested }: Options) =>
-      what === 'create' ? createToken(io, requested, output) : printOwnToken(io, requested),
-    )
+    .action((what: 'create' | 'list' | 'show', { output, ...requested }: Options) => {
+      if (what === 'create') return createToken(io, requested, output)
+      const [flag] = Object.keys(requested)
+      if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
+      return what === 'show'
+        ? printOwnToken(io)
+        : printList(io, LISTS.tokens, { output: output === 'json' ? 'json' : 'table' })
+    })
 }
 
-const printOwnToken = async (io: Io, requested: TokenOptions): Promise<void> => {
-  const [flag] = Object.keys(requested)
-  if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
+const printOwnToken = async (io: Io): Promise<void> => {
   const access = await fetchCurrentTokenInfo(io.client())
   if (access === null)
     throw new CliError(1, "the coordinator is too old to report a token's owner: upgrade it")

@@ -35,8 +35,12 @@ describe('completion', () => {
     expect(await words('get', '')).toEqual([
       'hosts',
       'clusters',
+      'spec',
       'conditions',
+      'events',
+      'plans',
       'runs',
+      'addons',
       'tokens',
       'artifacts',
       'snapshots',
@@ -56,6 +60,10 @@ describe('completion', () => {
     expect(await words('get', 'hosts', '--output=w')).toEqual(['wide'])
     expect(await words('get', 'hosts', '--output', '=', 'w')).toEqual(['wide'])
     expect(await words('apply', '--w')).toEqual(['--wait'])
+    expect(await words('get', 'no')).toEqual(['nodes'])
+    expect(await words('rem')).toEqual(['remove'])
+    expect(await words('status', '--c')).toEqual(['--check', '--context'])
+    expect(await words('context', 'u')).toEqual(['use'])
     expect(await words('nothing', '')).toEqual([])
     expect(await words('__')).toEqual([])
   })
@@ -68,6 +76,11 @@ describe('completion', () => {
     expect(await words('describe', 'host', '')).toEqual(['node-1'])
     expect(await words('describe', 'cluster', 'h')).toEqual(['home'])
     expect(await words('logs', '--unit', 'k3s', '')).toEqual(['node-1'])
+    expect(await words('get', 'node', 'node-1', '')).toEqual(['node-1'])
+    expect(await words('get', 'spec', '')).toEqual(['home'])
+    expect(await words('get', 'hosts', '--cluster', '')).toEqual(['home'])
+    expect(await words('--context', 'lab', 'remove', 'cluster', '')).toEqual(['home'])
+    expect(await words('snapshot', 'list', '')).toEqual(['home'])
     expect(await words('retry', 'run-')).toEqual([SAMPLE_RUN.id])
   })
 

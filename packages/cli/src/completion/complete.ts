@@ -4,12 +4,12 @@ import type { Argument, Command, Option } from 'commander'
 export type CompletionCandidate = { readonly word: string; readonly description: string }
 
 /**
- * Looks up resource names for a positional argument, given the command, the position and the preceding
- * arguments.
+ * Looks up resource names for an argument or option, given the command, the argument's or option's name, and
+ * the preceding arguments.
  */
 export type ResourceNameLookup = (
   command: string,
-  position: number,
+  placeholder: string,
   before: readonly string[],
 ) => Promise<readonly string[]>
 
@@ -25,10 +25,16 @@ export const completeCommandLine = async (
   const typed = joinEquals(words)
   const [first = '', ...rest] = typed
   const visible = program.commands.filter((command) => !command.name().startsWith('__'))
+  if (first === '--context' && rest.length > 1) return completeCommandLine(program, rest.slice(1), names)
+  if (first.startsWith('-')) return completeInCommand(program, typed, names)
   if (rest.length === 0)
     return withPrefix(
       first,
-      visible.map((command) => ({ word: command.name(), description: command.description() })),
+      visible.flatMap((command) =>
+        [command.name(), ...command.aliases().filter(() => !command.name().startsWith(first))].map(
+          (word) => ({ word, description: command.summary() || command.description() }),
+        ),
+      ),
     )
   const command = visible.find((one) => one.name() === first || one.aliases().includes(first))
   if (command === undefined) return []
@@ -47,24 +53,30 @@ const completeInCommand = async (
   const last = words.at(-1) ?? ''
   const before = words.slice(0, -1)
   const waiting = optionOf(command, before.at(-1) ?? '')
-  if (waiting?.required === true) return withPrefix(last, choices(waiting))
+  const valuesOf = async (input: Option | Argument, given: readonly string[]) =>
+    input.argChoices === undefined
+      ? withPrefix(last, candidates(await names(command.name(), input.name(), given)))
+      : completeChoice(input, last)
+  if (waiting?.required === true) return valuesOf(waiting, [])
   if (/^--[a-z-]+=/.test(last)) return valueAfterEquals(command, last)
   if (last.startsWith('-'))
     return withPrefix(
       last,
       command.options
-        .filter((option) => !option.hidden)
+        .filter((option) => !option.hidden || option.long === '--context')
         .map((option) => ({ word: option.long ?? option.flags, description: option.description })),
     )
   const given = positional(command, before)
-  const argument = command.registeredArguments[given.length]
-  if (argument === undefined) return []
-  const listed = choices(argument)
-  if (listed.length > 0) return withPrefix(last, listed)
-  return withPrefix(
-    last,
-    (await names(command.name(), given.length, given)).map((word) => ({ word, description: '' })),
-  )
+  const argument = command.registeredArguments.find(({ variadic }, at) => at === given.length || variadic)
+  return argument === undefined ? [] : valuesOf(argument, given)
+}
+
+/** Offers `nodes` only where it is accepted and nothing else fits, so that the usual list has no duplicates. */
+const completeChoice = (input: Option | Argument, typed: string): readonly CompletionCandidate[] => {
+  const found = withPrefix(typed, choices(input))
+  return found.length === 0 && input.argChoices?.includes('hosts') === true
+    ? withPrefix(typed, candidates(['nodes']))
+    : found
 }
 
 const valueAfterEquals = (command: Command, last: string): readonly CompletionCandidate[] => {
@@ -81,8 +93,11 @@ const positional = (command: Command, words: readonly string[]): readonly string
     (word, index) => !word.startsWith('-') && optionOf(command, words[index - 1] ?? '')?.required !== true,
   )
 
-const choices = ({ argChoices }: Option | Argument): readonly CompletionCandidate[] =>
-  (argChoices ?? []).map((word) => ({ word, description: '' }))
+const candidates = (words: readonly string[]): readonly CompletionCandidate[] =>
+  words.map((word) => ({ word, description: '' }))
+
+const choices = ({ argChoices = [] }: Option | Argument): readonly CompletionCandidate[] =>
+  candidates(argChoices)
 
 const withPrefix = (typed: string, all: readonly CompletionCandidate[]): readonly CompletionCandidate[] =>
   all.filter(({ word }) => word.startsWith(typed))

@@ -67,7 +67,8 @@ export const followLogs = async (io: Io, source: LogSource, start: FollowStart):
   return pollForever(io, poll)
 }
 
-const pollForever = async (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
+/** Calls `poll` every two seconds. It reports each new error once, and keeps trying. */
+export const pollForever = async (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
   let lastError = ''
   for (;;) {
     await io.sleep(POLL_INTERVAL_MS)

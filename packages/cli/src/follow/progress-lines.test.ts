@@ -35,8 +35,10 @@ it('the next command after a run fits what the plan did', () => {
   const patches = [{}, { diffs: { spec: null, files: [] } }, { phases: deletion }, { phases: [] }]
   expect(patches.map((patch) => runResultLines(FINISHED_RUN, { ...SAMPLE_PLAN, ...patch }).at(-1))).toEqual([
     'Next: drover status home',
-    'Next: drover kubeconfig home > home.kubeconfig',
+    'Next: drover kubeconfig home --merge',
     'Next: drover get hosts',
     'Next: drover status',
   ])
+  const firstLines = patches.map((patch) => runResultLines(FINISHED_RUN, { ...SAMPLE_PLAN, ...patch })[0])
+  expect(firstLines.map((line) => line?.endsWith('. home is ready.'))).toEqual([false, true, false, false])
 })

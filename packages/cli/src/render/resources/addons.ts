@@ -1,4 +1,5 @@
 import type { ClusterResponse } from '@drover/protocol'
+import type { ResourceListing } from '../text/list-output.ts'
 import { renderTable } from '../text/table.ts'
 
 type Addon = NonNullable<ClusterResponse['addons']>[number]
@@ -7,6 +8,19 @@ const stateOf = ({ applied, ready, changedOn }: Addon): string => {
   if (changedOn.length > 0) return `changed by hand on ${changedOn.join(', ')}`
   if (ready) return 'ready'
   return applied ? 'not ready' : 'not applied'
+}
+
+/** Columns of `get addons`. */
+export const ADDON_LISTING: ResourceListing<Addon & { readonly cluster: string }> = {
+  name: ({ name }) => name,
+  none: 'No add-ons. To install one, list it under addons in the spec.',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['CLUSTER', ({ cluster }) => cluster],
+    ['VERSION', ({ version }) => version ?? '-'],
+    ['STATE', stateOf],
+  ],
+  wide: [['MESSAGE', ({ said: message }) => message ?? '-']],
 }
 
 /** Renders a cluster's add-ons as a table. Returns no lines if it has none. */

@@ -3,7 +3,7 @@ import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { failedCheckRows } from './host-checks.ts'
-import { etcdMemberLabel } from './listings.ts'
+import { etcdMemberLabel, hostStateLabel } from './listings.ts'
 import { formatLatency } from '../text/units.ts'
 
 type HostDetails = {
@@ -53,17 +53,17 @@ const heading = (host: HostResponse, now: number): string => {
   const labels = Object.entries(host.labels).map(([key, value]) => `${key}=${value}`)
   const clock = host.clockOffsetMs === null ? '-' : `${String(host.clockOffsetMs)} ms`
   return [
-    `Host ${host.name}   ${host.state}   ${host.online ? 'connected' : 'unreachable'}   from ${orDash(host.address)}\n`,
+    `Host ${host.name}   ${[...new Set([hostStateLabel(host), host.online ? 'connected' : 'unreachable'])].join('   ')}   from ${orDash(host.address)}\n`,
     `  id ${host.id}   key ${host.fingerprint}   Drover agent ${orDash(host.agentVersion)}   enrolled ${formatDuration(now - host.enrolledAt)} ago\n`,
     `  cluster ${orDash(host.cluster)}   role ${orDash(host.role)}   node ${orDash(host.node)}   clock ${clock}\n`,
     `  labels ${labels.join(', ') || '-'}\n`,
   ].join('')
 }
 
-const unit = ({ k3s, etcd }: HostResponse): string => {
+const unit = ({ k3s, etcd, online }: HostResponse): string => {
   if (k3s === null) return '  none\n'
   const member = etcd === null ? '' : `  etcd ${etcdMemberLabel(etcd)}, member ${etcd.id}\n`
-  return `  ${k3s.state}   ${k3s.version ?? ''}\n${member}${k3s.lastFatal === null ? '' : `  last fatal line: ${k3s.lastFatal}\n`}`
+  return `  ${online ? k3s.state : `unknown (last reported: ${k3s.state})`}   ${k3s.version ?? ''}\n${member}${k3s.lastFatal === null ? '' : `  last fatal line: ${k3s.lastFatal}\n`}`
 }
 
 const firewall = ({ firewall: seen }: HostResponse): string => {

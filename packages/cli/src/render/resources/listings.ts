@@ -37,13 +37,22 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
   return etcd.healthy ? part : `${part}, unhealthy`
 }
 
+/**
+ * An enrolled host is only shown as active while it is connected. It is down once its Node isn't Ready
+ * either.
+ */
+export const hostStateLabel = ({ state, online, node }: HostResponse): string => {
+  if (state !== 'active' || online) return state
+  return node === 'notReady' ? 'down' : 'unreachable'
+}
+
 /** Columns of `get hosts`. Ages are measured from `now` (ms). */
 export const hostListing = (now: number): ResourceListing<HostResponse> => ({
   name: (host) => host.name,
   none: 'No hosts yet. Create a join command and run it on each machine: drover join-command --count 3',
   columns: [
     ['NAME', (host) => host.name],
-    ['STATE', (host) => host.state],
+    ['STATE', hostStateLabel],
     [
       'DROVER AGENT',
       (host) => (host.online ? 'connected' : `unreachable, last seen: ${formatAge(now, host.lastSeen)}`),

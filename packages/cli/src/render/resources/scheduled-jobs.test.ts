@@ -21,6 +21,7 @@ describe('get firings', () => {
     ...change,
   })
   const answers = {
+    'GET /api/v1/clusters': [],
     'GET /api/v1/firings': [
       JOB,
       ended({ state: 'failed', attempts: 2, message: '3 MB are free' }),

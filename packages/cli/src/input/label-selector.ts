@@ -1,0 +1,56 @@
+import { CliError } from '../cli-error.ts'
+
+type Labels = Readonly<Record<string, string>>
+
+/** A parsed label selector, in the syntax of kubectl. */
+export type LabelSelector = { readonly text: string; readonly matches: (labels: Labels) => boolean }
+
+type Test = (value: string | undefined) => boolean
+
+const KEY = String.raw`[A-Za-z0-9][\w./-]*`
+const VALUE = String.raw`\s*[\w.-]*\s*`
+
+const valuesIn = (list: string): readonly string[] => list.split(',').map((value) => value.trim())
+
+const isOneOf =
+  (list: string): Test =>
+  (value) =>
+    value !== undefined && valuesIn(list).includes(value)
+
+const isNoneOf =
+  (list: string): Test =>
+  (value) =>
+    !isOneOf(list)(value)
+
+const integerOf = (value = ''): number => (/^\d+$/.test(value) ? Number(value) : Number.NaN)
+
+/** Each pattern captures the key and then the operand. As in Kubernetes, `!=` and `notin` match a missing key. */
+const FORMS: readonly (readonly [pattern: string, test: (operand: string) => Test])[] = [
+  [`(${KEY})`, () => (value) => value !== undefined],
+  [String.raw`!\s*(${KEY})`, () => (value) => value === undefined],
+  [String.raw`(${KEY})\s*==?(${VALUE})`, isOneOf],
+  [String.raw`(${KEY})\s*!=(${VALUE})`, isNoneOf],
+  [String.raw`(${KEY})\s+in\s*\(([\w.,\s-]*)\)`, isOneOf],
+  [String.raw`(${KEY})\s+notin\s*\(([\w.,\s-]*)\)`, isNoneOf],
+  [String.raw`(${KEY})\s*>\s*(\d+)`, (limit) => (value) => integerOf(value) > Number(limit)],
+  [String.raw`(${KEY})\s*<\s*(\d+)`, (limit) => (value) => integerOf(value) < Number(limit)],
+]
+
+const parseRequirement = (text: string): ((labels: Labels) => boolean) => {
+  for (const [pattern, testOf] of FORMS) {
+    const [, key, operand = ''] = new RegExp(`^${pattern}$`).exec(text.trim()) ?? []
+    if (key !== undefined)
+      return (labels) => testOf(operand)(Object.hasOwn(labels, key) ? labels[key] : undefined)
+  }
+  throw new CliError(2, `${JSON.stringify(text.slice(0, 100))} isn't a label selector`, {
+    remedy:
+      "Use key=value, key!=value, 'key in (a,b)', 'key notin (a,b)', key or '!key', separated by commas.",
+  })
+}
+
+const COMMA_OUTSIDE_PARENTHESES = /,(?![^(]*\))/
+
+export const parseLabelSelector = (text: string): LabelSelector => {
+  const requirements = text.split(COMMA_OUTSIDE_PARENTHESES).map(parseRequirement)
+  return { text, matches: (labels) => requirements.every((isMet) => isMet(labels)) }
+}

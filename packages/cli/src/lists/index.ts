@@ -1,0 +1,244 @@
+import type { Topology } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { readAuditedRequests } from '../queries/audit.ts'
+import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
+import { listConditions } from '../queries/conditions.ts'
+import { AUDIT_LISTING } from '../render/resources/audit.ts'
+import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
+import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
+import { renderConditionList } from '../render/resources/conditions.ts'
+import { renderEtcdMembers } from '../render/resources/etcd.ts'
+import { scheduledJobListing } from '../render/resources/scheduled-jobs.ts'
+import {
+  artifactListing,
+  clusterListing,
+  hostListing,
+  runListing,
+  snapshotListing,
+  tokenListing,
+  type TokenWithOwner,
+} from '../render/resources/listings.ts'
+import { renderList } from '../render/text/list-output.ts'
+import { renderPorts } from '../render/resources/ports.ts'
+import { notificationChannelListing } from '../render/resources/notification-channels.ts'
+import { taskListing } from '../render/resources/tasks.ts'
+import { renderTopology } from '../render/resources/topology.ts'
+import { versionListing } from '../render/resources/versions.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
+import { printFormatted } from '../output.ts'
+
+import { fetchClusters } from '../queries/clusters.ts'
+import { fetchRun } from '../queries/run.ts'
+import { readEvents } from '../queries/events.ts'
+import { ADDON_LISTING } from '../render/resources/addons.ts'
+import { eventListing } from '../render/resources/events.ts'
+import { planListing } from '../render/resources/plans.ts'
+import { itemList, type ListDefinition, type ListQuery } from './list-definition.ts'
+import { renderSpec } from './render-spec.ts'
+
+const inCluster = <T extends { readonly cluster: string | null }>(
+  all: readonly T[],
+  cluster: string | undefined,
+): readonly T[] => all.filter((one) => cluster === undefined || one.cluster === cluster)
+
+/** Fetches all tokens, adding the owner and cluster to API tokens. */
+const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
+  const client = io.client()
+  const [all, access] = await Promise.all([client.call('token.list'), client.call('access.list')])
+  const apiTokens = new Map(access.map((one) => [one.id, one]))
+  return all.map((token) => {
+    const { name, cluster, createdBy } = apiTokens.get(token.id) ?? {}
+    return name === undefined || cluster === undefined
+      ? token
+      : { ...token, name, cluster, createdBy: createdBy ?? token.createdBy }
+  })
+}
+
+export const fetchTopology = (io: Io, name = ''): Promise<Topology> =>
+  io.client().call('cluster.topology', { params: { name } })
+
+const clusterQuery = ({ cluster }: ListQuery) => ({ query: cluster === undefined ? {} : { cluster } })
+
+/** A list holds only the newest runs or plans, so older ones are read by their IDs. */
+const idsIn = ({ names = [] }: ListQuery, prefix: string): readonly string[] =>
+  [...new Set(names)].filter((name) => new RegExp(`^${prefix}-[a-z2-7]{16}$`).test(name))
+
+/** The lists of `drover get`, by name. */
+export const LISTS = {
+  hosts: itemList({
+    noun: 'host',
+    cluster: 'optional',
+    takesNames: true,
+    hasUniqueNames: true,
+    flags: ['selector'],
+    fetch: (io) => io.client().call('host.list'),
+    listing: hostListing,
+  }),
+  clusters: itemList({
+    noun: 'cluster',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io) => io.client().call('cluster.list'),
+    listing: clusterListing,
+  }),
+  spec: { cluster: 'required', render: (io, { cluster = '', output }) => renderSpec(io, cluster, output) },
+  conditions: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) =>
+      renderConditionList(await listConditions(io, cluster), output, io.now()),
+  },
+  events: {
+    cluster: 'optional',
+    flags: ['since'],
+    render: async (io, query) => {
+      const since =
+        query.since === undefined ? undefined : io.now() - parseDurationMinutes(query.since) * 60_000
+      const events = await readEvents(io, query.cluster, since)
+      if (events.length === 0 && query.cluster !== undefined) await fetchClusters(io, query.cluster)
+      return renderList(events, eventListing(io.now()), query.output)
+    },
+  },
+  plans: itemList({
+    noun: 'plan',
+    cluster: 'optional',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io, query) => {
+      const ids = idsIn(query, 'fc')
+      return ids.length === 0
+        ? io.client().call('forecast.list', clusterQuery(query))
+        : Promise.all(ids.map((id) => io.client().call('forecast.outline', { params: { id } })))
+    },
+    listing: planListing,
+  }),
+  runs: itemList({
+    noun: 'run',
+    cluster: 'optional',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io, query) => {
+      const ids = idsIn(query, 'run')
+      return ids.length === 0
+        ? io.client().call('run.list', clusterQuery(query))
+        : Promise.all(ids.map((id) => fetchRun(io.client(), id)))
+    },
+    listing: runListing,
+  }),
+  addons: itemList({
+    noun: 'add-on',
+    cluster: 'optional',
+    takesNames: true,
+    fetch: async (io) =>
+      (await fetchClusters(io, undefined)).flatMap(({ name, addons = [] }) =>
+        addons.map((addon) => ({ cluster: name, ...addon })),
+      ),
+    listing: () => ADDON_LISTING,
+  }),
+  tokens: itemList({
+    noun: 'token',
+    takesNames: true,
+    hasUniqueNames: true,
+    flags: ['selector'],
+    fetch: fetchTokens,
+    listing: tokenListing,
+  }),
+  artifacts: itemList({
+    noun: 'artifact',
+    takesNames: true,
+    fetch: (io) => io.client().call('artifact.list'),
+    listing: artifactListing,
+    nameOf: ({ name }) => name,
+  }),
+  snapshots: itemList({
+    noun: 'snapshot',
+    cluster: 'optional',
+    takesNames: true,
+    fetch: (io) => io.client().call('snapshot.list'),
+    listing: snapshotListing,
+  }),
+  backups: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) => {
+      const snapshots = inCluster(await io.client().call('snapshot.list'), cluster)
+      const statuses = (await fetchBackupStatus(io, cluster)) ?? []
+      return renderBackups(backupRowsOf(snapshots, statuses), statuses, {
+        output,
+        now: io.now(),
+        columns: io.columns,
+      })
+    },
+  },
+  'backup-status': {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) => {
+      const statuses = await fetchBackupStatus(io, cluster)
+      if (statuses === null)
+        throw new CliError(1, 'the coordinator is too old to report the status of backups', {
+          remedy: 'Upgrade it to Drover 0.5.0 or later. Until then, see: drover get backups',
+        })
+      return renderBackupStatus(statuses, { output, now: io.now(), columns: io.columns })
+    },
+  },
+  members: {
+    cluster: 'required',
+    render: async (io, { cluster: name = '', output }) =>
+      renderEtcdMembers(await io.client().call('cluster.members', { params: { name } }), output, io.now()),
+  },
+  ports: {
+    cluster: 'required',
+    flags: ['from', 'probe'],
+    render: async (io, { cluster: name = '', from, output }) => {
+      const query = from === undefined ? {} : { from }
+      return renderPorts(await io.client().call('cluster.ports', { params: { name }, query }), output)
+    },
+  },
+  topology: {
+    cluster: 'required',
+    render: async (io, { cluster, output }) => renderTopology(await fetchTopology(io, cluster), output),
+  },
+  jobs: itemList({
+    noun: 'job',
+    cluster: 'optional',
+    fetch: (io) => io.client().call('firing.list'),
+    listing: scheduledJobListing,
+  }),
+  certificates: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) => {
+      const wanted = inCluster(await io.client().call('certificate.list'), cluster)
+      return renderList(certificateRows(wanted, output), certificateListing(io.now()), output)
+    },
+  },
+  channels: itemList({
+    noun: 'channel',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io) => io.client().call('receiver.list'),
+    listing: notificationChannelListing,
+  }),
+  tasks: itemList({
+    noun: 'task',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io) => io.client().call('task.list'),
+    listing: taskListing,
+  }),
+  audit: itemList({
+    noun: 'entry',
+    cluster: 'optional',
+    flags: ['since'],
+    fetch: (io, { since = '7d' }) => readAuditedRequests(io, parseDurationMinutes(since) * 60_000),
+    listing: () => AUDIT_LISTING,
+  }),
+  versions: itemList({
+    noun: 'version',
+    cluster: 'optional',
+    fetch: (io) => io.client().call('version.list'),
+    listing: () => versionListing,
+  }),
+} as const satisfies Readonly<Record<string, ListDefinition>>
+
+/** Prints a list, for `drover get` and for commands such as `drover snapshot list`. */
+export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> =>
+  printFormatted(io, await list.render(io, query))

@@ -1,0 +1,108 @@
+import { CliError } from '../cli-error.ts'
+import type { LabelSelector } from '../input/label-selector.ts'
+import type { Io } from '../io.ts'
+import { suggestNames } from '../queries/unknown-name.ts'
+import { jsonText, yamlText } from '../render/text/json-yaml.ts'
+import { type OutputFormat, renderList, type ResourceListing } from '../render/text/list-output.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+/** What the user asked `drover get` for. */
+export type ListQuery = {
+  readonly output: OutputFormat
+  readonly cluster?: string | undefined
+  /** The names of items, or in a list of several clusters also of clusters. */
+  readonly names?: readonly string[]
+  readonly selector?: LabelSelector | undefined
+  readonly from?: string | undefined
+  readonly since?: string | undefined
+  /** An unknown cluster gives a warning and an empty list, as scripts expect of the older lists. */
+  readonly toleratesUnknownCluster?: boolean
+}
+
+/** One list of `drover get`. */
+export type ListDefinition = {
+  /** Whether it can, or must, be limited to one cluster. */
+  readonly cluster?: 'optional' | 'required'
+  /** Set if items can be asked for by name. Otherwise the only argument is the cluster. */
+  readonly takesNames?: true
+  readonly flags?: readonly ('selector' | 'since' | 'from' | 'probe')[]
+  readonly render: (io: Io, query: ListQuery) => Promise<string>
+}
+
+type Item = { readonly cluster?: string | null; readonly labels?: Readonly<Record<string, string>> } & object
+
+type ItemSource<T> = {
+  readonly noun: string
+  readonly fetch: (io: Io, query: ListQuery) => Promise<readonly T[]>
+  readonly listing: (now: number) => ResourceListing<T>
+  /** Set if a name identifies one item. JSON and YAML then print it without a list around it, like kubectl. */
+  readonly hasUniqueNames?: true
+  /** Defaults to the name that `-o name` prints. */
+  readonly nameOf?: (item: T) => string
+} & Omit<ListDefinition, 'render'>
+
+const clusterNames = async (io: Io): Promise<readonly string[]> =>
+  (await io.client().call('cluster.list')).map(({ name }) => name)
+
+type Unknown = { readonly noun: string; readonly word: string; readonly known: readonly string[] }
+
+const unknownError = ({ noun, word, known }: Unknown): CliError =>
+  new CliError(1, `there is no ${noun} called ${word}`, {
+    remedy: suggestNames(noun, word, [...new Set(known)]),
+  })
+
+/** Throws, or only warns, unless a word that matched no item is the name of a cluster. */
+const requireCluster = async (io: Io, query: ListQuery, item: Unknown | string): Promise<void> => {
+  const word = typeof item === 'string' ? item : item.word
+  const known = await clusterNames(io)
+  if (known.includes(word)) return
+  const error = unknownError({ noun: 'cluster', word, known })
+  if (query.toleratesUnknownCluster !== true) throw typeof item === 'string' ? error : unknownError(item)
+  io.err(`${sanitizeLine(`warning: ${error.message}. ${error.remedy}`)}\n`)
+}
+
+const renderItems = <T>(items: readonly T[], listing: ResourceListing<T>, query: ListQuery): string =>
+  renderList(
+    items,
+    query.selector === undefined
+      ? listing
+      : { ...listing, none: sanitizeLine(`Nothing matches ${query.selector.text}.`) },
+    query.output,
+  )
+
+const SINGLE_FORMATS: Readonly<Partial<Record<OutputFormat, (item: unknown) => string>>> = {
+  json: jsonText,
+  yaml: yamlText,
+}
+
+/** Defines a list of items that can be filtered by name, cluster and label. */
+export const itemList = <T extends Item>(source: ItemSource<T>): ListDefinition => ({
+  ...source,
+  render: async (io, query) => {
+    const { cluster, selector, names: words = [] } = query
+    const listing = source.listing(io.now())
+    const nameOf = source.nameOf ?? listing.name
+    const all = (await source.fetch(io, query)).filter(
+      (one) => cluster === undefined || one.cluster === cluster,
+    )
+    if (all.length === 0 && cluster !== undefined) await requireCluster(io, query, cluster)
+    const known = all.map(nameOf)
+    const names = words.filter((word) => known.includes(word))
+    const clusters = words.filter((word) => !known.includes(word))
+    for (const word of clusters) {
+      const unknown = { noun: source.noun, word, known }
+      if (source.cluster === undefined) throw unknownError(unknown)
+      if (!all.some((one) => one.cluster === word)) await requireCluster(io, query, unknown)
+    }
+    const items = (
+      names.length === 0
+        ? all
+        : [...new Set(names)].flatMap((name) => all.filter((one) => nameOf(one) === name))
+    )
+      .filter((one) => clusters.length === 0 || clusters.includes(one.cluster ?? ''))
+      .filter((one) => selector?.matches(one.labels ?? {}) ?? true)
+    const isSingle = source.hasUniqueNames === true && names.length === 1 && items.length === 1
+    const single = isSingle ? SINGLE_FORMATS[query.output] : undefined
+    return single === undefined ? renderItems(items, listing, query) : single(items[0])
+  },
+})

@@ -1,0 +1,40 @@
+import { isMap, isSeq, parseDocument, Scalar } from 'yaml'
+import type { SpecText } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import type { OutputFormat } from '../render/text/list-output.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+
+/** Puts the manifests into the spec in place of their file names, and keeps the comments. */
+const withManifestsInline = ({ text, files }: SpecText): string | null => {
+  if (Object.keys(files).length === 0) return text
+  const document = parseDocument(text, { logLevel: 'silent' })
+  const addons = document.get('addons')
+  if (document.errors.length > 0 || !isSeq(addons)) return null
+  for (const addon of addons.items.filter((item) => isMap(item))) {
+    const name: unknown = addon.get('manifest')
+    if (typeof name === 'string' && Object.hasOwn(files, name)) addon.set('manifest', new Scalar(files[name]))
+  }
+  return document.toString({ lineWidth: 0 })
+}
+
+const fetchStoredSpec = async (io: Io, name: string): Promise<object> => {
+  const { spec } = await io.client().call('cluster.read', { params: { name } })
+  if (spec !== null) return spec
+  throw new CliError(1, `${name} has no approved spec yet`, {
+    remedy: `See its plans: drover get plans ${name}`,
+  })
+}
+
+/** Renders a cluster's approved spec so that `drover apply -f` accepts it, in any folder. */
+export const renderSpec = async (io: Io, name: string, output: OutputFormat): Promise<string> => {
+  if (output === 'name') throw new CliError(2, `a spec is YAML or JSON: drover get spec ${name} -o yaml`)
+  const written =
+    output === 'json'
+      ? null
+      : withManifestsInline(await io.client().call('cluster.spec', { params: { name } }))
+  if (written === null) return jsonText(await fetchStoredSpec(io, name))
+  // A file gets the exact text, because a manifest may contain tabs.
+  return io.columns > 0 ? sanitizeText(written) : written
+}
