@@ -23,6 +23,9 @@ export const ProfileSchema = z.strictObject({
 })
 export type Profile = z.infer<typeof ProfileSchema>
 
+const faultOf = (json: unknown, { issues: [issue] }: z.ZodError): string =>
+  json === null ? "it isn't valid JSON" : [...(issue?.path ?? []).map(String), issue?.message].join(': ')
+
 /** Reads the profile. Throws if other users can read or write it. */
 export const readProfileFile = (path: string): Profile => {
   if (!existsSync(path))
@@ -34,11 +37,12 @@ export const readProfileFile = (path: string): Profile => {
   const { mode, uid } = statSync(path)
   if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
   if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
-  const parsed = ProfileSchema.safeParse(parsePastedJson(decodeText(readFileSync(path))))
+  const json = parsePastedJson(decodeText(readFileSync(path)))
+  const parsed = ProfileSchema.safeParse(json)
   if (!parsed.success)
     throw new CliError(
       1,
-      `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): log in again with \`drover login\``,
+      `${path} isn't a Drover profile (${faultOf(json, parsed.error)}): log in again with \`drover login\``,
     )
   return { ...readEpoch(path, parsed.data.key), ...parsed.data }
 }

@@ -89,7 +89,7 @@ describe('choosing a context', () => {
     writeProfile(LAB)
     vi.stubEnv('DROVER_CONTEXT', 'lab.example')
     const io = createFakeIo({ answers: { 'GET /api/v1/hosts': [], 'GET /api/v1/recovery-keys': [] } })
-    const client = vi.fn(() => (expect(readProfile().url).toBe(HOME.url), io.client()))
+    const client = vi.fn<typeof io.client>(() => (expect(readProfile().url).toBe(HOME.url), io.client()))
     expect(await runCli(line.split(' '), { ...io, client })).toBe(0)
     expect([client.mock.calls.length, readAsOlderCli()]).toEqual([1, LAB])
   })

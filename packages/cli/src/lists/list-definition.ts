@@ -61,14 +61,31 @@ const requireCluster = async (io: Io, query: ListQuery, item: Unknown | string):
   io.err(`${sanitizeLine(`warning: ${error.message}. ${error.remedy}`)}\n`)
 }
 
-const renderItems = <T>(items: readonly T[], listing: ResourceListing<T>, query: ListQuery): string =>
-  renderList(
-    items,
-    query.selector === undefined
-      ? listing
-      : { ...listing, none: sanitizeLine(`Nothing matches ${query.selector.text}.`) },
-    query.output,
+/** Fetches a list's items, and keeps those that the query's names, clusters and labels select. */
+const selectItems = async <T extends Item>(
+  io: Io,
+  source: ItemSource<T> & { readonly nameOf: (item: T) => string },
+  query: ListQuery,
+): Promise<readonly T[]> => {
+  const { cluster, selector, names: words = [] } = query
+  const all = (await source.fetch(io, query)).filter(
+    (one) => cluster === undefined || one.cluster === cluster,
   )
+  if (all.length === 0 && cluster !== undefined) await requireCluster(io, query, cluster)
+  const known = all.map(source.nameOf)
+  const names = [...new Set(words)].filter((word) => known.includes(word))
+  const clusters = words.filter((word) => !known.includes(word))
+  for (const word of clusters) {
+    const unknown = { noun: source.noun, word, known }
+    if (source.cluster === undefined) throw unknownError(unknown)
+    if (!all.some((one) => one.cluster === word)) await requireCluster(io, query, unknown)
+  }
+  return (
+    names.length === 0 ? all : names.flatMap((name) => all.filter((one) => source.nameOf(one) === name))
+  )
+    .filter((one) => clusters.length === 0 || clusters.includes(one.cluster ?? ''))
+    .filter((one) => selector?.matches(one.labels ?? {}) ?? true)
+}
 
 const SINGLE_FORMATS: Readonly<Partial<Record<OutputFormat, (item: unknown) => string>>> = {
   json: jsonText,
@@ -79,30 +96,13 @@ const SINGLE_FORMATS: Readonly<Partial<Record<OutputFormat, (item: unknown) => s
 export const itemList = <T extends Item>(source: ItemSource<T>): ListDefinition => ({
   ...source,
   render: async (io, query) => {
-    const { cluster, selector, names: words = [] } = query
+    const { output, selector, names = [] } = query
     const listing = source.listing(io.now())
-    const nameOf = source.nameOf ?? listing.name
-    const all = (await source.fetch(io, query)).filter(
-      (one) => cluster === undefined || one.cluster === cluster,
-    )
-    if (all.length === 0 && cluster !== undefined) await requireCluster(io, query, cluster)
-    const known = all.map(nameOf)
-    const names = words.filter((word) => known.includes(word))
-    const clusters = words.filter((word) => !known.includes(word))
-    for (const word of clusters) {
-      const unknown = { noun: source.noun, word, known }
-      if (source.cluster === undefined) throw unknownError(unknown)
-      if (!all.some((one) => one.cluster === word)) await requireCluster(io, query, unknown)
-    }
-    const items = (
-      names.length === 0
-        ? all
-        : [...new Set(names)].flatMap((name) => all.filter((one) => nameOf(one) === name))
-    )
-      .filter((one) => clusters.length === 0 || clusters.includes(one.cluster ?? ''))
-      .filter((one) => selector?.matches(one.labels ?? {}) ?? true)
-    const isSingle = source.hasUniqueNames === true && names.length === 1 && items.length === 1
-    const single = isSingle ? SINGLE_FORMATS[query.output] : undefined
-    return single === undefined ? renderItems(items, listing, query) : single(items[0])
+    const items = await selectItems(io, { nameOf: listing.name, ...source }, query)
+    const named = items.find((one) => names.length === 1 && listing.name(one) === names[0])
+    const single = source.hasUniqueNames === true && named !== undefined ? SINGLE_FORMATS[output] : undefined
+    if (single !== undefined) return single(named)
+    const none = selector === undefined ? listing.none : sanitizeLine(`Nothing matches ${selector.text}.`)
+    return renderList(items, { ...listing, none }, output)
   },
 })
