@@ -1,24 +1,15 @@
-import { userSecretSealContext, type ClusterName, type RequestId } from '@drover/protocol'
 import { isApiEndpoint } from '@drover/protocol/summary'
-import {
-  fromBase64Url,
-  fromUtf8,
-  generateEncryptionKeyPair,
-  unsealSecret,
-  toBase64Url,
-} from '@drover/protocol/node'
 import { sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { kubeconfigExpiresAt } from '../input/kubeconfig-expiry.ts'
 import { formatUtcDate } from '../render/resources/certificates.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
+import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
+import { checkSaveTarget, saveKubeconfig } from '../kubeconfig/save-kubeconfig.ts'
 
-const POLL_INTERVAL_MS = 250
-const TIMEOUT_MS = 60_000
-
-type Options = { readonly server?: string }
+type Options = { readonly server?: string; readonly merge?: boolean; readonly to?: string }
 
 /**
  * Prints when the kubeconfig's certificate expires. k3s renews its own certificate, but not the copy in an
@@ -54,79 +45,32 @@ const warnIfServerOffline = async (io: Io, name: string): Promise<void> => {
   )
 }
 
-/**
- * `drover kubeconfig CLUSTER [--server HOST]`: the server encrypts the kubeconfig to an ephemeral key that
- * only this process has.
- */
+/** Merges or saves the kubeconfig as the options say. Returns null if it is to be printed. */
+const store = (text: string, { merge, to }: Options): { path: string; context: string } | null => {
+  if (merge === true) return mergeKubeconfig(text, to === undefined ? {} : { path: to })
+  return to === undefined ? null : saveKubeconfig(text, to)
+}
+
 export const kubeconfig: CliCommand = (program, io) => {
   program
     .command('kubeconfig')
     .description('print the admin kubeconfig of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
+    .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
+    .option('--to <file>', 'write it to this file, with mode 0600')
     .option(
       '--server <host>',
       'connect through this server, and use its address instead of the API endpoint',
       nameArgument,
     )
-    .addHelpText(
-      'after',
-      '\nExample: drover kubeconfig home > home.kubeconfig && kubectl --kubeconfig home.kubeconfig get nodes',
-    )
+    .addHelpText('after', '\nExample: drover kubeconfig home --merge && kubectl get nodes')
     .action(async (name: string, options: Options) => {
-      const client = io.client()
-      const pair = generateEncryptionKeyPair()
-      const created = await client.call('cluster.kubeconfig', {
-        params: { name },
-        body: { sealTo: toBase64Url(pair.publicKey), ...options },
-      })
-      const began = io.now()
-      for (;;) {
-        const request = await client.call('request.read', { params: { id: created.id } })
-        if (request.state === 'refused')
-          throw new CliError(1, `the server refused: ${request.message ?? ''}`, {
-            remedy: `See the cluster with drover status ${name}`,
-          })
-        if (request.answer !== null) {
-          const text = await decryptKubeconfig(request.answer, name as ClusterName, {
-            id: created.id as RequestId,
-            secret: pair.secret,
-          })
-          io.out(text)
-          printExpiry(io, name, text)
-          return options.server === undefined ? warnIfServerOffline(io, name) : undefined
-        }
-        if (io.now() - began > TIMEOUT_MS) throw timeoutError(name, options)
-        if (io.now() - began > 5000 && io.now() - began < 5000 + POLL_INTERVAL_MS)
-          io.err(`waiting for ${options.server ?? `a server of ${name}`} to answer\n`)
-        await io.sleep(POLL_INTERVAL_MS)
-      }
+      if (options.merge === true) checkMergeTarget(options.to)
+      else if (options.to !== undefined) checkSaveTarget(options.to)
+      const text = await fetchAdminKubeconfig(io, name, options.server)
+      const stored = store(text, options)
+      io.out(stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`))
+      printExpiry(io, name, text)
+      if (options.server === undefined) await warnIfServerOffline(io, name)
     })
-}
-
-const timeoutError = (name: string, { server }: Options): CliError =>
-  server === undefined
-    ? new CliError(1, `no server of ${name} has answered within 60 s`, {
-        remedy: `See the cluster with drover status ${name}`,
-      })
-    : new CliError(1, `${server} hasn't answered within 60 s`, {
-        remedy: `See the cluster with drover status ${name}, then choose another server, or leave out --server`,
-      })
-
-const decryptKubeconfig = async (
-  answer: string,
-  cluster: ClusterName,
-  options: { id: RequestId; secret: Uint8Array },
-): Promise<string> => {
-  const sealed = fromBase64Url(answer)
-  const opened =
-    sealed === null
-      ? null
-      : await unsealSecret(sealed, userSecretSealContext(cluster, options.id), options.secret)
-  const text = opened?.ok === true ? fromUtf8(opened.secret) : null
-  if (text === null)
-    throw new CliError(1, "the kubeconfig can't be decrypted with the key that this request used", {
-      remedy:
-        'Try again; if this keeps happening, the drover command and the Drover agent have different versions.',
-    })
-  return text
 }

@@ -1,0 +1,117 @@
+import { randomBytes } from 'node:crypto'
+import {
+  accessSync,
+  chownSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { decodeText } from '@drover/protocol/node'
+import { CliError, fileErrorText } from '../cli-error.ts'
+import { type KubeconfigDocument, parseKubeconfig } from './kubeconfig-document.ts'
+
+const MAX_BYTES = 32 * 1024 * 1024
+const LOCK_ATTEMPTS = 20
+const LOCK_RETRY_MS = 25
+
+const OTHER_FILE = 'choose another file with drover kubeconfig CLUSTER --to FILE'
+
+export const refuseFile = (path: string, problem: string, fix: string): CliError =>
+  new CliError(1, `${path} ${problem}; nothing was written`, { remedy: `${fix}, or ${OTHER_FILE}` })
+
+const withFileErrors = <T>(path: string, verb: 'read' | 'written', work: () => T): T => {
+  try {
+    return work()
+  } catch (error) {
+    if (error instanceof CliError) throw error
+    throw refuseFile(path, `can't be ${verb} (${fileErrorText(error)})`, 'Check the file and its folder')
+  }
+}
+
+/** Reads a kubeconfig. A missing file counts as empty, and anything that isn't a kubeconfig is an error. */
+export const readKubeconfigFile = (path: string): KubeconfigDocument =>
+  withFileErrors(path, 'read', () => {
+    const stats = statSync(path, { throwIfNoEntry: false })
+    if (stats?.isFile() === false) throw refuseFile(path, "isn't a regular file", 'Move it away')
+    const parsed =
+      (stats?.size ?? 0) > MAX_BYTES
+        ? { problem: 'too large' }
+        : parseKubeconfig(stats === undefined ? '' : decodeText(readFileSync(path)))
+    if ('problem' in parsed)
+      throw refuseFile(path, `isn't a valid kubeconfig (${parsed.problem})`, 'Repair it or move it away')
+    return parsed
+  })
+
+/** Follows symbolic links to the file that they name, which may not exist yet. */
+const followLinks = (path: string): string => {
+  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
+  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return resolve(path)
+  return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)))
+}
+
+const nearestFolder = (path: string): string =>
+  existsSync(dirname(path)) ? dirname(path) : nearestFolder(dirname(path))
+
+/** Throws if the file or its folder is read-only. It checks the mode too, because root may write to any file. */
+export const assertWritable = (path: string): void => {
+  withFileErrors(path, 'written', () => {
+    const target = followLinks(path)
+    for (const one of [target, nearestFolder(target)].filter((candidate) => existsSync(candidate))) {
+      if ((statSync(one).mode & 0o200) === 0)
+        throw refuseFile(one, 'is read-only', 'Make it writable with chmod u+w')
+      accessSync(one, constants.W_OK)
+    }
+  })
+}
+
+/** Replaces a file atomically, with mode 0600. Symbolic links stay, and so does the owner under sudo. */
+export const writePrivateFile = (path: string, text: string): void => {
+  withFileErrors(path, 'written', () => {
+    const target = followLinks(path)
+    const before = statSync(target, { throwIfNoEntry: false })
+    const temporary = `${target}.${randomBytes(6).toString('hex')}.tmp`
+    mkdirSync(dirname(target), { recursive: true, mode: 0o700 })
+    try {
+      writeFileSync(temporary, text, { mode: 0o600, flag: 'wx', flush: true })
+      if (before !== undefined && process.getuid?.() === 0) chownSync(temporary, before.uid, before.gid)
+      renameSync(temporary, target)
+    } finally {
+      rmSync(temporary, { force: true })
+    }
+  })
+}
+
+/** Creates kubectl's lock file. Returns null where none can be created, because nobody can write there either. */
+const takeLock = (path: string): string | null => {
+  const lock = `${path}.lock`
+  for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt += 1) {
+    try {
+      writeFileSync(lock, '', { mode: 0o600, flag: 'wx' })
+      return lock
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') return null
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_RETRY_MS)
+    }
+  }
+  throw refuseFile(path, 'is locked by another program', `If no kubectl is running, delete ${lock}`)
+}
+
+/** Runs `work` while holding the `FILE.lock` of each file, taken in kubectl's order. */
+export const withKubeconfigLocks = <T>(paths: readonly string[], work: () => T): T => {
+  const held: (string | null)[] = []
+  try {
+    for (const path of paths.toSorted()) held.push(takeLock(path))
+    return work()
+  } finally {
+    for (const lock of held) if (lock !== null) rmSync(lock, { force: true })
+  }
+}
