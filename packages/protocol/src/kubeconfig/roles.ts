@@ -1,0 +1,25 @@
+import type { ApiRole } from '../roles.ts'
+
+/** The roles of a personal kubeconfig, from least to most privileged. */
+export const KUBERNETES_ROLES = ['view', 'edit', 'admin'] as const
+export type KubernetesRole = (typeof KUBERNETES_ROLES)[number]
+
+/** The ClusterRole that each role is bound to, in all namespaces. */
+export const CLUSTER_ROLES: Readonly<Record<KubernetesRole, string>> = {
+  view: 'view',
+  edit: 'edit',
+  admin: 'cluster-admin',
+}
+
+const ALLOWED: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
+  viewer: ['view'],
+  auditor: ['view'],
+  operator: ['view', 'edit'],
+  admin: KUBERNETES_ROLES,
+}
+
+/** The Kubernetes roles that an API token with this role may get. */
+export const kubernetesRolesOf = (role: ApiRole): readonly KubernetesRole[] => ALLOWED[role]
+
+/** The lifetime of a personal kubeconfig. Kubernetes signs nothing for less than ten minutes. */
+export const KUBECONFIG_MINUTES = { min: 10, default: 480, max: 10_080 } as const

@@ -1,0 +1,37 @@
+import * as z from 'zod'
+import { ClusterNameSchema, TimeSchema } from '../ids.ts'
+import { createMessage } from '../messages/format-message.ts'
+import { defineStep } from '../step.ts'
+
+const ids = (): z.ZodArray<z.ZodString> => z.array(z.string().regex(/^kc-[0-9a-f]{16}$/)).max(200)
+
+export const kubeconfigRevokeStep = defineStep({
+  kind: 'kubeconfig.revoke',
+  summary:
+    'Deletes the bindings of revoked and expired personal kubeconfigs, and reports those that a restore has removed.',
+  params: () =>
+    z.strictObject({
+      cluster: ClusterNameSchema,
+      incarnation: z.int().min(1),
+      remove: ids(),
+      expiredAt: TimeSchema.describe('bindings that have expired by then are deleted too'),
+      find: ids().describe('kubeconfigs that should have a binding'),
+    }),
+  result: () => z.strictObject({ missing: ids().describe('those of `find` that have none') }),
+  class: () => 'prepare',
+  consent: 'allow',
+  background: true,
+  describe: () => createMessage('step.kubeconfig.revoke'),
+  touches: () => [],
+  effect: () => ({}),
+  secrets: () => [],
+  timeout: 60_000,
+  undo: 'undoes',
+  example: {
+    cluster: ClusterNameSchema.parse('home'),
+    incarnation: 1,
+    remove: ['kc-0123456789abcdef'],
+    expiredAt: 1_767_225_600_000,
+    find: [],
+  },
+})
