@@ -79,6 +79,7 @@ const UNLIMITED: ApiLimits = {
     plan: UNLIMITED_BUDGET,
     apply: UNLIMITED_BUDGET,
     kubeconfig: UNLIMITED_BUDGET,
+    'personal-kubeconfig': UNLIMITED_BUDGET,
     'join-token': UNLIMITED_BUDGET,
     copy: UNLIMITED_BUDGET,
     'sign-in': UNLIMITED_BUDGET,

@@ -9,6 +9,7 @@ import {
   type View,
 } from '@drover/protocol'
 import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
+import { SIM_CERTIFICATE } from '../fake-host/sim-objects.ts'
 import { effectOnTargetHost, startsJoiningServer } from '../planner-harness/effects.ts'
 import type { ScriptedHost, ScriptedNodes } from './scripted-host.ts'
 
@@ -71,6 +72,7 @@ const updateTargetNode = (action: Action, name: string, nodes: ScriptedNodes): v
 
 const resultOf = ({ kind, params }: Order): Json => {
   if (kind === 'backup.drill') return { objects: STEPS[kind].params.parse(params).snapshot.objects }
+  if (kind === 'kubeconfig.issue') return { certificate: SIM_CERTIFICATE, ca: SIM_CERTIFICATE }
   return kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
 }
 

@@ -36,6 +36,7 @@ import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
 import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
 import { runSimDrill } from './sim-drill.ts'
+import { changeSimObject, readSimObject } from './sim-objects.ts'
 import { handleSimApiRequest, runSimKubectl } from './sim-kubectl.ts'
 import { beginClusterReset, isClusterResetUnit } from './sim-reset.ts'
 import { expireStagedRules, listSimNft, loadSimNft } from './sim-nft.ts'
@@ -166,7 +167,7 @@ const loopbackOf =
     if (request.url.includes(':10248/')) return kubeletHealth(Object.entries(readHostState(root).units))
     if (!isUp(root)) return null
     return request.url.startsWith('https://127.0.0.1:6443/')
-      ? handleSimApiRequest(root, request.url)
+      ? (readSimObject(root, request.url) ?? handleSimApiRequest(root, request.url))
       : handleSimEtcdRequest(root, request)
   }
 
@@ -232,6 +233,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
     kube: {
       ...createKubeReader(loopback),
       kubectl: async (args) => runSimKubectl(root, args),
+      change: async (change) => (isUp(root) ? changeSimObject(root, change) : null),
       changeShared: async () => (isUp(root) ? { status: 200, body: '' } : null),
     },
     net: {

@@ -49,6 +49,8 @@ export type FakeHostState = {
   marked: string[]
   /** The labels, annotations and taints that `kubectl patch` has written, by Node. */
   patched: Record<string, unknown>
+  /** The RBAC objects and certificate signing requests, by API path. */
+  objects: Record<string, object>
   /** Error output for `kubectl drain`. Each entry makes one drain attempt fail. */
   drainWords: string[]
 }
@@ -72,6 +74,7 @@ const FRESH: FakeHostState = {
   nodes: {},
   marked: [],
   patched: {},
+  objects: {},
   drainWords: [],
 }
 

@@ -5,6 +5,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
 import { serverStartModeOf } from '../host-model/k3s.ts'
 import { renderKubeconfig } from '../k3s-double/src/server/kubeconfig.ts'
 import { initSimEtcd } from './sim-etcd.ts'
+import { SIM_CERTIFICATE } from './sim-objects.ts'
 import type { FakeHostState } from './host-state.ts'
 
 const put = (root: string, path: string, text: string): void => {
@@ -19,7 +20,12 @@ const put = (root: string, path: string, text: string): void => {
 const openDatabase = (path: string): DatabaseSync =>
   new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path)
 
-const KUBECONFIG = renderKubeconfig({ url: 'https://127.0.0.1:6443', ca: 'ca', cert: 'cert', key: 'key' })
+const KUBECONFIG = renderKubeconfig({
+  url: 'https://127.0.0.1:6443',
+  ca: SIM_CERTIFICATE,
+  cert: 'cert',
+  key: 'key',
+})
 
 const SHIM = `${K3S_LAYOUT.data}/data/0a1b2c/bin/containerd-shim-runc-v2`
 

@@ -193,6 +193,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
     kube: {
       ...createKubeReader(loopback),
       kubectl: async (args) => runSimulatedKubectl(sim, { machine, by }, args),
+      change: notSimulated,
       changeShared: notSimulated,
     },
     net: { ...createSimUploads({ state: sim, machine, caller }), download: notSimulated, send: notSimulated },

@@ -51,7 +51,10 @@ export type PolicyRequest = {
 }
 
 const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null => {
-  if (policy.deny_types?.includes(request.kind) === true) return `deny_types includes ${request.kind}`
+  // A host that withholds its admin kubeconfig must not hand out cluster-admin in another way.
+  const implied = request.kind === 'kubeconfig.issue' ? 'kubeconfig.read' : null
+  const denied = policy.deny_types?.find((kind) => kind === request.kind || kind === implied)
+  if (denied !== undefined) return `deny_types includes ${denied}`
   if (policy.allow_types !== undefined && !policy.allow_types.includes(request.kind))
     return `allow_types doesn't include ${request.kind}`
   const value = policy.classes?.[request.class] ?? 'allow'

@@ -53,7 +53,16 @@ export type K3sSupervisorCall = {
   readonly token: string
 }
 
+/** A request that creates, replaces or deletes a Kubernetes object. */
+export type KubeChange = {
+  readonly method: 'POST' | 'PUT' | 'DELETE'
+  readonly path: `/${string}`
+  readonly body?: object
+}
+
 export type KubeWriter = KubeReader & {
+  /** Changes an object as the cluster admin. Returns null if there is no response within 5 s. */
+  readonly change: (change: KubeChange) => Promise<LoopbackResponse | null>
   /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
   readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>
   /**
@@ -66,6 +75,7 @@ export type KubeWriter = KubeReader & {
 /** The mutating methods of `host.kube`. */
 export const KUBE_MUTATIONS: HostSubsystem<KubeReader, KubeWriter> = {
   kubectl: ([verb = '']) => verb,
+  change: ({ method, path }) => `${method} ${path}`,
   changeShared: ({ path }) => path,
 }
 
@@ -95,6 +105,13 @@ export const buildSupervisorRequest = ({ path, body, token }: K3sSupervisorCall)
   timeoutMs: 30_000,
   basic: `server:${token}`,
   ...(body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) }),
+})
+
+export const buildChangeRequest = ({ method, path, body }: KubeChange): LoopbackRequest => ({
+  ...AS_ADMIN,
+  url: `https://127.0.0.1:6443${path}`,
+  method,
+  ...(body === undefined ? {} : { body: JSON.stringify(body) }),
 })
 
 /** The size limit of an API response, enough for several hundred pods with their metadata. */

@@ -1,13 +1,14 @@
 import { userSecretSealContext, DroverError } from '@drover/protocol'
+import { type KubeconfigCredentials, renderKubeconfig } from '@drover/protocol/kubeconfig'
 import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
-import { type AdminKubeconfig, parseAdminKubeconfig, renderKubeconfig } from '../core/k3s/kubeconfig.ts'
+import { parseAdminKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'kubeconfig.read'>
 
-const readAdmin = async (host: HostReader): Promise<AdminKubeconfig> => {
+export const readAdminKubeconfig = async (host: HostReader): Promise<KubeconfigCredentials> => {
   const stat = await host.files.stat(HOST_PATHS.kubeconfig)
   if (stat?.kind !== 'file')
     throw new DroverError(
@@ -34,14 +35,17 @@ const recipientKey = ({ order }: Context): Uint8Array => {
 export const kubeconfigReadStep: StepModule<'kubeconfig.read'> = {
   kind: 'kubeconfig.read',
   check: async (host, context) => {
-    await readAdmin(host)
+    await readAdminKubeconfig(host)
     recipientKey(context)
     return { is: 'needed', said: 'it was requested' }
   },
   note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),
   verify: async (host, context) => {
-    const text = renderKubeconfig(await readAdmin(host), context.params.server, context.params.context)
+    const text = renderKubeconfig(await readAdminKubeconfig(host), {
+      server: context.params.server,
+      cluster: context.params.context,
+    })
     const answer = userSecretSealContext(context.order.cluster, context.params.request)
     return {
       sealed: toBase64Url(await sealSecret(new TextEncoder().encode(text), answer, recipientKey(context))),

@@ -4,6 +4,7 @@ import {
   type ClusterName,
   type RequestId,
 } from '@drover/protocol'
+import { readKubeconfigId } from '@drover/protocol/kubeconfig'
 import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { createFakeIo, type FakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
@@ -12,6 +13,8 @@ import { expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
 const REQUEST = `req-${'a'.repeat(16)}`
+const NOT_REVOCABLE =
+  "this is the cluster's own admin kubeconfig, which can't be revoked; for one that can, run drover kubeconfig home --role admin\n"
 const [member] = SAMPLE_CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
 const TWO: ClusterResponse = {
@@ -55,10 +58,10 @@ const fakeCoordinator = (cluster: ClusterResponse, text: string | null): FakeIo 
   return io
 }
 
-it('`drover kubeconfig` prints the decrypted kubeconfig and no warning when the server is online', async () => {
+it("`drover kubeconfig` prints the decrypted kubeconfig and says that it can't be revoked", async () => {
   const io = fakeCoordinator(SAMPLE_CLUSTER, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
-  expect(io.said).toEqual({ out: 'kind: Config\n', err: '' })
+  expect(io.said).toEqual({ out: 'kind: Config\n', err: NOT_REVOCABLE })
   expect(io.bodies[0]).toEqual({ sealTo: expect.any(String) as unknown })
 })
 
@@ -70,7 +73,7 @@ it('`drover kubeconfig` prints the date on which the kubeconfig expires', async 
   )
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said.err).toMatch(
-    /^valid until 20\d\d-\d\d-\d\d; before that, get a new one with drover kubeconfig home\n$/,
+    /\nvalid until 20\d\d-\d\d-\d\d; before that, get a new one with drover kubeconfig home\n$/,
   )
 })
 
@@ -79,7 +82,7 @@ it('`drover kubeconfig` suggests another server when the kubeconfig points to an
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({
     out: 'kind: Config\n',
-    err: 'this kubeconfig points to 10.0.0.11, but node-1 is unreachable; to go through node-2 instead, run drover kubeconfig home --server node-2\n',
+    err: `${NOT_REVOCABLE}this kubeconfig points to 10.0.0.11, but node-1 is unreachable; to go through node-2 instead, run drover kubeconfig home --server node-2\n`,
   })
 })
 
@@ -88,7 +91,7 @@ it('`drover kubeconfig` uses the server given with --server', async () => {
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-2'], io)).toBe(0)
   expect([io.bodies[0], io.said.err]).toEqual([
     { sealTo: expect.any(String) as unknown, server: 'node-2' },
-    '',
+    NOT_REVOCABLE,
   ])
 })
 
@@ -97,4 +100,61 @@ it('`drover kubeconfig` times out after a minute and suggests another server if 
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-1'], io)).toBe(1)
   expect(io.said.err).toContain("node-1 hasn't answered within 60 s")
   expect(io.said.err).toContain('choose another server, or leave out --server')
+})
+
+const ANNA = {
+  id: 'kc-0123456789abcdef',
+  cluster: 'home',
+  user: 'anna',
+  kubernetesUser: 'drover:anna:kc-0123456789abcdef',
+  role: 'edit',
+  state: 'active',
+  issuedBy: 'me',
+  issuedAt: 0,
+  expiresAt: 7_200_000,
+  revokedBy: null,
+  revokedAt: null,
+}
+
+it('`drover kubeconfig --role` sends only a certificate request, and prints the key in the kubeconfig', async () => {
+  const issued = { ...ANNA, server: 'https://10.0.0.11:6443', ca: 'ca', certificate: 'cert' }
+  const io = createFakeIo({
+    answers: {
+      'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
+      'POST /api/v1/clusters/home/kubeconfigs': issued,
+    },
+  })
+  expect(await runCli('kubeconfig home --role edit --user anna --for 2h -o json'.split(' '), io)).toBe(0)
+  const { request, ...others } = io.bodies[0] as { request: string }
+  expect(readKubeconfigId(request, 'anna')).not.toBeNull()
+  expect(others).toEqual({ role: 'edit', user: 'anna', forMinutes: 120 })
+  expect(JSON.parse(io.said.out)).toEqual({
+    ...ANNA,
+    revocable: true,
+    kubeconfig: expect.stringContaining(`client-key-data: ${btoa('-----BEGIN PRIVATE KEY--')}`) as unknown,
+  })
+  expect(io.said.err).toContain(`drover kubeconfig home --revoke ${ANNA.id}`)
+})
+
+it('`drover kubeconfig --list` and `--revoke` print a table, or JSON', async () => {
+  const answers = {
+    'GET /api/v1/clusters/home/kubeconfigs': [ANNA],
+    'DELETE /api/v1/clusters/home/kubeconfigs/anna': [{ ...ANNA, state: 'revoked' }],
+  }
+  const [list, revoke] = [createFakeIo({ answers }), createFakeIo({ answers })]
+  await runCli(['kubeconfig', 'home', '--list', '-o', 'json'], list)
+  await runCli(['kubeconfig', 'home', '--revoke', 'anna'], revoke)
+  expect(JSON.parse(list.said.out)).toEqual([ANNA])
+  expect(revoke.said.out).toMatch(/kc-0123456789abcdef +anna +edit +revoked/)
+})
+
+it.each([
+  ['--for 5m', 2],
+  ['--for 8d', 2],
+  ['--role root', 2],
+  ['--list --merge', 2],
+  [`--role view --to ${import.meta.filename}`, 1],
+])('`drover kubeconfig %s` fails before it sends a request', async (args, code) => {
+  const io = createFakeIo({ answers: {} })
+  expect([await runCli(['kubeconfig', 'home', ...args.split(' ')], io), io.bodies]).toEqual([code, []])
 })

@@ -1,33 +1,102 @@
-import { isApiEndpoint } from '@drover/protocol/summary'
-import { sanitizeText } from '../sanitize-text.ts'
+import { Option } from 'commander'
+import {
+  CLUSTER_ROLES,
+  KUBECONFIG_MINUTES,
+  KUBERNETES_ROLES,
+  type KubernetesRole,
+} from '@drover/protocol/kubeconfig'
+import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
+import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import type { Io } from '../io.ts'
+import { nameArgument, outputOption, parseDurationMinutes } from '../input/arguments.ts'
 import { kubeconfigExpiresAt } from '../input/kubeconfig-expiry.ts'
-import { formatUtcDate } from '../render/resources/certificates.ts'
-import { nameArgument } from '../input/arguments.ts'
+import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
+import {
+  fetchPersonalKubeconfig,
+  kubeconfigListing,
+  revokePersonalKubeconfigs,
+} from '../kubeconfig/personal-kubeconfig.ts'
 import { checkSaveTarget, saveKubeconfig } from '../kubeconfig/save-kubeconfig.ts'
+import { formatUtcDate } from '../render/resources/certificates.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import { renderList } from '../render/text/list-output.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 
-type Options = { readonly server?: string; readonly merge?: boolean; readonly to?: string }
+type Options = {
+  readonly merge?: boolean
+  readonly to?: string
+  readonly server?: string
+  readonly role?: KubernetesRole
+  readonly user?: string
+  readonly for?: number
+  readonly list?: boolean
+  readonly revoke?: string
+  readonly output: 'text' | 'json'
+}
 
-/**
- * Prints when the kubeconfig's certificate expires. k3s renews its own certificate, but not the copy in an
- * exported file.
- */
-const printExpiry = (io: Io, name: string, text: string): void => {
+/** A kubeconfig, its fields for `-o json`, and the lines to print about it. */
+type Fetched = { readonly text: string; readonly details: object; readonly notes: readonly string[] }
+
+const isPersonal = (options: Options): boolean => (options.role ?? options.user ?? options.for) !== undefined
+
+const parseLifetime = (text: string): number => {
+  const minutes = parseDurationMinutes(text)
+  if (minutes >= KUBECONFIG_MINUTES.min && minutes <= KUBECONFIG_MINUTES.max) return minutes
+  throw new CliError(2, `a personal kubeconfig can't last ${text}: use --for with 10m to 7d`)
+}
+
+const parsePath = (text: string): string => {
+  if (text !== '' && text !== '-') return text
+  throw new CliError(2, '--to needs the name of a file: leave it out to print the kubeconfig')
+}
+
+const fetchAdmin = async (io: Io, cluster: string, { server }: Options): Promise<Fetched> => {
+  const text = await fetchAdminKubeconfig(io, cluster, server).catch((error: unknown) => {
+    if (!(error instanceof CliError) || error.code !== 'auth.forbidden') throw error
+    const remedy = `To get a personal kubeconfig instead: drover kubeconfig ${cluster} --role view`
+    throw new CliError(error.exitCode, error.message, { remedy, code: error.code })
+  })
+  // k3s renews its own certificate, but not the copy in an exported file.
   const expiresAt = kubeconfigExpiresAt(text)
-  if (expiresAt !== null)
-    io.err(
-      `valid until ${formatUtcDate(expiresAt)}; before that, get a new one with drover kubeconfig ${name}\n`,
-    )
+  const expiry = (at: number): string =>
+    `valid until ${formatUtcDate(at)}; before that, get a new one with drover kubeconfig ${cluster}`
+  return {
+    text,
+    details: {
+      id: null,
+      cluster,
+      kubernetesUser: 'system:admin',
+      role: 'admin',
+      expiresAt,
+      revocable: false,
+    },
+    notes: [
+      `this is the cluster's own admin kubeconfig, which can't be revoked; for one that can, run drover kubeconfig ${cluster} --role admin`,
+      ...(expiresAt === null ? [] : [expiry(expiresAt)]),
+    ],
+  }
+}
+
+const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise<Fetched> => {
+  const { role = 'view', user, server, for: forMinutes } = options
+  const { text, details } = await fetchPersonalKubeconfig(io, cluster, { role, user, server, forMinutes })
+  const access = role === 'admin' ? CLUSTER_ROLES.admin : `${role} in all namespaces`
+  return {
+    text,
+    details: { ...details, revocable: true },
+    notes: [
+      `${details.user} has ${access} for ${formatDuration(details.expiresAt - details.issuedAt)}; to end that early, run drover kubeconfig ${cluster} --revoke ${details.id}`,
+    ],
+  }
 }
 
 /**
  * Warns if the kubeconfig's only address is that of an offline server. A failed lookup is ignored, because
  * the kubeconfig is still valid.
  */
-const warnIfServerOffline = async (io: Io, name: string): Promise<void> => {
+const warnIfServerOffline = async (io: Io, name: string, options: Options): Promise<void> => {
   const cluster = await io
     .client()
     .call('cluster.read', { params: { name } })
@@ -40,7 +109,7 @@ const warnIfServerOffline = async (io: Io, name: string): Promise<void> => {
   if (offline === undefined || other === undefined) return
   io.err(
     sanitizeText(
-      `this kubeconfig points to ${offline.ip}, but ${offline.host} is unreachable; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}\n`,
+      `this kubeconfig points to ${offline.ip}, but ${offline.host} is unreachable; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}${isPersonal(options) ? ` --role ${options.role ?? 'view'}` : ''}\n`,
     ),
   )
 }
@@ -51,26 +120,71 @@ const store = (text: string, { merge, to }: Options): { path: string; context: s
   return to === undefined ? null : saveKubeconfig(text, to)
 }
 
+const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise<void> => {
+  // Check first, so that no certificate is issued that has nowhere to go.
+  if (options.merge === true) checkMergeTarget(options.to)
+  else if (options.to !== undefined) checkSaveTarget(options.to)
+  const { text, details, notes } = await (isPersonal(options) ? fetchPersonal : fetchAdmin)(
+    io,
+    cluster,
+    options,
+  )
+  const stored = store(text, options)
+  if (options.output === 'json') io.out(jsonText({ ...details, ...(stored ?? { kubeconfig: text }) }))
+  else io.out(stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`))
+  for (const note of notes) io.err(sanitizeText(`${note}\n`))
+  if (options.server === undefined) await warnIfServerOffline(io, cluster, options)
+}
+
+const run = async (io: Io, cluster: string, options: Options): Promise<void> => {
+  const { list, revoke, output } = options
+  if (list !== true && revoke === undefined) return getKubeconfig(io, cluster, options)
+  const kubeconfigs =
+    revoke === undefined
+      ? await io.client().call('kubeconfig.list', { params: { name: cluster } })
+      : await revokePersonalKubeconfigs(io, cluster, revoke)
+  io.out(renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), output === 'json' ? 'json' : 'table'))
+}
+
+const FOR_GETTING = ['merge', 'to', 'server', 'role', 'user', 'for']
+
+const EXAMPLES = `
+Without --role, this is the cluster's own admin kubeconfig, which can't be revoked.
+
+Example: drover kubeconfig home --merge
+Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubeconfig
+Example: drover kubeconfig home --revoke anna`
+
 export const kubeconfig: CliCommand = (program, io) => {
   program
     .command('kubeconfig')
-    .description('print the admin kubeconfig of a cluster')
+    .description('get, list or revoke kubeconfigs of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
-    .option('--to <file>', 'write it to this file, with mode 0600')
+    .option(
+      '--to <file>',
+      'write it to this file, with mode 0600; with --merge, add it to this file',
+      parsePath,
+    )
+    .addOption(
+      new Option('--role <role>', 'get a personal, revocable kubeconfig; admin is cluster-admin').choices(
+        KUBERNETES_ROLES,
+      ),
+    )
+    .option('--user <name>', 'who the personal kubeconfig is for (default: you; others need the role admin)')
+    .option('--for <duration>', 'how long it lasts, from 10m to 7d (default: 8h)', parseLifetime)
     .option(
       '--server <host>',
       'connect through this server, and use its address instead of the API endpoint',
       nameArgument,
     )
-    .addHelpText('after', '\nExample: drover kubeconfig home --merge && kubectl get nodes')
-    .action(async (name: string, options: Options) => {
-      if (options.merge === true) checkMergeTarget(options.to)
-      else if (options.to !== undefined) checkSaveTarget(options.to)
-      const text = await fetchAdminKubeconfig(io, name, options.server)
-      const stored = store(text, options)
-      io.out(stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`))
-      printExpiry(io, name, text)
-      if (options.server === undefined) await warnIfServerOffline(io, name)
-    })
+    .addOption(new Option('--list', 'list the personal kubeconfigs').conflicts([...FOR_GETTING, 'revoke']))
+    .addOption(
+      new Option('--revoke <id-or-user>', 'revoke a personal kubeconfig, or all of one user').conflicts(
+        FOR_GETTING,
+      ),
+    )
+    .addOption(outputOption())
+    .addHelpText('after', EXAMPLES)
+    .action((cluster: string, options: Options) => run(io, cluster, options))
 }

@@ -25,7 +25,7 @@ const timeoutError = ({ cluster, server }: Pending): CliError =>
       })
 
 /** Waits until a server has answered a request, and returns the answer. */
-export const waitForAnswer = async (io: Io, pending: Pending): Promise<string> => {
+const waitForAnswer = async (io: Io, pending: Pending): Promise<string> => {
   const { id, cluster, server } = pending
   const client = io.client()
   const began = io.now()

@@ -9,6 +9,7 @@ import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
 import { loadDrillRecords } from './drills.ts'
+import { readKubeconfigRecords } from './kubeconfigs.ts'
 import { readMutes } from './mutes.ts'
 import { readFreeSpaceSamples } from './free-space.ts'
 import { type BackupLister, loadBackups } from './load-backups.ts'
@@ -72,6 +73,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))
     recordK3sChange(state.k3sChanges, order)
   for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
+  for (const [uid, records] of await readKubeconfigRecords(db)) state.kubeconfigs.set(uid, records)
   await loadDrillRecords(db, state.drills)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   for (const { cluster, key, since } of await readWaits(db)) {

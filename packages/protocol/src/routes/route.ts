@@ -29,6 +29,7 @@ export type RateLimitClass =
   | 'plan'
   | 'apply'
   | 'kubeconfig'
+  | 'personal-kubeconfig'
   | 'join-token'
   | 'copy'
   | 'sign-in'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseAdminKubeconfig, renderKubeconfig } from './kubeconfig.ts'
+import { parseAdminKubeconfig } from './kubeconfig.ts'
 
 /** k3s.yaml as written by k3s v1.36. */
 const TEXT = `apiVersion: v1
@@ -63,18 +63,5 @@ describe('parseAdminKubeconfig', () => {
     ['half of it', TEXT.slice(0, 200)],
   ])('parseAdminKubeconfig rejects a k3s.yaml with %s', (_name, text) => {
     expect(parseAdminKubeconfig(text)).toBeNull()
-  })
-})
-
-describe('renderKubeconfig', () => {
-  it('a rendered kubeconfig has the given cluster name and server URL', () => {
-    const text = renderKubeconfig(
-      { ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' },
-      'https://10.0.0.11:6443',
-      'home',
-    )
-    expect(text).toContain('    server: https://10.0.0.11:6443\n')
-    expect(text).toContain('current-context: home\n')
-    expect(text).not.toContain('127.0.0.1')
   })
 })

@@ -1,3 +1,5 @@
+import type { KubeconfigCredentials } from '@drover/protocol/kubeconfig'
+
 const B64 = '([A-Za-z0-9+/]+=*)'
 
 /**
@@ -30,36 +32,8 @@ const K3S_YAML_PATTERN = new RegExp(
   ].join('\n'),
 )
 
-/** The base64-encoded CA, client certificate and client key of an admin kubeconfig. */
-export type AdminKubeconfig = { readonly ca: string; readonly cert: string; readonly key: string }
-
 /** Parses k3s.yaml. Returns null unless it has exactly the format that k3s writes. */
-export const parseAdminKubeconfig = (text: string): AdminKubeconfig | null => {
+export const parseAdminKubeconfig = (text: string): KubeconfigCredentials | null => {
   const [, ca, , cert, key] = K3S_YAML_PATTERN.exec(text) ?? []
   return ca === undefined || cert === undefined || key === undefined ? null : { ca, cert, key }
 }
-
-/** Renders a kubeconfig for users, with the given server URL and one name for the cluster, context and user. */
-export const renderKubeconfig = (
-  admin: AdminKubeconfig,
-  server: string,
-  name: string,
-): string => `apiVersion: v1
-kind: Config
-clusters:
-- name: ${name}
-  cluster:
-    certificate-authority-data: ${admin.ca}
-    server: ${server}
-users:
-- name: ${name}
-  user:
-    client-certificate-data: ${admin.cert}
-    client-key-data: ${admin.key}
-contexts:
-- name: ${name}
-  context:
-    cluster: ${name}
-    user: ${name}
-current-context: ${name}
-`

@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { K3S_LAYOUT } from '@drover/protocol'
 import { createEtcdReader, etcdMemberRequest, ETCD_SNAPSHOT_REQUEST } from '../etcd.ts'
 import { createHostFromSubsystems, type HostWriter } from '../host.ts'
-import { createKubeReader, buildSupervisorRequest } from '../kube.ts'
+import { createKubeReader, buildChangeRequest, buildSupervisorRequest } from '../kube.ts'
 import { createWhich } from '../tools.ts'
 import { createUnitActions } from '../units.ts'
 import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
@@ -55,6 +55,7 @@ export const createRealHost = (signal: AbortSignal = new AbortController().signa
       ...createKubeReader(loopback),
       kubectl: (args, timeoutMs) =>
         runProgram({ file: K3S_LAYOUT.binary, args: ['kubectl', ...args], timeoutMs }),
+      change: (change) => loopback(buildChangeRequest(change)),
       changeShared: (change) => loopback(buildSupervisorRequest(change)),
     },
     net: {

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { Problem, RouteName } from '@drover/protocol'
+import { readKubeconfigId } from '@drover/protocol/kubeconfig'
 import { auditActionOf } from '@drover/protocol/summary'
 import { trackDiskFull } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
@@ -43,6 +44,15 @@ const muteDetailsOf = ({ routeOptions: { config }, body, query }: FastifyRequest
   return details.join('').slice(0, MAX_FIELD_CHARS)
 }
 
+/** Returns the user, role and ID of a requested personal kubeconfig. The body may be invalid. */
+const kubeconfigDetailsOf = ({ routeOptions: { config }, body }: FastifyRequest, caller: string): string => {
+  const role = stringFieldOf(body, 'role')
+  if (config.name !== 'kubeconfig.issue' || role === null) return ''
+  const user = (stringFieldOf(body, 'user') ?? caller).slice(0, 63)
+  const id = readKubeconfigId((stringFieldOf(body, 'request') ?? '').slice(0, 1024), user)
+  return ` to ${user} with the role ${role}${id === null ? '' : ` (${id})`}`.slice(0, MAX_FIELD_CHARS)
+}
+
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
   const [{ id = '' }, subject] = [params as { readonly id?: string }, routeOptions.config.route?.about]
   if (subject === 'run') return (await readRun(db, id))?.forecast ?? null
@@ -61,7 +71,7 @@ const auditedActionOf = async (context: Deps, request: FastifyRequest): Promise<
     via: session === undefined ? 'api' : 'page',
     from: unmapIpv4(request.ip),
     what,
-    on: `${targetOf(request)}${muteDetailsOf(request)}`,
+    on: `${targetOf(request)}${muteDetailsOf(request)}${kubeconfigDetailsOf(request, who)}`,
     cluster: await targetClusterOf(context, request),
     plan,
     hash: plan === null ? null : await readPlanHash(context.db, plan),

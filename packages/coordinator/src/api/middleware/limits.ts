@@ -23,6 +23,11 @@ export const API_LIMITS: ApiLimits = {
     plan: { perSecond: 1 / 2, burst: 30, description: 'the limit is 30 plans a minute' },
     apply: { perSecond: 1 / 2, burst: 30, description: 'the limit is 30 approvals a minute' },
     kubeconfig: { perSecond: 10 / 3600, burst: 10, description: 'the limit is 10 kubeconfigs an hour' },
+    'personal-kubeconfig': {
+      perSecond: 60 / 3600,
+      burst: 60,
+      description: 'the limit is 60 personal kubeconfigs an hour',
+    },
     copy: {
       perSecond: 1 / 2,
       burst: 60,

@@ -56,7 +56,11 @@ export const requestKubeconfig = (
     return row
   })
 
-const requireServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
+export const requireServerId = (
+  { state }: Pick<Deps, 'state'>,
+  cluster: ClusterRow,
+  name: string,
+): HostId => {
   const host = hostByName(state, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
     throw new DroverError('request.invalid', `${name} isn't a server in cluster ${cluster.name}`)

@@ -18,6 +18,9 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'namespaces',
   'persistentvolumes',
   'etcdsnapshotfiles',
+  'certificatesigningrequests',
+  'clusterroles',
+  'clusterrolebindings',
 ])
 
 /** All resource types that the fake k3s can read and write. Any other returns 404. */
@@ -38,6 +41,9 @@ export const RESOURCES: readonly Resource[] = [
   row('batch/v1', 'jobs', 'Job'),
   row('policy/v1', 'poddisruptionbudgets', 'PodDisruptionBudget'),
   row('coordination.k8s.io/v1', 'leases', 'Lease'),
+  row('certificates.k8s.io/v1', 'certificatesigningrequests', 'CertificateSigningRequest'),
+  row('rbac.authorization.k8s.io/v1', 'clusterroles', 'ClusterRole'),
+  row('rbac.authorization.k8s.io/v1', 'clusterrolebindings', 'ClusterRoleBinding'),
   row('k3s.cattle.io/v1', 'addons', 'Addon'),
   row('k3s.cattle.io/v1', 'etcdsnapshotfiles', 'ETCDSnapshotFile'),
 ]

@@ -7,6 +7,7 @@ import {
   ExtendedKeyUsageExtension,
   KeyUsageFlags,
   KeyUsagesExtension,
+  Pkcs10CertificateRequest,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   X509Certificate,
@@ -107,4 +108,25 @@ export async function signLeaf(
     ],
   })
   return pem(certificate) + authority.certificate
+}
+
+/** Signs a PEM certificate request for a client. As in Kubernetes, the result has no chain. */
+export async function signRequest(authority: Authority, request: string, seconds: number): Promise<string> {
+  const { subjectName, publicKey } = new Pkcs10CertificateRequest(request)
+  return pem(
+    await X509CertificateGenerator.create({
+      subject: subjectName,
+      issuer: authority.subject,
+      serialNumber: serial(),
+      notBefore: hourAgo(),
+      notAfter: new Date(Date.now() + seconds * 1000),
+      signingAlgorithm: KEY_ALGORITHM,
+      publicKey,
+      signingKey: authority.key.signing,
+      extensions: [
+        new ExtendedKeyUsageExtension([...USES.client]),
+        new AuthorityKeyIdentifierExtension(authority.keyId),
+      ],
+    }),
+  )
 }

@@ -13,6 +13,7 @@ import { objectAt } from '../api/kube-object.ts'
 import { removeMember } from '../etcd/removal.ts'
 import { K3S_COMMIT } from '../context.ts'
 import { type Identity, inGroup } from './identity.ts'
+import { isAllowedByBinding, signApprovedRequest } from './personal-access.ts'
 import { apiTarget, type ServerState } from './state.ts'
 
 const CHECKS = [
@@ -116,6 +117,7 @@ const objectsReply = async (
       ? await state.objects.read(target)
       : undefined
   const reply = await handleObjectRequest(state.objects, target, call)
+  if (call.path.endsWith('/approval')) await signApprovedRequest(state, target)
   if (node === undefined || reply.status !== 200) return reply
   await state.objects.remove(apiTarget('secrets', `${node.metadata.name}.node-password.k3s`, 'kube-system'))
   const member = objectAt(node, 'metadata', 'annotations')['etcd.k3s.cattle.io/node-name']
@@ -140,7 +142,8 @@ export async function handleApiRequest(
     (call.path === '/version' ? jsonReply(200, versionDocument(state.context.version)) : discovery(call.path))
   if (open !== undefined) return open
   const target = parseApiTarget(call.path)
-  if (!isAuthorized(identity, target, call.method))
+  const access = { user: identity.name, target, method: call.method }
+  if (!isAuthorized(identity, target, call.method) && !(await isAllowedByBinding(state, access)))
     return statusFailure(
       403,
       `User "${identity.name}" cannot ${call.method.toLowerCase()} path "${call.path}"`,

@@ -1,0 +1,120 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { PersonalKubeconfig } from '@drover/protocol/kubeconfig'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { openSite, type Site } from './drover/site.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const SPEC = `cluster: home
+k3s: { version: VERSION }
+servers: { names: [one] }
+agents: { select: { role: agent } }
+options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
+`
+const LONG_TIMEOUT = { timeoutMs: 600_000 }
+const isReal = process.env['K3S_BIN'] !== undefined
+
+describe.skipIf(skipOrFail())('kubeconfigs', () => {
+  let site: Site
+  const file = (name: string): string => join(site.adminDir, `${name}.kubeconfig`)
+  const get = (name: string, ...args: string[]): Promise<string> =>
+    site.must(['kubeconfig', 'home', '--to', file(name), ...args])
+  const list = async (): Promise<string[]> =>
+    (JSON.parse(await site.must(['kubeconfig', 'home', '--list', '-o', 'json'])) as PersonalKubeconfig[]).map(
+      ({ user, role, state }) => `${user} ${role} ${state}`,
+    )
+
+  /** Runs kubectl. Returns `yes`, the reason of a refusal, or any other error. */
+  const kubectl = (name: string, line: string): Promise<string> =>
+    site.kubectl(file(name), ...line.split(' ')).then(
+      () => 'yes',
+      (error: Error) => /forbidden|unauthorized/i.exec(error.message)?.[0].toLowerCase() ?? error.message,
+    )
+  const accessOf = async (name: string) => ({
+    nodes: await kubectl(name, 'get nodes'),
+    secrets: await kubectl(name, 'get secrets -A'),
+    write: await kubectl(name, `create configmap by-${name}`),
+    cordon: await kubectl(name, 'label node one by=test --overwrite'),
+  })
+  const VIEW = { nodes: 'yes', secrets: 'forbidden', write: 'forbidden', cordon: 'forbidden' }
+
+  beforeAll(async () => {
+    site = await openSite({ name: 'kubeconfig', hosts: { one: 'server', two: 'agent' } })
+    await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
+  }, 900_000)
+  afterAll(() => site.close())
+
+  test("view can't write or read Secrets, edit can, and only admin changes a Node", async () => {
+    await get('view', '--role', 'view', '--user', 'anna', '--for', '10m')
+    await get('edit', '--role', 'edit', '--user', 'ben')
+    await get('admin', '--role', 'admin', '--user', 'cleo')
+    expect(await accessOf('view')).toEqual(VIEW)
+    expect(await accessOf('edit')).toEqual({ ...VIEW, secrets: 'yes', write: 'yes' })
+    expect(await accessOf('admin')).toEqual({ nodes: 'yes', secrets: 'yes', write: 'yes', cordon: 'yes' })
+  }, 300_000)
+
+  test('kubectl reads a merged file, and uses the context that was added last', async () => {
+    await get('merged', '--merge')
+    await get('merged', '--merge', '--role', 'view', '--user', 'anna')
+    expect(await accessOf('merged')).toEqual(VIEW)
+  }, 300_000)
+
+  test('revoking ends access, and a new kubeconfig neither revives the old one nor inherits its role', async () => {
+    await site.must(['snapshot', 'create', 'home', '--wait'], LONG_TIMEOUT)
+    await site.must(['kubeconfig', 'home', '--revoke', 'cleo'])
+    await get('again', '--role', 'view', '--user', 'cleo')
+    expect(await kubectl('admin', 'get nodes')).toBe('forbidden')
+    expect(await accessOf('again')).toEqual(VIEW)
+  }, 300_000)
+
+  test('after a restore, a revoked kubeconfig is revoked again, and a newer one is listed as revoked', async () => {
+    await site.must(['restore', 'home', '--latest', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
+    await until(
+      'the revocations',
+      async () => (await list()).filter((one) => one.endsWith('revoked')).length === 2,
+      {
+        limitMs: 120_000,
+      },
+    )
+    expect((await list()).slice(-2)).toEqual(['cleo admin revoked', 'cleo view revoked'])
+    expect([await kubectl('admin', 'get nodes'), await kubectl('edit', 'get nodes')]).toEqual([
+      'forbidden',
+      'yes',
+    ])
+  }, 900_000)
+
+  test("a server's policy.json can deny new kubeconfigs, while revoking still works", async () => {
+    const one = site.lab.host('one')
+    await one.must(`echo '{"version":1,"deny_types":["kubeconfig.issue"]}' > /etc/drover/policy.json`)
+    await expect(get('denied', '--role', 'view')).rejects.toThrow('deny_types includes kubeconfig.issue')
+    await site.must(['kubeconfig', 'home', '--revoke', 'anna'])
+    expect(await kubectl('merged', 'get nodes')).toBe('forbidden')
+    await one.must('rm /etc/drover/policy.json')
+  }, 300_000)
+
+  test.runIf(isReal)(
+    'a stolen admin kubeconfig survives one CA rotation and is refused after the second (needs K3S_BIN)',
+    async () => {
+      await get('stolen')
+      // A thief has no reason to check the server's certificate.
+      const text = readFileSync(file('stolen'), 'utf8')
+      writeFileSync(
+        file('stolen'),
+        text.replace(/certificate-authority-data: .*/, 'insecure-skip-tls-verify: true'),
+      )
+      const read = 'get --raw /api/v1/secrets'
+      await site.must(['rotate', 'ca', 'home', '--yes', '--wait'], LONG_TIMEOUT)
+      expect(await kubectl('stolen', read)).toBe('yes')
+      await site.must(['rotate', 'ca', 'home', '--yes', '--wait'], LONG_TIMEOUT)
+      expect(await kubectl('stolen', read)).toMatch(/unauthorized|must be logged in/)
+      await get('merged', '--merge')
+      expect(await kubectl('merged', 'wait --for=condition=Ready node/one node/two --timeout=25s')).toBe(
+        'yes',
+      )
+      await get('view', '--role', 'view', '--user', 'anna')
+      expect(await accessOf('view')).toEqual(VIEW)
+    },
+    1_200_000,
+  )
+})
