@@ -9,8 +9,8 @@ import { evaluatePolicy, parseHostPolicy } from '../core/policy.ts'
 
 const ID = 'kc-e49474fe099c0b2b'
 const fresh = createPreparedHostFactory()
-const run = (root: string, kind: StepTestCase, params: object, index = 1) => {
-  const order = orderForCase(kind, index)
+const run = (root: string, kind: StepTestCase, params: object) => {
+  const order = orderForCase(kind, 'remove' in params ? 2 : 1)
   return executeStepOnFakeHost({
     root,
     order: { ...order, params: { ...order.params, ...params } } as TypedOrder,
@@ -40,7 +40,7 @@ it.each([
   const root = await fresh('kubeconfig.revoke')
   const kept = await run(root, 'kubeconfig.revoke', { expiredAt: 0, find: [ID] })
   expect(kept).toMatchObject({ result: { missing: [] } })
-  expect(await run(root, 'kubeconfig.revoke', { ...params, find: [ID] }, 2)).toMatchObject({
+  expect(await run(root, 'kubeconfig.revoke', { ...params, find: [ID] })).toMatchObject({
     result: { missing: [ID] },
   })
   expect(objectNames(root)).toEqual([

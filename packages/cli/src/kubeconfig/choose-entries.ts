@@ -12,8 +12,8 @@ const extensionsOf = ({ extensions }: Settings): readonly unknown[] =>
 const isMarked = (cluster: Settings): boolean =>
   extensionsOf(cluster).some((one) => isDeepStrictEqual(one, MARK))
 
-const certificatesOf = (cluster: Settings): readonly string[] =>
-  Buffer.from(String(cluster['certificate-authority-data'] ?? ''), 'base64')
+const certificatesOf = ({ 'certificate-authority-data': data }: Settings): readonly string[] =>
+  Buffer.from(typeof data === 'string' ? data : '', 'base64')
     .toString()
     .split(/-----[A-Z ]+-----/)
     .map((body) => body.replaceAll(/\s/g, ''))

@@ -47,7 +47,12 @@ const contentOf = (yaml: Document): unknown => {
 
 /** Parses a kubeconfig, or says why the text isn't one. An empty text is an empty kubeconfig, as for kubectl. */
 export const parseKubeconfig = (text: string): KubeconfigDocument | { readonly problem: string } => {
-  const yaml = parseDocument(text, { schema: 'failsafe', merge: true, logLevel: 'error' })
+  // kubectl takes a lone CR as a line end, and this parser doesn't.
+  const yaml = parseDocument(text.replaceAll(/\r(?!\n)/g, '\n'), {
+    schema: 'failsafe',
+    merge: true,
+    logLevel: 'error',
+  })
   const [error] = yaml.errors
   // The parser's own message quotes the line, which may hold a key.
   if (error !== undefined) return { problem: `invalid YAML in line ${String(error.linePos?.[0].line ?? 1)}` }
@@ -92,14 +97,20 @@ export const setField = ({ yaml }: KubeconfigDocument, key: string, value: strin
   yaml.set(key, Object.assign(createNode(yaml, value) as Scalar, { comment }))
 }
 
-/** Adds an entry, or gives the entry of that name these settings. Unchanged settings keep their comments. */
-export const setEntry = (document: KubeconfigDocument, section: Section, entry: Entry): void => {
+const ensureList = (document: KubeconfigDocument, section: Section): YAMLSeq => {
   const { yaml } = document
   if (!isMap(yaml.contents) || yaml.contents.items.length === 0) setField(document, 'kind', 'Config')
   const found = yaml.get(section)
   const list = isSeq(found) ? found : new YAMLSeq()
   if (list !== found) yaml.set(section, list)
   if (list.items.length === 0) list.flow = false
+  return list
+}
+
+/** Adds an entry, or gives the entry of that name these settings. Unchanged settings keep their comments. */
+export const setEntry = (document: KubeconfigDocument, section: Section, entry: Entry): void => {
+  const { yaml } = document
+  const list = ensureList(document, section)
   const index = document[section].findIndex(({ name }) => name === entry.name)
   const old = document[section][index]?.settings
   const settings = list.getIn([index, SECTIONS[section]])

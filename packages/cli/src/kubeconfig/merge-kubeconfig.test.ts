@@ -1,7 +1,8 @@
+import { randomUUID } from 'node:crypto'
 import {
   chmodSync,
   lstatSync,
-  mkdtempSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -37,12 +38,9 @@ current-context: ${name}
 `
 const WORK = kubeconfig({ name: 'work', ca: 'theirs', server: 'https://work:6443', key: '007 # from IT' })
 
-let folder = ''
-let path = ''
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'kubeconfig-'))
-  path = join(folder, 'config')
-})
+const folder = join(tmpdir(), `kubeconfig-${randomUUID()}`)
+const path = join(folder, 'config')
+beforeEach(() => void mkdirSync(folder))
 afterEach(() => {
   vi.unstubAllEnvs()
   rmSync(folder, { recursive: true })
@@ -79,6 +77,12 @@ describe('mergeKubeconfig', () => {
     writeFileSync(path, text)
     mergeKubeconfig(kubeconfig(), { path })
     expect(parse(read())).toMatchObject(parse(kubeconfig()) as object)
+  })
+
+  it.each(['\r\n', '\r'])('keeps the entries of a file whose lines end with %j', (end) => {
+    writeFileSync(path, `# mine\n${WORK}`.replaceAll('\n', end))
+    mergeKubeconfig(kubeconfig(), { path })
+    expect(names()).toEqual(['work', 'home'])
   })
 
   it('keeps JSON as JSON', () => {
@@ -162,14 +166,14 @@ describe.each([
   ['saveKubeconfig', () => saveKubeconfig(kubeconfig(), path)],
 ])('%s never overwrites', (_, write) => {
   it.each([
-    ['broken YAML', 'clusters: [\n', 0o600, 'invalid YAML in line'],
-    ['two documents', `${WORK}---\n${WORK}`, 0o600, 'invalid YAML in line'],
-    ['a spec', 'cluster: home\n', 0o600, 'unexpected field "cluster"'],
-    ['a manifest', 'apiVersion: v1\nkind: Pod\n', 0o600, 'unexpected kind'],
-    ['plain text', 'notes\n', 0o600, 'unexpected content'],
-    ['a read-only kubeconfig', kubeconfig({ key: 'old' }), 0o400, 'is read-only'],
-  ])('%s', (_what, text, mode, message) => {
-    writeFileSync(path, text, { mode })
+    ['broken YAML', 'clusters: [\n', 'invalid YAML in line'],
+    ['two documents', `${WORK}---\n${WORK}`, 'invalid YAML in line'],
+    ['a spec', 'cluster: home\n', 'unexpected field "cluster"'],
+    ['a manifest', 'apiVersion: v1\nkind: Pod\n', 'unexpected kind'],
+    ['plain text', 'notes\n', 'unexpected content'],
+    ['a read-only kubeconfig', kubeconfig({ key: 'old' }), 'is read-only'],
+  ])('%s', (_what, text, message) => {
+    writeFileSync(path, text, { mode: message === 'is read-only' ? 0o400 : 0o600 })
     expect(write).toThrow(message)
     expect([read(), readdirSync(folder)]).toEqual([text, ['config']])
   })

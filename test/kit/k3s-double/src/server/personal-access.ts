@@ -19,13 +19,15 @@ type Rule = { readonly resources?: readonly string[]; readonly verbs?: readonly 
 
 const VERBS: Readonly<Record<string, string>> = { GET: 'get', POST: 'create', PUT: 'update' }
 
+const mayView = ({ resource: { name, namespaced } }: ApiTarget, method: string): boolean =>
+  method === 'GET' && name !== 'secrets' && (namespaced || name === 'namespaces')
+
 async function roleAllows(state: ServerState, role: string, { target, method }: Access): Promise<boolean> {
   if (role === 'cluster-admin') return true
   if (target === undefined) return false
   const { name, namespaced } = target.resource
-  const mayView = method === 'GET' && name !== 'secrets' && (namespaced || name === 'namespaces')
-  if (role === 'view') return mayView
-  if (role === 'edit') return mayView || namespaced
+  if (role === 'view') return mayView(target, method)
+  if (role === 'edit') return mayView(target, method) || namespaced
   const stored = await state.objects.read(apiTarget('clusterroles', role))
   const verb = VERBS[method] ?? method.toLowerCase()
   return ((objectAt(stored)['rules'] ?? []) as readonly Rule[]).some(
