@@ -1,4 +1,3 @@
-import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -35,9 +34,9 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
     nodes: await kubectl(name, 'get nodes'),
     secrets: await kubectl(name, 'get secrets -A'),
     write: await kubectl(name, `create configmap by-${name}`),
-    cordon: await kubectl(name, 'label node one by=test --overwrite'),
+    label: await kubectl(name, `label node one by=${name} --overwrite`),
   })
-  const VIEW = { nodes: 'yes', secrets: 'forbidden', write: 'forbidden', cordon: 'forbidden' }
+  const VIEW = { nodes: 'yes', secrets: 'forbidden', write: 'forbidden', label: 'forbidden' }
 
   beforeAll(async () => {
     site = await openSite({ name: 'kubeconfig', hosts: { one: 'server', two: 'agent' } })
@@ -51,7 +50,7 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
     await get('admin', '--role', 'admin', '--user', 'cleo')
     expect(await accessOf('view')).toEqual(VIEW)
     expect(await accessOf('edit')).toEqual({ ...VIEW, secrets: 'yes', write: 'yes' })
-    expect(await accessOf('admin')).toEqual({ nodes: 'yes', secrets: 'yes', write: 'yes', cordon: 'yes' })
+    expect(await accessOf('admin')).toEqual({ nodes: 'yes', secrets: 'yes', write: 'yes', label: 'yes' })
   }, 300_000)
 
   test('kubectl reads a merged file, and uses the context that was added last', async () => {
@@ -98,14 +97,9 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
     async () => {
       await get('stolen')
       // A thief has no reason to check the server's certificate.
-      const text = readFileSync(file('stolen'), 'utf8')
-      writeFileSync(
-        file('stolen'),
-        text.replace(/certificate-authority-data: .*/, 'insecure-skip-tls-verify: true'),
-      )
-      const read = 'get --raw /api/v1/secrets'
+      const read = '--insecure-skip-tls-verify get --raw /api'
       await site.must(['rotate', 'ca', 'home', '--yes', '--wait'], LONG_TIMEOUT)
-      expect(await kubectl('stolen', read)).toBe('yes')
+      expect([await kubectl('stolen', read), await kubectl('edit', 'get nodes')]).toEqual(['yes', 'yes'])
       await site.must(['rotate', 'ca', 'home', '--yes', '--wait'], LONG_TIMEOUT)
       expect(await kubectl('stolen', read)).toMatch(/unauthorized|must be logged in/)
       await get('merged', '--merge')
