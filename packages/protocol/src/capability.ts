@@ -74,6 +74,9 @@ export const Capability = {
   coordinatorMove: 5,
   /** From level 5, a cluster can be restored onto a host that runs one of its k3s agents. */
   restoreOntoAgent: 5,
+
+  /** From level 6 (0.6.0), the Drover agent issues and revokes personal kubeconfigs. */
+  personalKubeconfigs: 6,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -4,6 +4,7 @@ import { AGENT_ERRORS } from './errors/agents.ts'
 import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
+import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 import { TARGET_ERRORS } from './errors/targets.ts'
@@ -21,6 +22,7 @@ export const ERRORS = {
   ...TARGET_ERRORS,
   ...DRILL_ERRORS,
   ...ACCESS_ERRORS,
+  ...KUBECONFIG_ERRORS,
 } as const
 
 export type ErrorCode = keyof typeof ERRORS

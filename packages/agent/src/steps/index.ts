@@ -24,7 +24,9 @@ import { k3sStartStep } from './k3s-start.ts'
 import { k3sToEtcdStep } from './k3s-to-etcd.ts'
 import { k3sUninstallStep } from './k3s-uninstall.ts'
 import { tokensReadStep } from './tokens-read.ts'
+import { kubeconfigIssueStep } from './kubeconfig-issue.ts'
 import { kubeconfigReadStep } from './kubeconfig-read.ts'
+import { kubeconfigRevokeStep } from './kubeconfig-revoke.ts'
 import { manifestsSetStep } from './manifests-set.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
@@ -73,6 +75,8 @@ const STEP_MODULES = {
   'snapshot.tidy': snapshotTidyStep,
   'snapshot.fetch': snapshotFetchStep,
   'backup.drill': backupDrillStep,
+  'kubeconfig.issue': kubeconfigIssueStep,
+  'kubeconfig.revoke': kubeconfigRevokeStep,
   'k3s.restore': k3sRestoreStep,
   'k3s.set-aside': k3sSetAsideStep,
   'schedule.set': scheduleSetStep,

@@ -16,6 +16,7 @@ import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
 import { hostHandlers } from './routes/hosts.ts'
+import { kubeconfigHandlers } from './routes/kubeconfigs.ts'
 import { apiLevelHandlers } from './routes/api-levels.ts'
 import { overviewHandlers } from './routes/overview.ts'
 import { metricsHandlers } from './routes/metrics.ts'
@@ -32,6 +33,7 @@ export const HANDLERS: Handlers<string> = {
   ...coordinatorHandlers,
   ...hostHandlers,
   ...clusterHandlers,
+  ...kubeconfigHandlers,
   ...conditionHandlers,
   ...planHandlers,
   ...runHandlers,

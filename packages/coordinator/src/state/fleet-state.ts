@@ -32,6 +32,7 @@ import type { BackupDelays } from './backup-delays.ts'
 import type { BackupIndex } from './backup-index.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import { type DrillState, emptyDrillState } from './drills.ts'
+import type { KubeconfigRecord } from './kubeconfigs.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
@@ -124,6 +125,8 @@ export type FleetState = {
   readonly conditions: Map<string, ConditionMemory>
   /** Each cluster's muted conditions, by its UID. They are stored, and changed only after a commit. */
   readonly mutes: Map<string, readonly Mute[]>
+  /** Each cluster's personal kubeconfigs, by its UID. They are stored, and changed only after a commit. */
+  readonly kubeconfigs: Map<string, readonly KubeconfigRecord[]>
   readonly k3sChanges: Map<HostId, K3sChange>
   /** Hosts that were asked to run their health checks and haven't answered yet. */
   readonly awaitedChecks: Set<HostId>
@@ -210,6 +213,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   freeSpace: new Map(),
   conditions: new Map(),
   mutes: new Map(),
+  kubeconfigs: new Map(),
   k3sChanges: new Map(),
   awaitedChecks: new Set(),
   tasks: new Map(),

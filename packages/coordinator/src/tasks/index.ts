@@ -7,6 +7,7 @@ import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
 import { currentConditions } from '../conditions/current.ts'
 import { DRILL_TASK } from '../drills/drill-task.ts'
+import { KUBECONFIG_TASK } from '../kubeconfigs/remove-bindings.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
@@ -34,6 +35,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...createHostCopyTasks(),
   createUploadTask(),
   DRILL_TASK,
+  KUBECONFIG_TASK,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

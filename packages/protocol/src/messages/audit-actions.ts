@@ -24,6 +24,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'cluster.delete': 'plan to delete #',
   'cluster.rotate': 'plan a rotation for #',
   'cluster.kubeconfig': 'request the kubeconfig of #',
+  'kubeconfig.issue': 'issue a kubeconfig of #',
+  'kubeconfig.revoke': 'revoke the personal kubeconfig #',
   'condition.mute': 'mute the condition #',
   'condition.unmute': 'unmute the condition #',
   'condition.check': null,

@@ -10,6 +10,7 @@ import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
 import { DRILL_ROUTES } from './drill-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_ROUTES } from './host-routes.ts'
+import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
@@ -21,6 +22,7 @@ const TABLE = {
   ...COORDINATOR_ROUTES,
   ...HOST_ROUTES,
   ...CLUSTER_ROUTES,
+  ...KUBECONFIG_ROUTES,
   ...CONDITION_ROUTES,
   ...PLAN_ROUTES,
   ...RUN_ROUTES,

@@ -23,7 +23,9 @@ import { k3sRotateStep } from './k3s-rotate.ts'
 import { k3sStartStep } from './k3s-start.ts'
 import { k3sToEtcdStep } from './k3s-to-etcd.ts'
 import { k3sUninstallStep } from './k3s-uninstall.ts'
+import { kubeconfigIssueStep } from './kubeconfig-issue.ts'
 import { kubeconfigReadStep } from './kubeconfig-read.ts'
+import { kubeconfigRevokeStep } from './kubeconfig-revoke.ts'
 import { manifestsSetStep } from './manifests-set.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
@@ -86,6 +88,8 @@ export const STEPS = {
   'archive.read': archiveReadStep,
   'release.store': releaseStoreStep,
   'backup.drill': backupDrillStep,
+  'kubeconfig.issue': kubeconfigIssueStep,
+  'kubeconfig.revoke': kubeconfigRevokeStep,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

@@ -49,6 +49,8 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'etcd.leave': { min: Capability.addressChange },
   'etcd.discard': { min: Capability.driftRepair },
   'kubeconfig.read': BASE,
+  'kubeconfig.issue': { min: Capability.personalKubeconfigs },
+  'kubeconfig.revoke': { min: Capability.personalKubeconfigs },
   'tokens.read': { min: Capability.tokenRecovery },
   'k3s.uninstall': {
     ...BASE,

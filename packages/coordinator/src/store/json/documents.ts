@@ -134,6 +134,9 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   mutes: storedMapSchema(
     z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
   ),
+  kubeconfigs: storedMapSchema(
+    z.array(z.looseObject({ id: text, user: text, role: text, token: text, expiresAt: number })),
+  ),
   drills: storedMapSchema(
     z.looseObject({
       last: drillResult,

@@ -9,6 +9,7 @@ import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { DRILL_MESSAGES } from './drill-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
+import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
@@ -54,6 +55,7 @@ export const MESSAGES = {
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,
   ...HOST_COPY_MESSAGES,
+  ...KUBECONFIG_MESSAGES,
   ...LOG_MESSAGES,
   ...PLAN_SUMMARY_MESSAGES,
 } as const

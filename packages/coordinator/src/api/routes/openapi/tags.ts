@@ -43,6 +43,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   target: SNAPSHOTS,
   token: ACCESS,
   access: ACCESS,
+  kubeconfig: ACCESS,
   artifact: FILES,
   installer: FILES,
   api: COORDINATOR,
