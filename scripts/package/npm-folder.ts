@@ -1,10 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bundleAll } from '../bundle/bundle.ts'
 import type { AGENT_COMPRESSION_PRESETS } from './agent-archive.ts'
 import { buildAgentArchives } from './make-agents.ts'
 import { writeReleaseFolder } from './release-folder.ts'
-import { nodeFromLockfile, type Arch, type BuildPaths } from './runtime.ts'
+import type { Arch, BuildPaths } from './runtime.ts'
 
 /** The inputs and target architectures of `dist/npm`. */
 export interface NpmFolderOptions {
@@ -35,6 +34,4 @@ export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> =>
     cli: programs.cli,
     agents,
   })
-  const node = nodeFromLockfile(readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'), 'amd64')
-  writeFileSync(join(out, 'npm/NODE_VERSION'), `${node.version}\n`)
 }

@@ -1,10 +1,19 @@
-import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { buildCompressedTar, type PackedEntry } from './archive.ts'
 import { writePageFiles } from './page-files.ts'
 import type { CompressionMethod } from './compress.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { ARCHES, type Arch, type NodeRuntime } from './runtime.ts'
+import { ARCHES, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
 
 /** The contents of a coordinator's release folder. */
 export interface ReleaseInputs {
@@ -21,7 +30,7 @@ export interface ReleaseInputs {
   readonly agents: readonly { readonly bundle: AgentBundle; readonly bytes: Uint8Array }[]
 }
 
-const EXECUTABLES = new Set(['node', 'install-coordinator.sh'])
+const EXECUTABLES = new Set(['node', 'drover', 'install-coordinator.sh'])
 
 /** Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents. */
 export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): Promise<void> => {
@@ -33,6 +42,7 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
     LICENSE: join(root, 'LICENSE'),
     'coordinator.mjs': parts.coordinator,
     'drover.cjs': parts.cli,
+    drover: join(root, 'deploy/launcher.sh'),
     ...Object.fromEntries(
       sqlite.map((name) => [
         `sqlite-${name}`,
@@ -54,6 +64,7 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
   for (const [name, from] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     copyFileSync(from, join(folder, name))
+    chmodSync(join(folder, name), EXECUTABLES.has(name) ? 0o755 : 0o644)
   }
   for (const { bundle, bytes } of agents) writeFileSync(join(folder, 'assets', bundle.file), bytes)
   writeFileSync(
@@ -66,6 +77,8 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
   )
   await writePageFiles(join(folder, 'assets'))
   writeFileSync(join(folder, 'VERSION'), `${version}\n`)
+  const node = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), 'amd64')
+  writeFileSync(join(folder, 'NODE_VERSION'), `${node.version}\n`)
 }
 
 /**
