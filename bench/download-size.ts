@@ -26,9 +26,7 @@ export const measureDownloadSize = async (): Promise<readonly BenchRow[]> => {
     const parts = {
       version: '0.0.0',
       programs: await bundleAll(folder, '0.0.0'),
-      unit: join(root, 'deploy/systemd/drover-agent.service'),
-      installer: join(root, 'deploy/install.sh'),
-      cache,
+      places: { root, cache },
     }
     const rows: BenchRow[] = []
     for (const arch of ['amd64', 'arm64'] as const)

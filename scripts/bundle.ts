@@ -6,4 +6,5 @@ import { bundleAll } from './bundle/bundle.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
-for (const file of Object.values(await bundleAll(join(root, 'dist'), version))) console.log(file)
+const { agent, children, coordinator, cli } = await bundleAll(join(root, 'dist'), version)
+console.log([agent, children, coordinator, cli].join('\n'))

@@ -1,6 +1,8 @@
 import { build, type BuildOptions, type StdinOptions } from 'esbuild'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { bundledPackagesOf } from './bundled-packages.ts'
+import { MIN_CLI_NODE } from './cli-node.ts'
 import { lazyBuiltins } from './lazy-builtins.ts'
 
 /**
@@ -12,12 +14,9 @@ export type Program = 'agent' | 'children' | 'coordinator' | 'cli'
 /** A file path for each program. */
 export type Programs = Readonly<Record<Program, string>>
 
-const OUTPUT_FILES: Programs = {
-  agent: 'agent.cjs',
-  children: 'children.cjs',
-  coordinator: 'coordinator.mjs',
-  cli: 'drover.cjs',
-}
+/** The programs' files, and for each the folders of the npm packages that are bundled into it. */
+export type BundledPrograms = Programs & { readonly packages: Readonly<Record<Program, readonly string[]>> }
+
 const ENTRY_POINTS: Programs = {
   agent: 'packages/agent/src/main.ts',
   children: 'packages/agent/src/children.ts',
@@ -62,10 +61,11 @@ const ESM_BANNER =
  * Bundles the coordinator's worker thread. Its code is embedded as a string, so that the coordinator stays a
  * single file.
  */
-const specWorker = async (): Promise<Record<string, string>> => {
-  const { outputFiles } = await build({
+const specWorker = async () => {
+  const { outputFiles, metafile } = await build({
     entryPoints: [join(root, 'packages/coordinator/src/specs/spec-worker.ts')],
     write: false,
+    metafile: true,
     bundle: true,
     format: 'cjs',
     platform: 'node',
@@ -74,16 +74,28 @@ const specWorker = async (): Promise<Record<string, string>> => {
     legalComments: 'none',
     logLevel: 'error',
   })
-  return { BUNDLED_SPEC_WORKER: JSON.stringify(outputFiles[0]?.text) }
+  return {
+    define: { BUNDLED_SPEC_WORKER: JSON.stringify(outputFiles[0]?.text) },
+    packages: bundledPackagesOf(metafile),
+  }
 }
 
-/** Bundles a program and its dependencies into one file. Throws with esbuild's messages on failure. */
-export const bundle = async ({ program, outFile, version, stdin }: BundleOptions): Promise<void> => {
+/**
+ * Bundles a program and its dependencies into one file, and returns the folders of those packages. Throws
+ * with esbuild's messages on failure.
+ */
+export const bundle = async ({
+  program,
+  outFile,
+  version,
+  stdin,
+}: BundleOptions): Promise<readonly string[]> => {
   const [shape, head] =
     program === 'coordinator'
       ? [esm, ESM_BANNER]
       : [commonjs, program === 'agent' ? AGENT_BANNER : COMMONJS_BANNER]
-  await build({
+  const worker = program === 'coordinator' ? await specWorker() : { define: {}, packages: [] }
+  const { metafile } = await build({
     ...shape,
     ...(stdin === undefined ? { entryPoints: [entryPointOf(program)] } : { stdin }),
     outfile: outFile,
@@ -92,7 +104,8 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     banner: { js: `${head} process.env.DROVER_VERSION = ${JSON.stringify(version)};` },
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: program === 'cli' ? `node${MIN_CLI_NODE}` : 'node24',
+    metafile: true,
     minify: true,
     keepNames: program !== 'agent', // class names appear in error messages, but the agent must stay small
     plugins: program === 'agent' ? [lazyBuiltins] : [],
@@ -104,25 +117,29 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     define: {
       ...shape.define,
       ...(program === 'agent' ? AGENT_DEFINE : {}),
-      ...(program === 'coordinator' ? await specWorker() : {}),
+      ...worker.define,
       // These variables stop `ws` from looking for its native add-ons at startup.
       'process.env.WS_NO_BUFFER_UTIL': '"1"',
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
     },
   })
+  return [...bundledPackagesOf(metafile), ...worker.packages]
 }
 
 /** Bundles all programs into a folder, under their release file names. */
-export const bundleAll = async (folder: string, version: string): Promise<Programs> => {
-  const bundleOne = async (program: Program): Promise<string> => {
-    const outFile = join(folder, OUTPUT_FILES[program])
-    await bundle({ program, outFile, version })
-    return outFile
+export const bundleAll = async (folder: string, version: string): Promise<BundledPrograms> => {
+  const files: Programs = {
+    agent: join(folder, 'agent.cjs'),
+    children: join(folder, 'children.cjs'),
+    coordinator: join(folder, 'coordinator.mjs'),
+    cli: join(folder, 'drover.cjs'),
   }
-  return {
+  const bundleOne = (program: Program) => bundle({ program, outFile: files[program], version })
+  const packages = {
     agent: await bundleOne('agent'),
     children: await bundleOne('children'),
     coordinator: await bundleOne('coordinator'),
     cli: await bundleOne('cli'),
   }
+  return { ...files, packages }
 }

@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import type { Programs } from '../bundle/bundle.ts'
+import { join } from 'node:path'
+import type { BundledPrograms } from '../bundle/bundle.ts'
 import { buildCompressedTar } from './archive.ts'
+import { agentComponents } from './components.ts'
 import type { CompressionMethod } from './compress.ts'
-import type { Arch, NodeRuntime } from './runtime.ts'
+import { formatNotices, NOTICES_FILE } from './notices.ts'
+import type { Arch, BuildPaths, NodeRuntime } from './runtime.ts'
 
 /** One entry of agent-bundles.json: an agent archive that the coordinator serves by hash. `size` is in bytes. */
 export interface AgentBundle {
@@ -19,13 +22,8 @@ export interface AgentArchiveInputs {
   readonly arch: Arch
   readonly version: string
   readonly runtime: NodeRuntime
-  /** The bundled agent.cjs and children.cjs. */
-  readonly programs: Pick<Programs, 'agent' | 'children'>
-  /** The unit file. */
-  readonly unit: string
-  /** The installer, which stays on the host so that it can uninstall the agent without the coordinator. */
-  readonly installer: string
-  readonly cache: string
+  readonly programs: BundledPrograms
+  readonly places: BuildPaths
 }
 
 /**
@@ -47,7 +45,9 @@ export const buildAgentArchive = async (
   parts: AgentArchiveInputs,
   preset: keyof typeof AGENT_COMPRESSION_PRESETS,
 ): Promise<{ readonly bundle: AgentBundle; readonly bytes: Uint8Array }> => {
-  const { arch, version, runtime, programs, unit, installer, cache } = parts
+  const { arch, version, runtime, programs } = parts
+  const { root, cache } = parts.places
+  const notices = formatNotices(agentComponents(root, programs))
   const packings = AGENT_COMPRESSION_PRESETS[preset]
   const text = (path: string, from: string) => ({
     path,
@@ -57,11 +57,14 @@ export const buildAgentArchive = async (
   })
   const entries = [
     { path: 'node', mode: 0o755, content: readFileSync(runtime.node), packing: packings[arch] },
+    text('LICENSE', join(root, 'LICENSE')),
     text('LICENSE.node', runtime.license),
+    { path: NOTICES_FILE, mode: 0o644, content: Buffer.from(notices), packing: packings.text },
     text('agent.cjs', programs.agent),
     text('children.cjs', programs.children),
-    text('drover-agent.service', unit),
-    text('install.sh', installer),
+    text('drover-agent.service', join(root, 'deploy/systemd/drover-agent.service')),
+    // The installer stays on the host, so that it can uninstall the agent without the coordinator.
+    text('install.sh', join(root, 'deploy/install.sh')),
     { path: 'VERSION', mode: 0o644, content: Buffer.from(`${version}\n`), packing: packings.text },
   ]
   const bytes = await buildCompressedTar(entries, cache)

@@ -1,5 +1,4 @@
-import { join } from 'node:path'
-import type { Programs } from '../bundle/bundle.ts'
+import type { BundledPrograms } from '../bundle/bundle.ts'
 import { AGENT_COMPRESSION_PRESETS, buildAgentArchive, type AgentBundle } from './agent-archive.ts'
 import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
 
@@ -7,7 +6,7 @@ export interface AgentArchivesOptions {
   readonly places: BuildPaths
   readonly version: string
   readonly arches: readonly Arch[]
-  readonly programs: Programs
+  readonly programs: BundledPrograms
   readonly say: (line: string) => void
 }
 
@@ -21,13 +20,8 @@ export const buildAgentArchives = async (
   const agents = []
   for (const arch of arches) {
     const runtime = nodeRuntimeFor(arch, places)
-    const unit = join(places.root, 'deploy/systemd/drover-agent.service')
-    const installer = join(places.root, 'deploy/install.sh')
     for (const preset of presets) {
-      const built = await buildAgentArchive(
-        { arch, version, runtime, programs, unit, installer, cache: places.cache },
-        preset,
-      )
+      const built = await buildAgentArchive({ arch, version, runtime, programs, places }, preset)
       agents.push(built)
       const limit = MAX_AGENT_ARCHIVE_BYTES[built.bundle.compression]
       const verdict =

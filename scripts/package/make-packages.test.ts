@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makePackages, type Packages } from './make-packages.ts'
+import { NOTICES_FILE } from './notices.ts'
 import { emulatorCommandFor } from './verify-archive.ts'
 import { nativeArch } from './runtime.ts'
 
@@ -19,6 +20,8 @@ const program = (name: string): string => {
   return file
 }
 
+const installed = (name: string): string => join(root, 'packages/coordinator/node_modules', name)
+
 const buildFor = async (arch: 'amd64' | 'arm64', output: string[] = []): Promise<Packages> =>
   makePackages({
     places: { root, cache: join(root, 'node_modules/.cache/drover-package') },
@@ -31,6 +34,7 @@ const buildFor = async (arch: 'amd64' | 'arm64', output: string[] = []): Promise
       children: program('children.cjs'),
       coordinator: program('coordinator.mjs'),
       cli: program('drover.cjs'),
+      packages: { agent: [installed('ws')], children: [], coordinator: [installed('pino')], cli: [] },
     },
     say: (line) => output.push(line),
   })
@@ -54,6 +58,20 @@ describe('packages for this machine', () => {
     }
   })
 
+  test('the release and the agent archive each have the licence notices of what they contain', () => {
+    const listed = (text: string) => [...text.matchAll(/^(\S+) [\d.]+ \(.+\)$/gm)].map(([, name]) => name)
+    const agent = join(folder, top, 'assets', packages.agents[0]?.file ?? '')
+    expect(listed(String(execFileSync('tar', ['-xzOf', agent, NOTICES_FILE])))).toEqual(['node', 'ws'])
+    expect(listed(readFileSync(join(folder, top, NOTICES_FILE), 'utf8'))).toEqual(
+      expect.arrayContaining(['node', 'sqlite', 'pino', 'preact', 'ws']),
+    )
+  })
+
+  test('./drover runs in the unpacked archive on a machine without Node', () => {
+    const output = execFileSync(join(folder, top, 'drover'), { env: { PATH: '/usr/bin:/bin' } })
+    expect(String(output)).toBe(`drover.cjs on ${process.version}\n`)
+  })
+
   test('the packaged agent and coordinator run on the bundled Node, and the agent has no extra files', () => {
     const agent = join(folder, 'agent')
     execFileSync('mkdir', [agent])
@@ -66,7 +84,9 @@ describe('packages for this machine', () => {
       `coordinator.mjs on ${process.version}\n`,
     )
     expect(execFileSync('ls', [agent], { encoding: 'utf8' }).split('\n').filter(Boolean)).toEqual([
+      'LICENSE',
       'LICENSE.node',
+      'THIRD-PARTY-NOTICES.txt',
       'VERSION',
       'agent.cjs',
       'children.cjs',

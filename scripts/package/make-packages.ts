@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Programs } from '../bundle/bundle.ts'
+import type { BundledPrograms } from '../bundle/bundle.ts'
 import type { AgentBundle } from './agent-archive.ts'
 import { MAX_AGENT_ARCHIVE_BYTES, buildAgentArchives, formatArchiveSize } from './make-agents.ts'
 import { verifyAgentArchive } from './verify-archive.ts'
@@ -15,7 +15,7 @@ export interface PackageOptions {
   readonly arches: readonly Arch[]
   /** If true, uses only fast gzip, for tests and the demo. Otherwise uses the best gzip and xz compression. */
   readonly fast: boolean
-  readonly programs: Programs
+  readonly programs: BundledPrograms
   readonly say: (line: string) => void
 }
 
@@ -60,8 +60,7 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
       arches: options.arches,
       version,
       runtime: nodeRuntimeFor(arch, places),
-      coordinator: programs.coordinator,
-      cli: programs.cli,
+      programs,
       agents,
     })
     const top = `drover-${version}-linux-${arch}`

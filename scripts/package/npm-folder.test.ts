@@ -69,6 +69,14 @@ describe('the npm package', () => {
     expect(run(join(programs, 'node'), ['--version'])).toBe(`${process.version}\n`)
   })
 
+  test('the npm package has the licences of Node and of the packages in every program', () => {
+    const programs = join(folder, 'prefix/lib/node_modules/drover/dist/npm')
+    expect(readFileSync(join(programs, 'LICENSE.node'), 'utf8')).toContain('Node.js is licensed')
+    const notices = readFileSync(join(programs, 'THIRD-PARTY-NOTICES.txt'), 'utf8')
+    for (const name of ['fastify', 'js-yaml', 'commander', 'node-cron', 'systeminformation', 'preact'])
+      expect(notices).toContain(`\n${name} `)
+  })
+
   test.each(['install', 'serve', 'init', 'recover', 'backup', 'promote'])(
     '`drover-coordinator %s --help` prints help and changes nothing',
     (command) => {

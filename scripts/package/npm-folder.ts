@@ -30,8 +30,7 @@ export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> =>
     arches,
     version,
     runtime: null,
-    coordinator: programs.coordinator,
-    cli: programs.cli,
+    programs,
     agents,
   })
 }

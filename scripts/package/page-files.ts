@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { MESSAGES, type Route, ROUTES } from '@drover/protocol'
 import { build, type Plugin } from 'esbuild'
+import { bundledPackagesOf } from '../bundle/bundled-packages.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
@@ -30,8 +31,8 @@ const pageMessagesPlugin: Plugin = {
 }
 
 /** Builds the web page's files by name: index.html, and its assets with content hashes in their names. */
-export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
-  const { outputFiles } = await build({
+export const buildPage = async () => {
+  const { outputFiles, metafile } = await build({
     plugins: [pageMessagesPlugin],
     entryPoints: ['main.tsx', 'styles/page.css', 'icon.svg'].map((name) => join(SOURCES, name)),
     loader: { '.svg': 'copy' },
@@ -41,6 +42,7 @@ export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>>
     // Makes Chromium compile the script off the main thread while it loads.
     banner: { js: '//# allFunctionsCalledOnLoad' },
     write: false,
+    metafile: true,
     bundle: true,
     minify: true,
     format: 'esm',
@@ -58,11 +60,14 @@ export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>>
     (text, { name, hashed }) => text.replace(`/page/${name}`, `/page/${hashed}`),
     readFileSync(join(SOURCES, 'index.html'), 'utf8'),
   )
-  return new Map([
+  const files = new Map<string, Uint8Array>([
     ['index.html', Buffer.from(document)],
     ...loaded.map(({ hashed, contents }) => [hashed, contents] as const),
   ])
+  return { files, packages: bundledPackagesOf(metafile) }
 }
+
+export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => (await buildPage()).files
 
 /** Writes the web page's files into a coordinator's assets folder. */
 export const writePageFiles = async (assets: string): Promise<void> => {

@@ -9,11 +9,14 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import type { TarEntry } from '@drover/protocol/node'
+import type { BundledPrograms } from '../bundle/bundle.ts'
 import { buildCompressedTar, type PackedEntry } from './archive.ts'
 import { writePageFiles } from './page-files.ts'
-import type { CompressionMethod } from './compress.ts'
+import { releaseComponents } from './components.ts'
+import { formatNotices, NOTICES_FILE } from './notices.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { ARCHES, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
+import { ARCHES, nativeArch, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
 
 /** The contents of a coordinator's release folder. */
 export interface ReleaseInputs {
@@ -23,25 +26,25 @@ export interface ReleaseInputs {
   readonly version: string
   /** The bundled Node runtime, or null for the npm package, which provides Node separately. */
   readonly runtime: NodeRuntime | null
-  /** The bundled coordinator.mjs. */
-  readonly coordinator: string
-  /** The bundled drover.cjs. */
-  readonly cli: string
+  readonly programs: BundledPrograms
   readonly agents: readonly { readonly bundle: AgentBundle; readonly bytes: Uint8Array }[]
 }
 
 const EXECUTABLES = new Set(['node', 'drover', 'install-coordinator.sh'])
+const modeOf = (path: string): number => (EXECUTABLES.has(path) ? 0o755 : 0o644)
 
 /** Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents. */
 export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): Promise<void> => {
-  const { root, arches, version, runtime, agents } = parts
+  const { root, arches, version, runtime, programs, agents } = parts
+  const notices = formatNotices(await releaseComponents(root, programs))
   rmSync(folder, { recursive: true, force: true })
   const sqlite = arches.map((arch) => `linux-${ARCHES[arch].node}.node`)
   const files: Readonly<Record<string, string>> = {
-    ...(runtime === null ? {} : { node: runtime.node, 'LICENSE.node': runtime.license }),
+    ...(runtime === null ? {} : { node: runtime.node }),
+    'LICENSE.node': join(root, `node_modules/node-linux-${ARCHES[nativeArch()].node}/LICENSE`),
     LICENSE: join(root, 'LICENSE'),
-    'coordinator.mjs': parts.coordinator,
-    'drover.cjs': parts.cli,
+    'coordinator.mjs': programs.coordinator,
+    'drover.cjs': programs.cli,
     drover: join(root, 'deploy/launcher.sh'),
     ...Object.fromEntries(
       sqlite.map((name) => [
@@ -64,7 +67,7 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
   for (const [name, from] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     copyFileSync(from, join(folder, name))
-    chmodSync(join(folder, name), EXECUTABLES.has(name) ? 0o755 : 0o644)
+    chmodSync(join(folder, name), modeOf(name))
   }
   for (const { bundle, bytes } of agents) writeFileSync(join(folder, 'assets', bundle.file), bytes)
   writeFileSync(
@@ -76,34 +79,47 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
     )}\n`,
   )
   await writePageFiles(join(folder, 'assets'))
+  writeFileSync(join(folder, NOTICES_FILE), notices)
   writeFileSync(join(folder, 'VERSION'), `${version}\n`)
   const node = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), 'amd64')
   writeFileSync(join(folder, 'NODE_VERSION'), `${node.version}\n`)
 }
 
-/**
- * Packs the release folder as a .tar.gz with one top-level folder. `level` is the gzip level for files that
- * aren't already compressed.
- */
-export const packRelease = async (
+/** Reads a release folder as sorted tar entries under the folder `top`. */
+export const readReleaseEntries = (folder: string, top: string): readonly TarEntry[] => [
+  { path: `${top}/`, mode: 0o755, content: new Uint8Array() },
+  ...globSync('**/*', { cwd: folder })
+    .toSorted()
+    .map((path) =>
+      statSync(join(folder, path)).isDirectory()
+        ? { path: `${top}/${path}/`, mode: 0o755, content: new Uint8Array() }
+        : { path: `${top}/${path}`, mode: modeOf(path), content: readFileSync(join(folder, path)) },
+    ),
+]
+
+/** Gives an entry a gzip level, unless it is an agent archive, which is already compressed. */
+export const packReleaseEntry = (entry: TarEntry, level: 1 | 9): PackedEntry => ({
+  ...entry,
+  packing: entry.path.includes('/assets/drover-agent-') ? 'gzip-0' : `gzip-${level}`,
+})
+
+export interface PackOptions {
+  /** The name of the archive's only top-level folder. */
+  readonly top: string
+  readonly level: 1 | 9
+  readonly cache: string
+  /** Files to leave out. */
+  readonly without?: readonly string[]
+}
+
+/** Packs the release folder as a .tar.gz. */
+export const packRelease = (
   folder: string,
-  { top, level, cache }: { readonly top: string; readonly level: 1 | 9; readonly cache: string },
-): Promise<Uint8Array> => {
-  const best: CompressionMethod = level === 9 ? 'gzip-9' : 'gzip-1'
-  const paths = globSync('**/*', { cwd: folder }).sort()
-  const entries = paths.map((path): PackedEntry => {
-    const isFolder = statSync(join(folder, path)).isDirectory()
-    const mode = isFolder || EXECUTABLES.has(path) ? 0o755 : 0o644
-    const content = isFolder ? new Uint8Array() : readFileSync(join(folder, path))
-    return {
-      path: `${top}/${path}${isFolder ? '/' : ''}`,
-      mode,
-      content,
-      packing: path.startsWith('assets/drover-agent-') ? 'gzip-0' : best,
-    }
-  })
-  return buildCompressedTar(
-    [{ path: `${top}/`, mode: 0o755, content: new Uint8Array(), packing: best }, ...entries],
+  { top, level, cache, without = [] }: PackOptions,
+): Promise<Uint8Array> =>
+  buildCompressedTar(
+    readReleaseEntries(folder, top)
+      .filter(({ path }) => !without.some((name) => path === `${top}/${name}`))
+      .map((entry) => packReleaseEntry(entry, level)),
     cache,
   )
-}

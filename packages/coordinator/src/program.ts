@@ -4,6 +4,7 @@ import { DroverError, ERRORS } from '@drover/protocol'
 import { ARGUMENT_PARSERS } from './commands/arguments.ts'
 import { runBackupCommand } from './commands/backup.ts'
 import { runExportCommand } from './commands/export.ts'
+import { runHealthCommand } from './commands/health.ts'
 import {
   chownToDataDirOwner,
   runInitCommand,
@@ -11,7 +12,7 @@ import {
   runRecoverCommand,
 } from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
-import { lockDataDir } from './commands/lock-data-dir.ts'
+import { prepareServe } from './commands/prepare-serve.ts'
 import { runPromoteCommand } from './commands/promote.ts'
 import type { Terminal } from './commands/prompt.ts'
 import { restoreCoordinator } from './commands/restore-coordinator.ts'
@@ -19,7 +20,7 @@ import { restoreDatabase } from './commands/restore.ts'
 import { runRotateKeyCommand } from './commands/rotate-key.ts'
 import { machineNetwork } from './commands/recovery/choose-address.ts'
 import { readLocalAgent } from './commands/recovery/local-agent.ts'
-import { dataDirAt, readSettings } from './system/data-dir.ts'
+import { dataDirAt } from './system/data-dir.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
 const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and monitors both.
@@ -27,6 +28,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator install               install or upgrade it as a service on this machine; needs root
                           [--uninstall [--purge]]
   drover-coordinator serve                 listen for hosts and the drover command (what the service runs)
+  drover-coordinator health                exit with 0 if the running coordinator is healthy
   drover-coordinator init --advertise URL  create keys and settings, and print login details as JSON
                           [--listen 0.0.0.0:8443] [--owner NAME] [--recovery-key-file FILE | --no-recovery-key]
   drover-coordinator recover               print a new API token, as JSON
@@ -47,6 +49,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator --version
 
 It keeps its data in /var/lib/drover-coordinator, or in $DROVER_HOME.
+With DROVER_ADVERTISE=https://ADDRESS:8443, serve needs no init.
 `
 const INIT_NEXT_STEPS = `
 Next: start it with \`drover-coordinator serve\`, or as a service with \`systemctl restart drover-coordinator\`. Then pipe the
@@ -60,7 +63,7 @@ export type ProgramEnvironment = Terminal & {
   readonly here: string
   readonly root: string
   readonly version: string
-  /** The AWS and proxy variables, for a restore from S3. */
+  /** The settings of `serve`, and the AWS and proxy variables for a restore from S3. */
   readonly env?: Readonly<Record<string, string | undefined>>
   /** Starts the server. The data directory stays locked until it calls `unlock` or the process exits. */
   readonly serve: (target: DatabaseCommandContext, unlock: () => void) => Promise<void>
@@ -93,8 +96,11 @@ const commandsOf = ({
   return {
     serve: async (args) => {
       ARGUMENT_PARSERS.serve(args)
-      readSettings(target.dataDir)
-      await serve(target, lockDataDir(target))
+      await serve(target, await prepareServe(target, { env, err }))
+    },
+    health: async (args) => {
+      ARGUMENT_PARSERS.health(args)
+      print(await runHealthCommand(target.dataDir))
     },
     install: async (args) => installService(here, args),
     init: async (args) => {

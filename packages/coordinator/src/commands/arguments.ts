@@ -92,6 +92,7 @@ export type RecoveryArguments = ReturnType<typeof recoveryArgumentsOf>
 /** Each subcommand's argument parser. They have no side effects, and throw for an invalid command line. */
 export const ARGUMENT_PARSERS = {
   serve: (args: Args): void => void parseCommandArguments(args, {}),
+  health: (args: Args): void => void parseCommandArguments(args, {}),
   promote: (args: Args): void => void parseCommandArguments(args, {}),
   init: (args: Args) => {
     const { values } = parseCommandArguments(args, {

@@ -105,7 +105,10 @@ const ensureRecoveryKey = async (
 const defaultListenAddress = (advertise: readonly string[]): string =>
   advertise.some((url) => url.startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
 
-const settingsFrom = (advertise: readonly string[], listen = defaultListenAddress(advertise)): Settings => {
+export const settingsFrom = (
+  advertise: readonly string[],
+  listen = defaultListenAddress(advertise),
+): Settings => {
   const [, ipv6, other = '', port = ''] = /^(?:\[(.*)\]|(.*)):(\d+)$/.exec(listen) ?? []
   const host = ipv6 ?? other
   const parsed = SettingsSchema.safeParse({

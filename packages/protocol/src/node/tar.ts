@@ -10,6 +10,8 @@ export interface TarEntry {
   readonly content: Uint8Array
   /** The modification time in seconds since the epoch. */
   readonly mtime?: number
+  /** The numeric user and group. */
+  readonly owner?: number
 }
 
 /** The two empty blocks that end an archive. */
@@ -35,21 +37,21 @@ export const tarHeader = ({
   mode,
   size,
   mtime = 0,
+  owner = 0,
 }: Omit<TarEntry, 'content'> & { readonly size: number }): Uint8Array => {
   if (Buffer.byteLength(path) > 100) throw new Error(`${path}: longer than the 100 bytes of a ustar name`)
   const header = Buffer.alloc(TAR_BLOCK_BYTES)
   header.write(path, 0)
   header.write(octal(mode, 7), 100)
-  header.write(octal(0, 7), 108)
-  header.write(octal(0, 7), 116)
+  header.write(octal(owner, 7), 108)
+  header.write(octal(owner, 7), 116)
   // From 8 GiB on, the twelfth digit takes the place of the terminator, which GNU tar and bsdtar accept.
   header.write(octal(size, 11), 124)
   header.write(octal(mtime, 11), 136)
   header.write('        ', 148)
   header.write(path.endsWith('/') ? '5' : '0', 156)
   header.write('ustar\u000000', 257)
-  header.write('root', 265)
-  header.write('root', 297)
+  if (owner === 0) for (const offset of [265, 297]) header.write('root', offset)
   header.write(`${octal(sum(header), 6)}\u0000 `, 148)
   return header
 }
