@@ -18,7 +18,7 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
   'shell: coordinator installer': ['shellcheck', 'deploy/install-coordinator.sh'],
   'shell: commands of an installation by npm': [
     'shellcheck',
-    'deploy/npm/start.sh',
+    'deploy/launcher.sh',
     'deploy/npm/drover',
     'deploy/npm/drover-coordinator',
   ],

@@ -7,9 +7,7 @@ import type { Io } from '../io.ts'
 import { sha256OfFile } from './download-file.ts'
 import type { Arch, ReleaseFile } from './release-files.ts'
 import { runTool } from './run-tool.ts'
-
-/** Makes the archive reproducible, so that unchanged images aren't sent to hosts again. */
-const REPRODUCIBLE_TAR_FLAGS = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
+import { writeTar } from './write-tar.ts'
 
 const pull = async (image: string, arch: Arch, layout: string): Promise<void> => {
   const to = `oci:${layout}:${image}`
@@ -50,17 +48,7 @@ export const packImages = async (
       io.err(`image ${String(at + 1)} of ${String(images.length)} for ${arch}: ${image}\n`)
       await pull(image, arch, layout)
     }
-    await runTool('tar', [
-      '--create',
-      ...REPRODUCIBLE_TAR_FLAGS,
-      '-f',
-      `${path}.part`,
-      '-C',
-      layout,
-      'oci-layout',
-      'index.json',
-      'blobs',
-    ])
+    await writeTar(layout, `${path}.part`)
     await rename(`${path}.part`, path)
     await rm(layout, { recursive: true })
   }

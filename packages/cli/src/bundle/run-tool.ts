@@ -5,8 +5,7 @@ import { CliError } from '../cli-error.ts'
 /** External tools and how to install them. They use the current user's proxy settings and registry logins. */
 const TOOLS = {
   helm: 'https://helm.sh/docs/intro/install',
-  skopeo: 'sudo apt install skopeo',
-  tar: 'sudo apt install tar',
+  skopeo: process.platform === 'darwin' ? 'brew install skopeo' : 'sudo apt install skopeo',
 } as const
 
 /** Thrown when an external tool isn't installed. The message says how to install it. */
