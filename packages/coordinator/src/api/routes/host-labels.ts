@@ -1,0 +1,15 @@
+import { requireHost } from '../../context/require-host.ts'
+import { labelHost } from '../../operations/label-host.ts'
+import type { Handlers } from '../types.ts'
+
+export const hostLabelHandlers: Handlers<'host-label'> = {
+  'host-label.update': (context, { params, body, principal }) =>
+    context.withLock(() =>
+      labelHost(context, requireHost(context.state, params.name), {
+        ...body,
+        by: principal.name,
+        // A cluster-scoped token must not see unassigned hosts.
+        among: principal.cluster === null ? 'all' : 'members',
+      }),
+    ),
+}

@@ -1,0 +1,29 @@
+import { type Problem, type RouteInput, type RouteName, ROUTES, routeUrl } from '@drover/protocol'
+import { CliError } from '../../../packages/cli/src/cli-error.ts'
+import type { Client } from '../../../packages/cli/src/client/client.ts'
+import { runCli } from '../../../packages/cli/src/program.ts'
+import { callApi } from '../coordinator/call-api.ts'
+import type { TestCoordinator } from '../coordinator/coordinator.ts'
+import { createFakeIo } from './fake-io.ts'
+
+/** Runs a command line against a test coordinator's real routes. Any error response becomes exit code 1. */
+export const runCliAgainst = async (
+  { coordinator, token }: { readonly coordinator: TestCoordinator; readonly token: string },
+  argv: readonly string[],
+): Promise<{ readonly code: number; readonly out: string; readonly err: string }> => {
+  const io = createFakeIo()
+  const call = async (name: RouteName, input: RouteInput<RouteName> = {}): Promise<unknown> => {
+    const body = 'body' in input ? input.body : undefined
+    const { status, json, text } = await callApi(
+      coordinator,
+      `${ROUTES[name].method} ${routeUrl(name, input)}`,
+      { token, body },
+    )
+    if (status >= 400)
+      throw new CliError(1, String(json['message']), json as Pick<Problem, 'code' | 'remedy'>)
+    return JSON.parse(text)
+  }
+  const client = { ...io.client(), call } as Client
+  const code = await runCli(argv, { ...io, now: coordinator.clock.now, client: () => client })
+  return { code, ...io.said }
+}
