@@ -45,7 +45,8 @@ Installs, upgrades or removes the Drover agent on this host.
 
 Proxies that are set in the environment are used now, and kept for the Drover agent and for pulling images.
 The join token is read from standard input, never from an argument. A host that already belongs to this coordinator is
-upgraded and needs no token. Nothing changes until all checks have passed.
+upgraded and needs no token. Nothing changes until all checks have passed. While the coordinator is unreachable, this
+script waits for it; to limit that, run it under timeout(1).
 END
 }
 
@@ -61,7 +62,7 @@ main() {
   [ "$(id -u)" -eq 0 ] || become_root "$@"
   WORK=''
   trap clean_up EXIT
-  trap 'exit 1' HUP INT TERM
+  trap 'exit 1' HUP INT TERM PIPE
   one_at_a_time
   if [ "$MODE" = uninstall ]; then uninstall; else install_agent; fi
 }
@@ -208,6 +209,8 @@ find_out() {
   if [ -f "$STATE_DIR/enrolment.json" ]; then ENROLLED=yes; fi
   if [ -L "$CURRENT" ]; then OLD_RELEASE=$(readlink "$CURRENT"); fi
   if [ -f "$CURRENT/VERSION" ]; then OLD_VERSION=$(cat "$CURRENT/VERSION"); fi
+  # The agent has followed this coordinator to a new signing key, and verifies that from the key that it was installed with.
+  if [ "$RE_ENROL" = no ] && [ -n "$OLD_KEY" ] && [ "$(json_field pin "$STATE_DIR/succession.json" 2>/dev/null)" = "$PIN" ]; then KEY=$OLD_KEY; fi
   SAME_KEY=no
   # Without a key in it, the file is damaged: whose host this is the agent knows by its enrolment, which is signed.
   if [ "$OLD_KEY" = "$KEY" ] || [ -z "$OLD_KEY" ]; then SAME_KEY=yes; fi
@@ -374,18 +377,39 @@ fetch_release() {
 
 installed_already() { [ -f "$RELEASES/$RELEASE/bundle.sha256" ] && [ "$(cat "$RELEASES/$RELEASE/bundle.sha256")" = "$SHA256" ]; }
 
+# Tries each address in turn until one works. A round with a permanent error is the last.
 download() {
-  for url in $URLS; do
-    # -k: the certificate is the coordinator's own; --pinnedpubkey is what is checked, and curl enforces it all the same.
-    if curl -fsSk --pinnedpubkey "$PIN" --proto '=https' --retry 3 --connect-timeout 10 --max-time 1800 --max-filesize "$2" \
-      -o "$1" "$url/artifacts/sha256/$SHA256"; then return; else status=$?; fi
-    case $status in
-      90) warn "drover: the certificate of $url does not match the pin" ;;
-      22) warn "drover: $url does not have this Drover agent; get a new join command with 'drover join-command'" ;;
-      *) warn "drover: $url: curl failed with exit code $status" ;;
-    esac
+  permanent=no
+  while [ "$permanent" = no ]; do
+    for url in $URLS; do
+      # -k: the certificate is the coordinator's own; --pinnedpubkey is what is checked, and curl enforces it all the same.
+      if error=$(curl -fsSk --pinnedpubkey "$PIN" --proto '=https' --connect-timeout 10 --speed-limit 1 --speed-time 30 \
+        --max-filesize "$2" -o "$1" "$url/artifacts/sha256/$SHA256" 2>&1); then return; else status=$?; fi
+      if is_temporary "$status,$error"; then
+        warn "Waiting for $url ($error)"
+        continue
+      fi
+      permanent=yes
+      case $status in
+        90) warn "drover: the certificate of $url does not match the pin; get a new join command with 'drover join-command'" ;;
+        22) warn "drover: $url does not have this Drover agent, perhaps after an upgrade; run the join command again ($error)" ;;
+        *) warn "drover: $url: $error" ;;
+      esac
+    done
+    [ "$permanent" = yes ] || sleep 5
   done
   die 1 'the Drover agent could not be downloaded'
+}
+
+# Takes curl's exit code, a comma and its message. The join command has the same patterns.
+is_temporary() {
+  case $1 in
+    # A proxy that refuses to connect, or a port that doesn't speak TLS.
+    *response?40[37]* | *code?40[37]* | 35,*wrong*) return 1 ;;
+    # No DNS or connection yet, a timeout, a broken connection, or a busy server.
+    [567],* | [12]8,* | 35,* | 5[256],* | 22,*429* | 22,*50[234]*) return 0 ;;
+    *) return 1 ;;
+  esac
 }
 
 announce() {
@@ -472,23 +496,45 @@ forget_enrolment() {
 
 # The agent says in a file how far it is; a release that does not even run is taken back.
 await_agent() {
-  seconds=0
-  while [ "$seconds" -lt 60 ]; do
-    state=''
-    if [ -f "$RUN_DIR/agent-state.json" ]; then state=$(json_field state "$RUN_DIR/agent-state.json"); fi
-    case $state in
-      enrolled | pending) tell_end "$state"; return ;;
-      refused) refused "$(json_field message "$RUN_DIR/agent-state.json")" ;;
+  seconds=0 cause='starting' mismatch=''
+  while :; do
+    state='' message=''
+    if [ -f "$RUN_DIR/agent-state.json" ]; then
+      state=$(json_field state "$RUN_DIR/agent-state.json")
+      message=$(json_field message "$RUN_DIR/agent-state.json")
+    fi
+    case $state,$message in
+      enrolled,* | pending,*) tell_end "$state"; return ;;
+      refused,*) refused "$message" ;;
+      *,pin-mismatch:* | *,coordinator-key-mismatch:* | *,version:*) mismatch=$message cause=$message ;;
+      *, | *,'connecting to '*) ;;
+      *) cause=$message ;;
     esac
-    restarts=$(systemctl show -p NRestarts --value drover-agent.service || true)
-    if [ "${restarts:-0}" -ge 5 ]; then take_back; fi
+    check_agent_runs
+    check_mismatch
     sleep 1
     seconds=$((seconds + 1))
+    if [ $((seconds % 5)) -eq 0 ] && { [ "$seconds" -le 30 ] || [ $((seconds % 30)) -eq 0 ]; }; then
+      say "Waiting for the Drover agent to reach the coordinator ($cause). It keeps trying, also if you press Ctrl-C."
+    fi
   done
+}
+
+check_agent_runs() {
+  restarts=$(systemctl show -p NRestarts --value drover-agent.service || true)
+  if [ "${restarts:-0}" -ge 5 ]; then take_back; fi
+  [ "$seconds" -eq 60 ] || return 0
   if ! systemctl --quiet is-active drover-agent.service || [ ! -f "$RUN_DIR/agent-state.json" ]; then take_back; fi
-  warn "drover: the Drover agent is installed and running, but has not reached the coordinator within a minute: $(json_field message "$RUN_DIR/agent-state.json")"
-  warn '  It keeps trying. To see why: journalctl -u drover-agent'
-  exit 1
+}
+
+# Something other than this host's coordinator answers. An agent that knows more addresses gets a minute to try them.
+check_mismatch() {
+  [ -n "$mismatch" ] || return 0
+  case $ENROLLED,$URLS in
+    yes,* | *' '*) [ "$seconds" -ge 60 ] || return 0 ;;
+    *) ;;
+  esac
+  die 1 "the coordinator is not the one in the join command ($mismatch); get a new one with 'drover join-command'"
 }
 
 # An enrolled host does not spend a token, so that a new line alone does not help one that was removed.

@@ -327,11 +327,6 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         { code: 1, said: 'does not match the pin' },
         { line: (): string => `${LINE()} --pin sha256//${'A'.repeat(43)}=`, stdin: token('good') },
       ],
-      [
-        'an address where nothing listens',
-        { code: 1, said: 'could not be downloaded' },
-        { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
-      ],
     ])(
       'install.sh exits with an error and changes nothing when given %s',
       async (_, { code, said: message }, { line, stdin }) => {
@@ -342,6 +337,15 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         expect(await installedFiles(bare)).toBe(untouched)
       },
     )
+
+    test('install.sh waits for an address where nothing listens, and changes nothing when it is stopped', async () => {
+      const { stderr } = await bare.sh(
+        `cd /tmp; : >err; echo ${token('good')} | sh install.sh --url https://${lab.admin.address}:1 --key ${KEY} 2>err &
+        until grep -q Waiting err; do sleep 0.1; done; kill $! $(cat /proc/$!/task/$!/children) || true; wait; cat err >&2`,
+      )
+      expect(stderr).toMatch(/Waiting for https:.*curl: \(7\)[^]*nothing was changed/)
+      expect(await installedFiles(bare)).toBe(untouched)
+    })
 
     test('install.sh reports all unmet host requirements together', async () => {
       await bare.must(

@@ -1,9 +1,11 @@
 import { Option } from 'commander'
-import { JoinTokenBodySchema } from '@drover/protocol'
+import { type JoinCommandResponse, JoinTokenBodySchema, MAX_JOIN_TOKEN_MINUTES } from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { parseDurationMinutes } from '../input/arguments.ts'
+import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
 
@@ -15,6 +17,13 @@ const parseCount = (text: string): number => {
   return count
 }
 
+const lifetimeErrorText = ({ for: lifetime, cidr }: Options): string => {
+  if (parseDurationMinutes(lifetime) > MAX_JOIN_TOKEN_MINUTES.limited)
+    return 'a join command works for 365d at most'
+  const cause = cidr.length === 0 ? '' : ', and networks that cover every address are no limit'
+  return `a join command for more than a day needs a limit${cause}. Add --approve manual, or name your hosts' network, as in --cidr 10.0.0.0/24`
+}
+
 /** Turns a schema validation issue into a message about the corresponding flag. */
 const flagErrorText = (
   issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined,
@@ -22,7 +31,7 @@ const flagErrorText = (
 ): string => {
   const [flag = '', at] = issue?.path ?? []
   const messages: Readonly<Record<string, string>> = {
-    forMinutes: `--for ${options.for}: a join command works for one day at most`,
+    forMinutes: `--for ${options.for}: ${lifetimeErrorText(options)}`,
     cidr:
       typeof at === 'number'
         ? `--cidr ${JSON.stringify(options.cidr[at])} isn't a network such as 10.0.0.0/24`
@@ -49,7 +58,33 @@ type HostOptions = {
   replace?: string
   cluster?: string
 }
-type Options = HostOptions & { count: string; for: string; quiet?: boolean }
+type Options = HostOptions & { count: string; for: string; quiet?: boolean; output: string }
+
+const DAY_MS = 86_400_000
+
+/** Says how long the command works, and what would end it sooner. */
+const validityText = ({ token, uses, expiresAt }: JoinCommandResponse, now: number): string => {
+  const { id, createdBy, usableUntil = expiresAt } = token
+  const name = sanitizeLine(createdBy)
+  return [
+    `Works for ${pluralize(uses, 'host')} for the next ${formatDuration(expiresAt - now)}. To see them afterwards: drover get hosts`,
+    ...(usableUntil < expiresAt
+      ? [
+          `It also needs ${name} to have a valid API token, and the last one expires in ${formatDuration(usableUntil - now)}.`,
+        ]
+      : []),
+    ...(expiresAt - token.createdAt > DAY_MS
+      ? [
+          `Store it as a secret. drover status warns before it expires. To revoke it: drover remove token ${sanitizeLine(id)}`,
+        ]
+      : []),
+  ].join('\n')
+}
+
+const HELP = `
+The command waits while the coordinator is unreachable.
+Example: drover join-command --count 3 --label role=worker
+         drover join-command --count 50 --for 180d --cidr 10.0.0.0/24`
 
 /** `drover join-command`: prints a join command, which enrols the host that it is run on. */
 export const joinCommand: CliCommand = (program, io) => {
@@ -58,7 +93,11 @@ export const joinCommand: CliCommand = (program, io) => {
     .alias('install-line')
     .description('print a command to run on a new machine, which enrols it as a host')
     .option('--count <n>', 'how many machines can use it', '1')
-    .option('--for <time>', 'how long it works: 30m, 2h, up to 1d', '30m')
+    .option(
+      '--for <time>',
+      'how long it works: 30m, 2h, 1d; up to 365d with --cidr or --approve manual',
+      '30m',
+    )
     .addOption(
       new Option('--role <role>', 'the k3s role that the hosts may have')
         .choices(['server', 'agent', 'any'])
@@ -79,6 +118,8 @@ export const joinCommand: CliCommand = (program, io) => {
     )
     .option('--replace <name>', 'name of a reinstalled host, for the new one to take over')
     .option('-q, --quiet', 'print only the command')
+    .addOption(outputOption())
+    .addHelpText('after', HELP)
     .action(async (options: Options) => {
       const body = JoinTokenBodySchema.safeParse({
         count: parseCount(options.count),
@@ -92,10 +133,8 @@ export const joinCommand: CliCommand = (program, io) => {
       })
       if (!body.success) throw new CliError(2, flagErrorText(body.error.issues[0], options))
       const created = await io.client().call('token.make', { body: body.data })
+      if (options.output === 'json') return io.out(jsonText(created))
       io.out(`${created.line}\n`)
-      if (options.quiet !== true)
-        io.err(
-          `\nWorks for ${pluralize(created.uses, 'host')} for the next ${formatDuration(created.expiresAt - io.now())}. To see them afterwards: drover get hosts\n`,
-        )
+      if (options.quiet !== true) io.err(`\n${validityText(created, io.now())}\n`)
     })
 }

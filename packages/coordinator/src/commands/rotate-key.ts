@@ -56,7 +56,8 @@ const KEY_ROTATIONS: Readonly<Record<'tls' | 'signing', RotateKey>> = {
   tls: async ({ dataDir }) => {
     const certificate = await createTlsCertificate(readSettings(dataDir))
     writeTlsFiles(dataDir, certificate)
-    const note = `Programs that pin the certificate's key need the new pin: ${certificate.pin}`
+    const note = `Existing join commands stop working; after the restart, drover status lists the long-lived ones.
+Programs that pin the certificate's key need the new pin: ${certificate.pin}`
     return { next: AT_NEXT_START, note }
   },
   signing: async ({ dataDir }, waitsForBackup) => {
@@ -87,7 +88,7 @@ export const runRotateKeyCommand = async (
   const { next, note } = await KEY_ROTATIONS[key](target, isRecoverable && !now)
   return `${next}
 
-Hosts, including offline ones, and the CLI accept it automatically. Existing join commands stop working.
+Hosts, including offline ones, and the CLI accept it automatically.
 ${note}
 If you back up ${target.dataDir.keys} yourself, do that again after the restart.`
 }

@@ -17,7 +17,7 @@ import type {
 import { commit, commitHostReport } from '../context/commit.ts'
 import type { ChangeDeps, Context } from '../context/context.ts'
 import { hostIdOf } from '../system/ids.ts'
-import { canIssueJoinTokens } from '../store/api-tokens.ts'
+import { readJoinRightExpiry } from '../store/api-tokens.ts'
 import type { Changes } from '../store/changes.ts'
 import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
@@ -64,7 +64,7 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known !== null) return resume(context, { ...greeting, claimed: null })
   const token = await readJoinToken(context.db, greeting.tokenId)
-  if (token === null || !(await canIssueJoinTokens(context.db, token.createdBy, context.wallTime())))
+  if (token === null || ((await readJoinRightExpiry(context.db, token.createdBy)) ?? 0) <= context.wallTime())
     return refused('token-refused')
   const replaced = hostToReplace(context, token)
   const host = newHost(context, { greeting, token, replaced, now })

@@ -9,6 +9,7 @@ import { formatUtcDate } from '../system/format-date.ts'
 import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS, POLICY_TASKS } from '../state/tasks.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
+import { findJoinTokenProblems } from './join-tokens.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 
@@ -79,14 +80,15 @@ const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
 
 /**
  * Returns the problems of the coordinator itself: a database restore that awaits confirmation, an expiring
- * certificate or API token, a missing recovery key, an unused new signing key, late or missing backups, and
- * failing background tasks.
+ * certificate, API token or join token, a missing recovery key, an unused new signing key, late or missing
+ * backups, and failing background tasks.
  */
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findSuperseded(context.state),
   ...findUnconfirmedDbRestore(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),
+  ...(await findJoinTokenProblems(context)),
   ...(await findMissingRecoveryKey(context)),
   ...findUnusedSigningKey(context),
   ...findCoordinatorBackupProblems(context.state, context.now()),

@@ -1,7 +1,8 @@
-import { type Finding, formatMessage, type MessageCode, remedyFor } from '@drover/protocol'
-import { ensureFullStop, type Summary } from '@drover/protocol/summary'
+import type { Finding, Message, MessageCode } from '@drover/protocol'
+import type { Summary } from '@drover/protocol/summary'
 import type { TrackedAlert } from '../core/notify/alerts.ts'
 import { COPY_GRACE_MS } from '../health/missing-copies.ts'
+import { coordinatorAlertsOf } from './coordinator-alerts.ts'
 
 const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
 /** The findings whose grace period starts again with the coordinator. */
@@ -9,16 +10,9 @@ const DELAYED =
   /^(?:finding\.(?:backup-one-location|backup-target-behind|coordinator-|drill-overdue)|target )/
 const HOLD_MS = COPY_GRACE_MS + 120_000
 
-const summaryOf = ({ said }: Finding): Summary => ({
-  kind: 'finding',
-  mark: 'ask',
-  cluster: null,
-  // A target that was slow and then fails keeps its alert.
-  about: [said.args['id'] === undefined ? said.code : `target ${String(said.args['id'])}`],
-  sentence: ensureFullStop(`Drover needs attention: ${formatMessage(said)}`),
-  lines: [ensureFullStop(`Next: ${remedyFor(said) ?? ''}`)],
-  to: null,
-})
+// A target that was slow and then fails keeps its alert.
+const subjectOf = ({ code, args }: Message): string =>
+  args['id'] === undefined ? code : `target ${String(args['id'])}`
 
 /**
  * Adds the coordinator's backup problems to the summaries of all clusters. A target's one alert replaces
@@ -29,7 +23,7 @@ export const withCoordinatorBackupAlerts = (
   problems: readonly Finding[],
 ): readonly Summary[] => [
   ...summaries.filter(({ about }) => about.join() !== TARGET_BEHIND),
-  ...problems.filter(({ level }) => level !== 'note').map(summaryOf),
+  ...coordinatorAlertsOf(problems, subjectOf),
 ]
 
 /** Returns the alerts from before a restart that stay open, because their problems may not be found again yet. */

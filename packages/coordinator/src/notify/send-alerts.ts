@@ -24,6 +24,7 @@ import {
   updateAlerts,
 } from '../core/notify/alerts.ts'
 import { findCoordinatorBackupProblems } from '../health/coordinator-backups.ts'
+import { findJoinTokenProblems } from '../health/join-tokens.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import {
   readNotificationChannels,
@@ -32,6 +33,7 @@ import {
 } from '../store/notification-channels.ts'
 import { supersededAlertCauses } from '../takeover/supersede.ts'
 import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
+import { coordinatorAlertsOf } from './coordinator-alerts.ts'
 import { deliverAlert } from './deliver.ts'
 
 /**
@@ -61,19 +63,23 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
   }
 }
 
-type Problems = { readonly overview: Overview; readonly backups: readonly Finding[] }
+type Problems = {
+  readonly overview: Overview
+  readonly backups: readonly Finding[]
+  readonly joinTokens: readonly Summary[]
+}
 
 /** A channel for one cluster hears nothing about the coordinator. */
 const causesFor = (
   { now: clock, startedAt }: Context,
   { shown: { cluster }, notices }: NotificationChannelRow,
-  { overview, backups }: Problems,
+  { overview, backups, joinTokens }: Problems,
 ): readonly Summary[] => {
   const now = clock()
   const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
   const summaries = buildSummaries(overview, options, now)
   return [
-    ...(cluster === null ? withCoordinatorBackupAlerts(summaries, backups) : summaries),
+    ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...joinTokens] : summaries),
     ...alertsAwaitingGrace(notices, { startedAt, now }),
   ]
 }
@@ -119,5 +125,9 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
   if (channels.length === 0) return
   const overview = await overviewFeedOf(context).current()
   const backups = findCoordinatorBackupProblems(context.state, context.now())
-  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups })))
+  const joinTokens = coordinatorAlertsOf(
+    await findJoinTokenProblems(context),
+    ({ args }) => `join token ${String(args['id'])}`,
+  )
+  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, joinTokens })))
 }

@@ -57,18 +57,18 @@ export type Principal = {
 }
 
 /**
- * Whether an owner still has a valid API token that may create join tokens. Without one, their earlier join
- * tokens are refused too.
+ * Returns when an owner's last API token that may create join tokens expires, or null if all are revoked.
+ * From then on, their earlier join tokens are refused too.
  */
-export const canIssueJoinTokens = async (db: Db, owner: string, now: Time): Promise<boolean> => {
-  const query = db
+export const readJoinRightExpiry = async (db: Db, owner: string): Promise<Time | null> => {
+  const last = await db
     .selectFrom('api_token')
-    .select('id')
+    .select('expires_at')
     .where('owner', '=', owner)
     .where('role', 'in', ['operator', 'admin'])
     .where('cluster', 'is', null)
-  return (
-    (await query.where('revoked_at', 'is', null).where('expires_at', '>', now).executeTakeFirst()) !==
-    undefined
-  )
+    .where('revoked_at', 'is', null)
+    .orderBy('expires_at', 'desc')
+    .executeTakeFirst()
+  return last?.expires_at ?? null
 }

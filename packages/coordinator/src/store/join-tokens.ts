@@ -1,7 +1,8 @@
-import { type ApiRole, DroverError, type Time } from '@drover/protocol'
+import { type ApiRole, DroverError, MAX_JOIN_TOKEN_MINUTES, type Time } from '@drover/protocol'
 import type { Db } from './db.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
+import { readSetting, writeSetting } from './settings.ts'
 
 /** A stored join token. It holds the public key derived from the token's secret, never the secret itself. */
 export type JoinTokenRow = {
@@ -53,6 +54,30 @@ export const readJoinToken = async (db: Db, id: string): Promise<JoinTokenRow | 
 /** All join tokens, newest first. */
 export const readJoinTokens = async (db: Db): Promise<JoinTokenRow[]> =>
   (await db.selectFrom('join_token').selectAll().orderBy('created_at', 'desc').execute()).map(fromRow)
+
+/** True for a token that lasts more than a day. Its join command is probably stored somewhere. */
+export const isLongLived = ({ createdAt, expiresAt }: JoinTokenRow): boolean =>
+  expiresAt - createdAt > MAX_JOIN_TOKEN_MINUTES.open * 60_000
+
+/** The join tokens that have uses left and are neither expired nor revoked. */
+export const readOpenJoinTokens = async (db: Db, now: Time): Promise<JoinTokenRow[]> =>
+  (
+    await db
+      .selectFrom('join_token')
+      .selectAll()
+      .where('uses_left', '>', 0)
+      .where('expires_at', '>', now)
+      .where('revoked_at', 'is', null)
+      .orderBy('expires_at')
+      .execute()
+  ).map(fromRow)
+
+/** Records the TLS pin in a token's join command. */
+export const writeJoinTokenPin = (db: Db, id: string, pin: string): Promise<void> =>
+  writeSetting(db, { key: `join-token-pin/${id}`, value: pin })
+
+export const readJoinTokenPin = (db: Db, id: string): Promise<string | null> =>
+  readSetting<string>(db, `join-token-pin/${id}`)
 
 /** One use of a join token by a host, at `now` in milliseconds. */
 export type JoinTokenUse = { readonly id: string; readonly host: string; readonly now: Time }

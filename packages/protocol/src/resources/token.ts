@@ -1,12 +1,28 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
+import { MessageSchema } from '../message.ts'
+import { mergeCidrs } from '../net/merge-cidrs.ts'
 import { LabelsSchema } from './cluster-spec.ts'
+
+/** The longest life of a join token, in minutes, without and with a limit on who can use it. */
+export const MAX_JOIN_TOKEN_MINUTES = { open: 1440, limited: 365 * 1440 } as const
+
+/** Networks that add up to a whole address family limit nothing. */
+const isLimitedByNetwork = (cidrs: readonly string[]): boolean => {
+  const merged = mergeCidrs(cidrs)
+  return merged.length > 0 && !merged.some((cidr) => cidr.endsWith('/0'))
+}
 
 /** Body of POST /tokens: the options for a join token that can be used `count` times. */
 export const JoinTokenBodySchema = z
   .strictObject({
     count: z.int().min(1).max(1000).default(1),
-    forMinutes: z.int().min(1).max(1440).default(30),
+    forMinutes: z
+      .int()
+      .min(1)
+      .max(MAX_JOIN_TOKEN_MINUTES.limited)
+      .default(30)
+      .describe('more than 1440 needs `approve: manual`, or a `cidr` that leaves some addresses out'),
     role: z.enum(['server', 'agent', 'any']).default('any'),
     cluster: NameSchema.optional(),
     cidr: z
@@ -17,6 +33,14 @@ export const JoinTokenBodySchema = z
     approve: z.enum(['auto', 'manual']).default('auto'),
     replace: NameSchema.optional().describe('the host whose name a reinstalled machine takes over'),
   })
+  .refine(
+    ({ forMinutes, approve, cidr }) =>
+      forMinutes <= MAX_JOIN_TOKEN_MINUTES.open || approve === 'manual' || isLimitedByNetwork(cidr),
+    {
+      path: ['forMinutes'],
+      error: "more than a day needs manual approval, or networks that don't cover every address",
+    },
+  )
   .meta({ id: 'JoinTokenBody' })
 export type JoinTokenBody = z.infer<typeof JoinTokenBodySchema>
 
@@ -32,6 +56,17 @@ export const TokenResponseSchema = z
     createdAt: TimeSchema,
     expiresAt: TimeSchema,
     revokedAt: TimeSchema.nullable(),
+    cidr: z
+      .array(z.string())
+      .exactOptional()
+      .describe('join tokens: hosts from other networks wait for approval'),
+    approve: z.enum(['auto', 'manual']).exactOptional().describe('join tokens only'),
+    usableUntil: TimeSchema.exactOptional().describe(
+      "join tokens: `expiresAt`, or earlier if its creator's last API token expires first",
+    ),
+    warning: MessageSchema.exactOptional().describe(
+      'set if a join token for more than a day has uses left, and has stopped working or soon will',
+    ),
   })
   .meta({ id: 'Token' })
 export type TokenResponse = z.infer<typeof TokenResponseSchema>

@@ -2,7 +2,14 @@ import { DroverError, type JoinTokenBody, type TokenResponse } from '@drover/pro
 import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
 import type { CommitDeps, Context } from '../../context/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
-import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../../store/join-tokens.ts'
+import { findJoinTokenProblems, joinTokenUsableUntil } from '../../health/join-tokens.ts'
+import {
+  insertJoinToken,
+  isLongLived,
+  type JoinTokenRow,
+  readJoinTokens,
+  writeJoinTokenPin,
+} from '../../store/join-tokens.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import { buildJoinCommand } from './helpers/join-command.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
@@ -15,10 +22,16 @@ const MAX_NON_ADMIN_USES = 50
 
 /** Handlers for tokens: list, create a join token with its join command, and revoke. */
 export const tokenHandlers: Handlers<'token'> = {
-  'token.list': async ({ db }) => [
-    ...(await readJoinTokens(db)).map(joinTokenView),
-    ...(await readApiTokens(db)).map(apiTokenView),
-  ],
+  'token.list': async (context) => {
+    const warnings = new Map(
+      (await findJoinTokenProblems(context)).map(({ said }) => [said.args['id'], said]),
+    )
+    const views = (await readJoinTokens(context.db)).map(async (row) => {
+      const warning = warnings.get(row.id)
+      return { ...(await joinTokenView(context, row)), ...(warning && { warning }) }
+    })
+    return [...(await Promise.all(views)), ...(await readApiTokens(context.db)).map(apiTokenView)]
+  },
 
   'token.make': async (context, { body, principal }) => {
     if (body.count > MAX_NON_ADMIN_USES && principal.role !== 'admin')
@@ -27,7 +40,7 @@ export const tokenHandlers: Handlers<'token'> = {
         `a token for more than ${String(MAX_NON_ADMIN_USES)} uses needs the role admin`,
       )
     validateReplacement(context, body)
-    const token = generateToken('join')
+    const [token, now] = [generateToken('join'), context.wallTime()]
     const row: JoinTokenRow = {
       id: token.id,
       publicKey: tokenSigningKey(token).publicKey,
@@ -40,13 +53,14 @@ export const tokenHandlers: Handlers<'token'> = {
       replaces: body.replace ?? null,
       createdBy: principal.name,
       creatorRole: principal.role,
-      createdAt: context.wallTime(),
-      expiresAt: context.wallTime() + body.forMinutes * 60_000,
+      createdAt: now,
+      expiresAt: now + body.forMinutes * 60_000,
       revokedAt: null,
     }
+    if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
     await insertJoinToken(context.db, row)
     const line = buildJoinCommand(context, formatToken(token))
-    return { token: joinTokenView(row), line, expiresAt: row.expiresAt, uses: body.count }
+    return { token: await joinTokenView(context, row), line, expiresAt: row.expiresAt, uses: body.count }
   },
 
   'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
@@ -65,7 +79,7 @@ const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody)
     throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
 }
 
-const joinTokenView = (row: JoinTokenRow): TokenResponse => ({
+const joinTokenView = async (context: Deps, row: JoinTokenRow): Promise<TokenResponse> => ({
   id: row.id,
   kind: 'join',
   role: row.role,
@@ -75,6 +89,9 @@ const joinTokenView = (row: JoinTokenRow): TokenResponse => ({
   createdAt: row.createdAt,
   expiresAt: row.expiresAt,
   revokedAt: row.revokedAt,
+  cidr: [...row.cidrs],
+  approve: row.approve,
+  usableUntil: await joinTokenUsableUntil(context, row),
 })
 
 const apiTokenView = (row: ApiTokenRow): TokenResponse => ({

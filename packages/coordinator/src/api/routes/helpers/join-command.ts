@@ -4,21 +4,33 @@ import type { Context } from '../../../context/context.ts'
 /** Quotes IPv6 URLs, because some shells treat their brackets as a glob. */
 const shellQuote = (url: string): string => (url.includes('[') ? `'${url}'` : url)
 
+// These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
+// same ones.
+/** A proxy that refuses to connect, or a port that doesn't speak TLS. */
+const REFUSED = '*response?40[37]*|*code?40[37]*|35,*wrong*'
+/** No DNS or connection yet, a timeout, a broken connection, or a busy server. */
+const TEMPORARY = '[567],*|[12]8,*|35,*|5[256],*|22,*429*|22,*50[234]*'
+
 /**
  * Builds the join command for a new host. It downloads the install script from the first address that
- * responds, and passes all addresses to it.
+ * responds, and passes all addresses to it. It retries until one responds, unless one fails permanently.
+ *
+ * People paste it into their own shell, so it exits only from a subshell and has no `!`. They append options,
+ * so the installer comes last. They also paste it into YAML, so it has no `: ` or ` #`.
  */
 export const buildJoinCommand = (
   { settings: { advertise }, keys }: Pick<Context, 'settings' | 'keys'>,
   token: string,
 ): string => {
-  const get = (from: string, more = ''): string =>
-    `curl -fsSLk${more} --pinnedpubkey '${keys.pin}' ${from} -o $d`
-  const [first = '', ...others] = advertise
-  const script =
-    others.length === 0
-      ? get(shellQuote(`${first}/install.sh`))
-      : `for u in ${advertise.map(shellQuote).join(' ')}; do ${get('"$u/install.sh"', ' --connect-timeout 10')} && break; done`
-  const urls = advertise.map((url) => `--url ${shellQuote(url)}`).join(' ')
-  return `d=$(mktemp) && ${script} && printf %s ${token} | sh $d ${urls} --key ${formatPublicKey(keys.signing.publicKey)}`
+  const addresses = advertise.map(shellQuote)
+  const attempt = [
+    `e=$(curl -fsSLk -m 30 --connect-timeout 10 --pinnedpubkey '${keys.pin}' "$u/install.sh" -o $d 2>&1) && exit`,
+    's=$?',
+    `case $s,$e in ${REFUSED}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; *) p=$s;; esac`,
+    'echo "$e"',
+  ].join('; ')
+  const round = `for u in ${addresses.join(' ')}; do ${attempt}; done; [ $p ] || sleep 5`
+  const download = `(p=; until [ $p ]; do ${round}; done; echo "Fix that, or get a new command from 'drover join-command'."; exit $p) >&2`
+  const urls = addresses.map((url) => `--url ${url}`).join(' ')
+  return `d=$(mktemp) && ${download} && printf %s ${token} | sh $d ${urls} --key ${formatPublicKey(keys.signing.publicKey)}`
 }
