@@ -22,6 +22,7 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
     'deploy/npm/drover',
     'deploy/npm/drover-coordinator',
   ],
+  'shell: OpenTofu module': ['shellcheck', 'deploy/opentofu/apply-spec.sh'],
   'shell: ci': ['shellcheck', '.ci/run'],
   'generated: openapi': [node, 'scripts/gen-openapi.ts', '--check'],
   'generated: spec schema': [node, 'scripts/gen-spec-schema.ts', '--check'],

@@ -58,6 +58,11 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
     'install-coordinator.sh': join(root, 'deploy/install-coordinator.sh'),
     'drover-coordinator.service': join(root, 'deploy/systemd/drover-coordinator.service'),
     ...Object.fromEntries(
+      globSync('{ansible,ci,cloud-init,opentofu}/*.{sh,tf,yaml}', { cwd: join(root, 'deploy') }).map(
+        (file) => [`examples/${file}`, join(root, 'deploy', file)],
+      ),
+    ),
+    ...Object.fromEntries(
       globSync('deploy/examples/*.yaml', { cwd: root }).map((file) => [
         `examples/${basename(file)}`,
         join(root, file),

@@ -38,6 +38,8 @@ export const textsInScript = (source: string): readonly string[] =>
   source
     // install-coordinator.sh holds the CLI's name or path in this variable.
     .replaceAll('$command ', 'drover ')
+    // A quoted variable or command substitution is one argument.
+    .replaceAll(/ "\$(?:\w+|\([^)]*\))"/g, ` ${PLACEHOLDER}`)
     .split('\n')
     .map((line) => line.replaceAll(/\{\{.*?\}\}|\$\{\S*\}|\$\w+/g, PLACEHOLDER).replaceAll('\\`', '`'))
 

@@ -348,11 +348,19 @@ export {
 } from './resources/run.ts'
 export {
   JoinTokenBodySchema,
+  MAX_JOIN_TOKEN_MINUTES,
   type JoinTokenBody,
   type TokenResponse,
   type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
+export {
+  type AffectedCluster,
+  conflictingLabels,
+  type HostLabelsBody,
+  HostLabelsBodySchema,
+  type HostLabelsResponse,
+} from './resources/host-labels.ts'
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
 export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {

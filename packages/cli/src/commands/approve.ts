@@ -1,3 +1,4 @@
+import { fetchReviewedPlan, PLAN_SOURCE_OPTION } from '../actions/fetch-reviewed-plan.ts'
 import { approvePlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -14,13 +15,14 @@ export const approve: CliCommand = (program, io) => {
     )
     .argument('<plan>', 'ID of the plan, or the word host')
     .argument('[name]', 'name of the host')
+    .option(...PLAN_SOURCE_OPTION)
     .option('--wait', 'follow the run until it ends')
     .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover approve fc-abcdefghijklmnop --wait\n         drover approve host node-4',
     )
-    .action(async (target: string, name: string | undefined, options: { wait?: boolean }) => {
+    .action(async (target: string, name: string | undefined, options: { wait?: boolean; file?: string }) => {
       if (target === 'host') {
         if (options.wait === true)
           throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
@@ -32,7 +34,7 @@ export const approve: CliCommand = (program, io) => {
       parsePlanId(target)
       if (name !== undefined)
         throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${target}`)
-      const plan = await io.client().call('forecast.read', { params: { id: target } })
+      const plan = await fetchReviewedPlan(io, target, options.file)
       if (plan.run !== null)
         throw new CliError(3, `${target} has already been approved, as run ${plan.run}`, {
           remedy: `Follow it with: drover status ${plan.cluster}`,

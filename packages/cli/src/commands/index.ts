@@ -17,6 +17,7 @@ import { get } from './get.ts'
 import { init, login } from './init.ts'
 import { joinCommand } from './join-command.ts'
 import { kubeconfig } from './kubeconfig.ts'
+import { label } from './label.ts'
 import { logs } from './logs.ts'
 import { deleteResource } from './delete.ts'
 import { mute, unmute } from './mute.ts'
@@ -41,6 +42,7 @@ export const COMMANDS: readonly CliCommand[] = [
   token,
   rotate,
   joinCommand,
+  label,
   get,
   describe,
   check,

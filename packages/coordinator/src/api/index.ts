@@ -15,6 +15,7 @@ import { backupStatusHandlers } from './routes/backup-status.ts'
 import { eventHandlers } from './routes/events.ts'
 import { findingHandlers } from './routes/findings.ts'
 import { planHandlers } from './routes/plans.ts'
+import { hostLabelHandlers } from './routes/host-labels.ts'
 import { hostHandlers } from './routes/hosts.ts'
 import { kubeconfigHandlers } from './routes/kubeconfigs.ts'
 import { apiLevelHandlers } from './routes/api-levels.ts'
@@ -32,6 +33,7 @@ import type { Handlers } from './types.ts'
 export const HANDLERS: Handlers<string> = {
   ...coordinatorHandlers,
   ...hostHandlers,
+  ...hostLabelHandlers,
   ...clusterHandlers,
   ...kubeconfigHandlers,
   ...conditionHandlers,

@@ -20,8 +20,6 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostW
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
 export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
   readonly other?: string | undefined
-  /** Set for an automatic repair, whose plan no operator reviews. */
-  readonly unasked?: true
 }
 
 /**
@@ -53,7 +51,7 @@ export const planHostReplacement = async (
     : []
   return createPlan(
     context,
-    { ...options, spec, notes, base: cluster },
+    { ...options, spec, notes, base: cluster, unasked },
     withLost(cluster, host.id, {
       role: cluster.settled.roles[host.id] ?? 'agent',
       at: context.now(),

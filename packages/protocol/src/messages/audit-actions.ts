@@ -18,6 +18,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'host.approve': 'approve the host #',
   'host.remove': 'remove the host #',
   'host.replace': 'plan to replace #',
+  'host-label.update': 'change the labels of #',
   'cluster.check-network': 'check the network of #',
   'cluster.forecast': 'plan a spec for #',
   'cluster.adopt': 'write a spec from the running k3s of #',

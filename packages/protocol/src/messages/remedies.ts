@@ -8,6 +8,7 @@ import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
+import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
@@ -28,6 +29,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...DRIFT_FIXES,
+  ...ENROLMENT_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,

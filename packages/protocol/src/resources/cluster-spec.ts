@@ -40,7 +40,7 @@ const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~
 
 const cidr = z.union([z.cidrv4(), z.cidrv6()])
 
-/** Selects hosts by name, or by the labels that they got at enrolment. */
+/** Selects hosts by name, or by their labels. */
 const selector = {
   names: z
     .array(NameSchema)
@@ -48,7 +48,7 @@ const selector = {
     .max(1000)
     .optional()
     .describe('hosts by name, as drover get hosts lists them'),
-  select: LabelsSchema.optional().describe('labels that a host must have, from drover join-command --label'),
+  select: LabelsSchema.optional().describe('labels that a host must have, from drover join-command --label or drover label host'),
 }
 
 const labelsAndTaints = {

@@ -9,6 +9,7 @@ import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
 import { DRILL_ROUTES } from './drill-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
+import { HOST_LABEL_ROUTES } from './host-label-routes.ts'
 import { HOST_ROUTES } from './host-routes.ts'
 import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
@@ -21,6 +22,7 @@ import { TARGET_ROUTES } from './target-routes.ts'
 const TABLE = {
   ...COORDINATOR_ROUTES,
   ...HOST_ROUTES,
+  ...HOST_LABEL_ROUTES,
   ...CLUSTER_ROUTES,
   ...KUBECONFIG_ROUTES,
   ...CONDITION_ROUTES,

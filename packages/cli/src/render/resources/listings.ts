@@ -13,6 +13,7 @@ import type { ResourceListing } from '../text/list-output.ts'
 import { formatAge, formatLatency, formatSize } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
+import { tokenExpiryText } from './token-expiry.ts'
 
 const labels = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)
@@ -153,19 +154,13 @@ export const tokenListing = (now: number): ResourceListing<TokenWithOwner> => ({
     ['ROLE', (token) => token.role],
     ['CLUSTER', (token) => token.cluster ?? '-'],
     ['USES LEFT', (token) => (token.usesLeft === null ? '-' : String(token.usesLeft))],
-    [
-      'EXPIRES',
-      (token) =>
-        token.revokedAt !== null
-          ? 'revoked'
-          : token.expiresAt < now
-            ? 'expired'
-            : `in ${formatDuration(token.expiresAt - now)}`,
-    ],
+    ['EXPIRES', (token) => tokenExpiryText(token, now)],
   ],
   wide: [
     ['CREATED BY', (token) => token.createdBy],
     ['LABELS', (token) => labels(token.labels)],
+    ['NETWORKS', (token) => token.cidr?.join(',') || '-'],
+    ['APPROVAL', (token) => token.approve ?? '-'],
   ],
 })
 

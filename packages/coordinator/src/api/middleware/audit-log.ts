@@ -12,6 +12,7 @@ import { readRun } from '../../store/runs.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { Api } from '../types.ts'
 import { targetClusterOf } from './cluster-scope.ts'
+import { labelDetailsOf } from './label-audit.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'log' | 'wallTime'>
 
@@ -71,7 +72,7 @@ const auditedActionOf = async (context: Deps, request: FastifyRequest): Promise<
     via: session === undefined ? 'api' : 'page',
     from: unmapIpv4(request.ip),
     what,
-    on: `${targetOf(request)}${muteDetailsOf(request)}${kubeconfigDetailsOf(request, who)}`,
+    on: `${targetOf(request)}${muteDetailsOf(request)}${kubeconfigDetailsOf(request, who)}${labelDetailsOf(request).slice(0, MAX_FIELD_CHARS)}`,
     cluster: await targetClusterOf(context, request),
     plan,
     hash: plan === null ? null : await readPlanHash(context.db, plan),

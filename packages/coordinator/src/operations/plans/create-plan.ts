@@ -62,6 +62,8 @@ export type PlanRequest = {
    * the spec.
    */
   readonly followsAddresses?: true
+  /** Set for an automatic repair, whose plan no operator reviews. */
+  readonly unasked?: true | undefined
   /** The hashes of the k3s files, if the hosts have those already. Neither the cache nor the release is asked. */
   readonly artifacts?: ResolvedConfig['artifacts']
   /** Findings from parsing the spec's text. */
@@ -94,6 +96,7 @@ export const resolveSpec = async (
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: options.followsAddresses,
+    unasked: options.unasked,
   })
   return {
     ...result,

@@ -130,6 +130,7 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   'deleted-backups': z.array(z.looseObject({ uid: text, name: text, at: number })),
   'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
   boots: z.looseObject({ seen: StringListSchema, at: number }),
+  'join-token-pin': text,
   foretold: StringListSchema,
   mutes: storedMapSchema(
     z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),

@@ -7,6 +7,7 @@ import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { DRILL_MESSAGES } from './drill-messages.ts'
+import { ENROLMENT_MESSAGES } from './enrolment-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
@@ -48,6 +49,7 @@ export const MESSAGES = {
   ...RECOVERY_KEY_MESSAGES,
   ...RECOVERY_MESSAGES,
   ...RUN_MESSAGES,
+  ...ENROLMENT_MESSAGES,
   ...EVENT_MESSAGES,
   ...ROLE_AND_ADDRESS_MESSAGES,
   ...RESTORE_ONTO_MESSAGES,

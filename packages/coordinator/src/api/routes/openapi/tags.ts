@@ -24,6 +24,7 @@ const COORDINATOR = { name: 'Coordinator', description: "The coordinator's statu
 /** The OpenAPI tag for each route name prefix. */
 export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   host: HOSTS,
+  'host-label': HOSTS,
   cluster: CLUSTERS,
   condition: CLUSTERS,
   certificate: CLUSTERS,

@@ -26,6 +26,8 @@ export type ResolveInput = Omit<PlannerInput, 'settled'> & {
   readonly isAdoption?: true
   /** Set if a member that lost its address may get a new one. Omitted when no operator will review the plan. */
   readonly followsAddresses?: true | undefined
+  /** Set for an automatic repair. Selectors then only choose the missing server, whatever labels have changed. */
+  readonly unasked?: true | undefined
   /** The coordinator's own addresses and port, if known. */
   readonly coordinator?: CoordinatorAddress
   /** The source address of the drover command that requested the plan, if known. */

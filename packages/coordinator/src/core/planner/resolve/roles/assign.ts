@@ -220,7 +220,8 @@ const checkServerCount = (input: ResolveInput, draft: Draft, all: readonly RoleC
 const chooseAgents = (input: ResolveInput, draft: Draft, usable: readonly RoleCandidate[]): void => {
   const select = input.spec.agents?.select
   if (select === undefined) return
-  for (const { id, host } of usable) {
+  const isApproved = ({ id }: RoleCandidate): boolean => input.previous?.roles[id] !== undefined
+  for (const { id, host } of input.unasked === true ? usable.filter(isApproved) : usable) {
     if (
       targetRoleOf(draft, id) !== undefined ||
       !mayTakeRole(host, 'agent') ||
@@ -304,11 +305,15 @@ const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): bool
     isOutOfEtcd(host) ||
     isBeingChanged(input, id))
 
+/** An automatic repair keeps a member whose labels have changed, because nobody reviews its plan. */
+const isKeptByRepair = ({ unasked, previous }: ResolveInput, id: HostId): boolean =>
+  unasked === true && previous?.leaving?.includes(id) !== true
+
 const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
   one !== undefined &&
   !isDeclaredLost(input, one.id) &&
   !isPartlyRemoved(input, one) &&
-  isStillInSpec(input, one, role)
+  (isStillInSpec(input, one, role) || isKeptByRepair(input, one.id))
 
 const isKnownToCluster = (host: HostView | undefined): boolean => {
   const { node = 'absent', listed = 'none' } = host?.external ?? {}
@@ -356,6 +361,6 @@ export const assignRoles = (input: ResolveInput): RoleAssignment => {
   assignNamedHosts(draft, input.spec.agents?.names ?? [], { input, role: 'agent', byName })
   if (input.spec.servers.names === undefined) checkServerCount(input, draft, all)
   chooseAgents(input, draft, usable)
-  reportSkippedHosts(input, draft, all)
+  if (input.unasked !== true) reportSkippedHosts(input, draft, all)
   return draft
 }
