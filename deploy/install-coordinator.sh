@@ -1,5 +1,6 @@
 #!/bin/sh
 # Installs, upgrades or removes the Drover coordinator and the CLI `drover` on this host, from the folder that this script lies in.
+# The deb and rpm packages run it too, with the --package-* options, and then own the commands.
 # Nothing runs before the last line. POSIX sh; needs root and systemd. Ends with 0 done, 1 failed, 2 wrong usage, 3 refused.
 set -eu
 
@@ -9,6 +10,7 @@ RELEASES=$OPT/releases
 DATA=/var/lib/drover-coordinator
 UNIT=/etc/systemd/system/drover-coordinator.service
 BIN=/usr/local/bin
+PACKAGE_DIR=/usr/lib/drover
 PROXY_FILE=$DATA/proxy.env
 SERVICE=drover-coordinator.service
 RESTART_MARK=/run/drover-coordinator-install.restart
@@ -27,6 +29,7 @@ Installs, upgrades or removes the Drover coordinator and the drover command.
 
 Run it again to upgrade or repair: the data stays, and the database is backed up first.
 HTTPS_PROXY, HTTP_PROXY and NO_PROXY are kept for the coordinator where they are set in the environment.
+Where the deb or rpm package is installed, the coordinator comes from the package.
 END
 }
 
@@ -43,6 +46,7 @@ main() {
       --uninstall) MODE=uninstall ;;
       --purge) PURGE=yes ;;
       --for-restore) FOR_RESTORE=yes ;;
+      --package-configure | --package-remove | --package-purge) MODE=${argument#--} ;;
       --help | -h) usage; exit 0 ;;
       *) die 2 "unknown argument $argument; see --help" ;;
     esac
@@ -54,9 +58,16 @@ main() {
     exec sudo -- sh "$SOURCE/install-coordinator.sh" "$@"
   fi
   WORK=''
+  PACKAGE=$(cat "$PACKAGE_DIR/PACKAGE" 2>/dev/null || true)
   trap clean_up EXIT
   trap 'exit 1' HUP INT TERM
-  if [ "$MODE" = uninstall ]; then uninstall; else install_coordinator; fi
+  case $MODE in
+    install) defer_to_package "$@"; install_coordinator ;;
+    uninstall) defer_to_package "$@"; uninstall ;;
+    package-configure) configure_package ;;
+    package-remove) if [ -d "$OPT" ]; then uninstall; fi ;;
+    package-purge) purge_package ;;
+  esac
 }
 
 clean_up() {
@@ -65,6 +76,72 @@ clean_up() {
   if [ -n "$WORK" ]; then rm -rf "$WORK"; fi
   exit "$status"
 }
+
+# An archive or npm never replaces or removes a package's coordinator. A kept release may still roll it back.
+defer_to_package() {
+  [ -n "$PACKAGE" ] || return 0
+  case $PACKAGE in
+    deb) upgrade='sudo apt update && sudo apt install drover' remove='sudo apt remove drover' ;;
+    *) upgrade='sudo rpm -U drover-*.rpm' remove='sudo rpm -e drover' ;;
+  esac
+  packaged=$(cat "$PACKAGE_DIR/VERSION")
+  owner="Drover $packaged is installed here as a package ($PACKAGE)"
+  case $SOURCE in "$PACKAGE_DIR" | "$OPT"/*) is_own=yes ;; *) is_own=no ;; esac
+  if [ "$MODE" = uninstall ]; then
+    # The next upgrade of the package would set up the service again for data that was kept.
+    [ "$is_own$PURGE" = yesyes ] || die 3 "$owner, so nothing was changed.
+  To remove it and keep the data:         $remove
+  To stop the coordinator:                sudo systemctl disable --now drover-coordinator
+  To delete the coordinator and its data: sudo /usr/bin/drover-coordinator install --uninstall --purge"
+    return
+  fi
+  if [ "$is_own" = yes ]; then return; fi
+  offered=$(cat "$SOURCE/VERSION" 2>/dev/null || printf '%s' "$packaged")
+  [ "$(printf '%s\n' "$offered" "$packaged" | sort -V | tail -n 1)" = "$packaged" ] || die 3 "$owner, so $offered was not installed.
+  To upgrade the package:                   $upgrade
+  Or remove it first, which keeps the data: $remove"
+  say "$owner, so that is used instead of $SOURCE."
+  exec sh "$PACKAGE_DIR/install-coordinator.sh" "$@"
+}
+
+# A machine that has no coordinator only gets the commands. The package's drover-coordinator sets one up on demand.
+configure_package() {
+  replace_command drover
+  replace_command drover-coordinator
+  if [ -d "$OPT" ] || [ "$(stat -c %U "$DATA/config.json" 2>/dev/null)" = drover ]; then
+    install_coordinator
+  else
+    say "Drover $(cat "$SOURCE/VERSION") is installed. No coordinator runs on this machine."
+    say '  To create a cluster over SSH:  drover up root@HOST'
+    say '  To run the coordinator here:   sudo drover init --advertise https://ADDRESS:8443'
+  fi
+}
+
+# $BIN comes first in PATH, so what an archive, npm or the Drover agent left there would hide the package's command.
+replace_command() {
+  [ -e "$BIN/$1" ] || return 0
+  if is_npm_link "$1"; then
+    say "Replacing npm's $BIN/$1 with /usr/bin/$1. To delete npm's files too: sudo npm uninstall -g drover"
+  elif is_wrapper "$1"; then
+    say "Replacing $BIN/$1 with /usr/bin/$1. In a shell that is already open, run: hash -r"
+  else
+    warn "drover: $BIN/$1 hides the package's /usr/bin/$1. To use the package's: sudo rm $BIN/$1"
+    return
+  fi
+  rm -f "$BIN/$1"
+}
+
+is_npm_link() { readlink "$BIN/$1" | grep -q '/node_modules/drover/deploy/npm/'; }
+is_wrapper() { [ ! -L "$BIN/$1" ] && grep -qs "^exec $OPT/" "$BIN/$1"; }
+
+# dpkg can purge long after the removal, when an archive's installation may be using the data.
+purge_package() {
+  [ "$(getent passwd drover | cut -d: -f6)" = "$DATA" ] || return 0
+  if [ -d "$OPT" ]; then say "Kept $DATA, because the coordinator in $OPT uses it."; else delete_data; fi
+}
+
+# In a chroot, /run may be the outer system's.
+systemd_runs() { [ -d /run/systemd/system ] && ! systemd-detect-virt --quiet --chroot 2>/dev/null; }
 
 install_coordinator() {
   preflight
@@ -78,8 +155,9 @@ install_coordinator() {
 
 preflight() {
   FAULTS=''
-  [ -d /run/systemd/system ] || fault 'systemd is not the init system'
-  for tool in systemctl sha256sum cp df useradd runuser getent; do
+  # A package may be installed into an image that boots later.
+  [ -n "$PACKAGE" ] || systemd_runs || fault 'systemd is not the init system'
+  for tool in sha256sum cp df useradd runuser getent; do
     command -v "$tool" >/dev/null 2>&1 || fault "$tool is missing"
   done
   for file in node coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service VERSION; do
@@ -100,6 +178,12 @@ preflight() {
   OLD_RELEASE='' OLD_VERSION=''
   if [ -L "$CURRENT" ]; then OLD_RELEASE=$(readlink "$CURRENT"); fi
   if [ -f "$CURRENT/VERSION" ]; then OLD_VERSION=$(cat "$CURRENT/VERSION"); fi
+  PREVIOUS=$OLD_RELEASE
+  if [ "$PREVIOUS" = "releases/$RELEASE" ]; then PREVIOUS=$(newest_other_release); fi
+}
+
+newest_other_release() {
+  (cd "$OPT" && printf '%s\n' releases/*) | grep -vxF "releases/$RELEASE" | sort -V | tail -n 1
 }
 
 fault() { FAULTS="$FAULTS  - $*
@@ -116,10 +200,12 @@ announce() {
     "$VERSION") say "The Drover coordinator and the drover command are already at version $VERSION; repairing whatever is missing or changed." ;;
     *) say "Upgrading the Drover coordinator and the drover command from $OLD_VERSION to $VERSION." ;;
   esac
-  say "  files    $RELEASES/$RELEASE, $BIN/drover, $BIN/drover-coordinator, $UNIT"
+  say "  files    $RELEASES/$RELEASE, $(own_commands)$UNIT"
   say "  data     $DATA, owned by the system user drover"
   say "  service  $SERVICE"
 }
+
+own_commands() { [ -n "$PACKAGE" ] || printf '%s, ' "$BIN/drover" "$BIN/drover-coordinator"; }
 
 # Before the new release is switched to: by the release that wrote the database or, where that one does not run, by the new one.
 back_up() {
@@ -140,21 +226,46 @@ change_host() {
   # An earlier run may have been cut short between a change and the restart that it asks for; a reboot takes the mark away.
   if [ -e "$RESTART_MARK" ]; then RESTART=yes; fi
   put "$OPT/drover-coordinator" 0755 "$(coordinator_wrapper)"
-  put_command drover "$(cli_wrapper)"
-  put_command drover-coordinator "$(coordinator_wrapper)"
-  let_sudo_find drover
-  let_sudo_find drover-coordinator
-  keep_proxies
+  if [ -z "$PACKAGE" ]; then
+    put_command drover "$(cli_wrapper)"
+    put_command drover-coordinator "$(coordinator_wrapper)"
+    let_sudo_find drover
+    let_sudo_find drover-coordinator
+  fi
+  # A package manager's proxy isn't meant for the coordinator.
+  if [ "$MODE" = install ]; then keep_proxies; fi
+  # A package's upgrade may be unattended, so it leaves a stopped or disabled service as it is.
+  if [ "$MODE" = package-configure ] && [ -e "$UNIT" ]; then KEEP_STATE=yes; else KEEP_STATE=no; fi
   put "$UNIT" 0644 "$(cat "$RELEASES/$RELEASE/drover-coordinator.service")"
   switch_to "releases/$RELEASE"
   sync_path "$OPT"
   sync_path /etc
-  systemctl daemon-reload
-  systemctl --quiet enable "$SERVICE"
-  if [ -f "$DATA/config.json" ]; then
+  if systemd_runs; then systemctl daemon-reload; fi
+  if [ "$KEEP_STATE" = no ] && command -v systemctl >/dev/null 2>&1; then systemctl --quiet enable "$SERVICE"; fi
+  OBSTACLE=$(obstacle_to_start)
+  if [ -z "$OBSTACLE" ]; then
     if [ "$RESTART" = yes ]; then systemctl restart "$SERVICE"; else systemctl start "$SERVICE"; fi
   fi
   rm -f "$RESTART_MARK"
+}
+
+# Prints why the service must not be started now, or nothing.
+obstacle_to_start() {
+  if [ ! -f "$DATA/config.json" ]; then
+    say 'it has no settings yet'
+  elif ! systemd_runs; then
+    say 'systemd is not running'
+  elif [ "$KEEP_STATE" = yes ] && [ "$(systemctl show -p ActiveState --value "$SERVICE")" = inactive ]; then
+    say 'the service was stopped'
+  elif [ "$MODE" = package-configure ] && policy_forbids_start; then
+    say '/usr/sbin/policy-rc.d forbids it'
+  fi
+}
+
+policy_forbids_start() {
+  verdict=0
+  /usr/sbin/policy-rc.d "$SERVICE" restart >/dev/null 2>&1 || verdict=$?
+  [ "$verdict" -eq 101 ]
 }
 
 # User, folders and the release: nothing of it is in use yet.
@@ -162,7 +273,8 @@ lay_out() {
   if ! getent passwd drover >/dev/null; then
     useradd --system --user-group --no-create-home --home-dir "$DATA" --shell /usr/sbin/nologin drover
   fi
-  install -d -m 0755 "$OPT" "$RELEASES" "$BIN"
+  install -d -m 0755 "$OPT" "$RELEASES"
+  mkdir -p "$BIN" "${UNIT%/*}"
   # Root has run the coordinator by hand before.
   if [ -d "$DATA" ] && [ "$(stat -c %U "$DATA")" = root ]; then chown -R drover:drover "$DATA"; fi
   install -d -m 0700 -o drover -g drover "$DATA"
@@ -197,7 +309,7 @@ END
 
 # Where npm has installed Drover too, its links stay; its launcher then runs the coordinator in $OPT.
 put_command() { is_link "$1" || put "$BIN/$1" 0755 "$2"; }
-remove_command() { is_link "$1" || rm -f "$BIN/$1"; }
+remove_command() { if is_wrapper "$1" || { [ -z "$PACKAGE" ] && ! is_link "$1"; }; then rm -f "$BIN/$1"; fi; }
 is_link() { [ -L "$BIN/$1" ] && [ -e "$BIN/$1" ]; }
 
 # sudo looks only where its secure_path says, and on RHEL and its kin that leaves $BIN out.
@@ -250,7 +362,7 @@ sync_path() { sync -f "$1" 2>/dev/null || sync; }
 
 # Up means: the same process for five seconds.
 await_coordinator() {
-  if [ ! -f "$DATA/config.json" ]; then remove_old_releases; return; fi
+  if [ -n "$OBSTACLE" ]; then remove_old_releases; return; fi
   seconds=0 same=0 before=''
   while [ "$seconds" -lt 30 ]; do
     pid=$(systemctl show -p MainPID --value "$SERVICE" || true)
@@ -263,7 +375,7 @@ await_coordinator() {
   warn 'drover: the coordinator does not stay up; its last log lines:'
   journalctl -u "$SERVICE" -n 10 --no-pager -o cat >&2 || true
   [ -z "$BACKUP" ] || warn "  Database backup from before the upgrade: $BACKUP"
-  [ -z "$OLD_RELEASE" ] || warn "  Previous version: $OPT/$OLD_RELEASE (to roll back, run its install-coordinator.sh)"
+  [ -z "$PREVIOUS" ] || warn "  Previous version: $OPT/$PREVIOUS (to roll back, run its install-coordinator.sh)"
   exit 1
 }
 
@@ -271,7 +383,7 @@ await_coordinator() {
 remove_old_releases() {
   for folder in "$RELEASES"/* "$RELEASES"/.new.*; do
     case releases/${folder##*/} in
-      "releases/$RELEASE" | "$OLD_RELEASE") ;;
+      "releases/$RELEASE" | "$PREVIOUS") ;;
       *) rm -rf "$folder" ;;
     esac
   done
@@ -279,8 +391,13 @@ remove_old_releases() {
 
 tell_next() {
   if [ "$FOR_RESTORE" = yes ]; then return; fi
-  if [ -f "$DATA/config.json" ]; then
+  if [ -z "$OBSTACLE" ]; then
     say "Done. Coordinator $VERSION is running."
+    return
+  fi
+  if [ -f "$DATA/config.json" ]; then
+    say "Done. Coordinator $VERSION was not started, because $OBSTACLE."
+    if systemd_runs; then say 'To start it: sudo systemctl restart drover-coordinator'; else say 'To run it without systemd: sudo drover-coordinator serve'; fi
     return
   fi
   say "Done. Next, start the coordinator with the address at which hosts can reach this machine, for example:"
@@ -295,23 +412,33 @@ uninstall() {
     say 'There is no Drover coordinator on this machine.'
     if [ "$PURGE" = no ] || [ ! -d "$DATA" ]; then return; fi
   fi
-  say "Removing the Drover coordinator and the drover command: service, $OPT, $BIN/drover, $BIN/drover-coordinator."
-  systemctl --quiet disable --now "$SERVICE" 2>/dev/null || true
+  say "Removing the Drover coordinator: $OPT, $(own_commands)$UNIT."
+  if systemd_runs; then systemctl stop "$SERVICE" 2>/dev/null || true; fi
+  systemctl --quiet disable "$SERVICE" 2>/dev/null || true
   rm -f "$UNIT"
   remove_link drover
   remove_link drover-coordinator
   remove_command drover
   remove_command drover-coordinator
-  systemctl daemon-reload
-  systemctl reset-failed "$SERVICE" 2>/dev/null || true
+  if systemd_runs; then
+    systemctl daemon-reload
+    systemctl reset-failed "$SERVICE" 2>/dev/null || true
+  fi
   rm -rf "$OPT" "$RESTART_MARK"
   if [ "$PURGE" = yes ]; then
-    rm -rf "$DATA"
-    userdel drover 2>/dev/null || true
-    say "Done. $DATA has been deleted too."
+    delete_data
+  elif [ -n "$PACKAGE" ]; then
+    say "Done. Kept: $DATA (database, keys, backups). A new installation will use it."
   else
     say "Done. Kept: $DATA (database, keys, backups). A new installation will use it; to delete it, run --uninstall --purge."
   fi
+}
+
+delete_data() {
+  # A mount point can only be emptied.
+  if mountpoint -q "$DATA" 2>/dev/null; then find "$DATA" -mindepth 1 -delete; else rm -rf "$DATA"; fi
+  userdel drover 2>/dev/null || true
+  say "Done. $DATA (database, keys, backups) has been deleted."
 }
 
 main "$@"

@@ -1,0 +1,28 @@
+import { spawnSync } from 'node:child_process'
+import { ReleaseError } from './release-error.ts'
+
+/**
+ * Returns the time, in seconds since the epoch, that the release's files carry instead of the clock's:
+ * `SOURCE_DATE_EPOCH`, or else the time of the last commit.
+ */
+export const readReleaseTime = (root: string, sourceDateEpoch: string | undefined): number => {
+  if (sourceDateEpoch !== undefined && sourceDateEpoch !== '') {
+    if (/^\d{1,10}$/.test(sourceDateEpoch)) return Number(sourceDateEpoch)
+    throw new ReleaseError(
+      `SOURCE_DATE_EPOCH must be seconds since 1970, such as 1767225600, and is ${JSON.stringify(sourceDateEpoch)}`,
+    )
+  }
+  const { status, stdout } = git(root, ['log', '-1', '--no-show-signature', '--format=%ct'])
+  if (status === 0) return Number(stdout)
+  throw new ReleaseError(
+    "git can't read the last commit here, so the release has no date. Set one:\n  export SOURCE_DATE_EPOCH=$(date +%s)",
+  )
+}
+
+/** Whether the sources differ from the last commit, so that nobody else could build the same release. */
+export const hasUncommittedChanges = (root: string): boolean => {
+  const { status, stdout } = git(root, ['status', '--porcelain'])
+  return status === 0 && stdout !== ''
+}
+
+const git = (root: string, args: readonly string[]) => spawnSync('git', args, { cwd: root, encoding: 'utf8' })

@@ -1,0 +1,109 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { lacksReleaseTools, openTestKeyring } from '../../test/kit/release/test-key.ts'
+
+const root = join(import.meta.dirname, '../..')
+const sh = (script: string, cwd: string): string =>
+  execFileSync('sh', ['-euc', script], { cwd, encoding: 'utf8', stdio: 'pipe' })
+
+describe.skipIf(lacksReleaseTools())('npm run release', () => {
+  const work = mkdtempSync(join(tmpdir(), 'drover-release-'))
+  const [first, second, scratch] = [join(work, 'first'), join(work, 'a second clone'), join(work, 'tmp')]
+  const keyring = openTestKeyring(work)
+  const [keyFile, passphraseFile] = [join(work, 'Signer.asc'), join(work, 'pass phrase')]
+
+  /** Copies the sources and their packages, without build output or caches. */
+  const copyRepository = (to: string): void => {
+    mkdirSync(to)
+    const without = ['./.git', './dist', './toolchain', './node_modules/.cache'].map((x) => `--exclude=${x}`)
+    execFileSync('sh', ['-c', `tar -c ${without.join(' ')} . | tar -xC "$0"`, to], { cwd: root })
+  }
+  const release = (clone: string, args: readonly string[], { umask = '022', TZ = 'UTC' } = {}) =>
+    spawnSync(
+      'sh',
+      ['-c', `umask ${umask}; exec "$@"`, 'sh', process.execPath, 'scripts/release.ts', ...args],
+      {
+        cwd: clone,
+        encoding: 'utf8',
+        env: {
+          ...process.env,
+          GNUPGHOME: keyring.home,
+          SOURCE_DATE_EPOCH: '1767225600',
+          TMPDIR: scratch,
+          TZ,
+        },
+      },
+    )
+  const hashes = (clone: string): string =>
+    sh('find . -type f -exec sha256sum {} + | sort -k 2', join(clone, 'dist/release'))
+
+  beforeAll(() => {
+    mkdirSync(scratch)
+    for (const clone of [first, second]) copyRepository(clone)
+    keyring.createKey('Signer', { passphrase: 'open sesame' })
+    keyring.createKey('Expired one', { isExpired: true })
+    keyring.createKey('Expired two', { isExpired: true })
+    writeFileSync(passphraseFile, 'open sesame\n')
+    writeFileSync(join(work, 'wrong'), 'wrong\n')
+    writeFileSync(join(work, 'public.asc'), keyring.gpg('--armor', '--export', 'Signer'))
+    writeFileSync(join(first, 'key.asc'), '')
+  })
+  afterAll(() => {
+    keyring.close()
+    rmSync(work, { recursive: true })
+  })
+
+  test.each([
+    [['--key', 'Nobody'], /neither a file nor a secret key[^]*gpg --quick-generate-key/],
+    [['--key', ''], /--key is empty/],
+    [['--key', 'Expired'], /matches 2 secret keys/],
+    [['--key', 'Expired one'], /can't sign: it has expired/],
+    [['--key', join(work, 'public.asc')], /holds no secret gpg key/],
+    [['--key', 'key.asc'], /inside the repository/],
+    [['--key', keyFile, '--passphrase-file', join(work, 'wrong')], /Bad passphrase.*--passphrase-file/],
+    [['--passphrase-file', passphraseFile], /needs --key/],
+    [['--quick'], /Unknown option[^]*--fast/],
+  ])('%j fails before the build, without a stack trace or a leftover keyring', (args, message) => {
+    const { status, stdout, stderr } = release(first, ['--fast', ...args])
+    expect([status, stdout, stderr]).toEqual([1, '', expect.stringMatching(message)])
+    expect(stderr).not.toMatch(/^ +at /m)
+    expect([existsSync(join(first, 'dist')), readdirSync(scratch)]).toEqual([false, []])
+  })
+
+  test('without a key, the packages are built, and the output says that they are unsigned', () => {
+    expect(release(first, ['--fast'])).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/NOT SIGNED[^]*npm run release -- --key/) as string,
+    })
+    const out = join(first, 'dist/release')
+    expect(sh('sha256sum --check SHA256SUMS', out)).toMatch(/\.rpm: OK[^]*\.tar\.gz: OK[^]*\.deb: OK/)
+    expect(readdirSync(out).filter((name) => name === 'apt' || name.endsWith('.asc'))).toEqual([])
+  })
+
+  test('with a key, gpg and rpm accept the signatures, and no secret key is left anywhere', () => {
+    const done = release(first, ['--fast', '--key', keyFile, '--passphrase-file', passphraseFile])
+    expect([done.status, done.stderr]).toEqual([0, ''])
+    const out = join(first, 'dist/release')
+    sh(
+      `gpg --homedir ${keyring.home} --dearmor <drover-signing-key.asc >${work}/key.gpg
+       gpgv --keyring ${work}/key.gpg SHA256SUMS.asc SHA256SUMS && sha256sum --check SHA256SUMS
+       gpgv --keyring ${work}/key.gpg apt/dists/stable/Release.gpg apt/dists/stable/Release
+       rpmkeys --dbpath ${work}/rpm --import drover-signing-key.asc`,
+      out,
+    )
+    expect(sh(`rpmkeys --dbpath ${work}/rpm --checksig *.rpm`, out)).toContain('digests signatures OK')
+    const secret = readFileSync(keyFile, 'utf8').split('\n')[12] ?? ''
+    expect(spawnSync('grep', ['-rlF', '-e', 'PGP PRIVATE KEY', '-e', secret, out]).status).toBe(1)
+    expect([readdirSync(join(first, 'dist')), readdirSync(scratch)]).toEqual([['release'], []])
+  })
+
+  test('another folder, umask and time zone, and the same key by name, give the same bytes', () => {
+    const args = ['--fast', '--key', 'Signer', '--passphrase-file', passphraseFile]
+    const done = release(second, args, { umask: '077', TZ: 'Asia/Tokyo' })
+    expect([done.status, done.stderr]).toEqual([0, ''])
+    expect(hashes(second)).toBe(hashes(first))
+  })
+})
