@@ -84,7 +84,7 @@ Summary: ${PACKAGE_SUMMARY}
 License: MIT
 AutoReqProv: no
 Requires: libc.so.6(GLIBC_${MIN_GLIBC})(64bit), libstdc++.so.6(GLIBCXX_3.4.29)(64bit), libgcc_s.so.1()(64bit)
-Requires: coreutils, grep, /usr/bin/awk, /usr/sbin/useradd, /usr/sbin/runuser
+Requires: coreutils, grep, util-linux, /usr/bin/awk, /usr/sbin/useradd
 Recommends: /usr/bin/ssh
 
 %description
