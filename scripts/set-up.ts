@@ -7,28 +7,29 @@ import { join } from 'node:path'
 import { findS3Tool, rcloneServesS3, S3_TOOLS_CACHE } from '../test/kit/s3/s3-tools.ts'
 
 const PACKAGES = {
-  'ca-certificates curl xz-utils binutils': 'packaging',
-  shellcheck: 'verify',
-  'systemd-container debootstrap dbus iproute2 nftables procps': 'lab hosts',
-  'age openssl strace': 'tests',
-  'chromium fonts-dejavu-core': 'the web page',
-  'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross':
-    'the arm64 bundle',
+  packaging: 'ca-certificates curl xz-utils binutils',
+  release: 'rpm gpg gpg-agent gpgv',
+  verify: 'shellcheck',
+  lab: 'systemd-container debootstrap dbus iproute2 nftables procps',
+  tests: 'age openssl strace',
+  page: 'chromium fonts-dejavu-core',
+  arm64:
+    'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross',
 } as const
+
+/** Each option limits the set-up to what one command needs. */
+const SUBSETS = {
+  '--lab-only': [PACKAGES.lab, PACKAGES.packaging, PACKAGES.page],
+  '--release-only': [PACKAGES.packaging, PACKAGES.release, PACKAGES.arm64],
+}
+const subset = Object.entries(SUBSETS).find(([option]) => process.argv.includes(option))?.[1]
 
 const isInstalled = (name: string): boolean =>
   spawnSync('dpkg-query', ['-W', '-f=${Status}', name], { encoding: 'utf8' }).stdout.includes(
     'install ok installed',
   )
 
-const needed = process.argv.includes('--lab-only')
-  ? [
-      'systemd-container debootstrap dbus iproute2 nftables procps',
-      'ca-certificates curl xz-utils binutils',
-      'chromium fonts-dejavu-core',
-    ]
-  : Object.keys(PACKAGES)
-const wanted = needed.flatMap((names) => names.split(' '))
+const wanted = (subset ?? Object.values(PACKAGES)).flatMap((names) => names.split(' '))
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')
 const missing = isDebian ? wanted.filter((name) => !isInstalled(name)) : []
 
@@ -87,7 +88,7 @@ const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => 
   ])
 }
 
-for (const server of process.argv.includes('--lab-only') ? [] : S3_SERVERS) {
+for (const server of subset === undefined ? S3_SERVERS : []) {
   if (mayInstall && findS3Tool(server.tool) === null) installS3Server(server)
   if (findS3Tool(server.tool) === null)
     console.log(

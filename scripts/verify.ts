@@ -23,6 +23,11 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
     'deploy/npm/drover-coordinator',
   ],
   'shell: OpenTofu module': ['shellcheck', 'deploy/opentofu/apply-spec.sh'],
+  'shell: commands of the deb and rpm': [
+    'shellcheck',
+    'deploy/packages/drover',
+    'deploy/packages/drover-coordinator',
+  ],
   'shell: ci': ['shellcheck', '.ci/run'],
   'generated: openapi': [node, 'scripts/gen-openapi.ts', '--check'],
   'generated: spec schema': [node, 'scripts/gen-spec-schema.ts', '--check'],

@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
-  tools: ['test/contracts/*', 'test/docs/*'],
+  tools: ['test/contracts/*', 'test/docs/*', 'scripts/release/*'],
   install: ['test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended}'],
   ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],

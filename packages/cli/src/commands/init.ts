@@ -13,6 +13,9 @@ import { type Profile, profilePath, writeProfile } from '../client/profile.ts'
 
 const COORDINATOR_BINARY = '/usr/local/bin/drover-coordinator'
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
+/** The deb and rpm packages have this file. Their command sets up the service at the first `init`. */
+const PACKAGE_MARK = '/usr/lib/drover/PACKAGE'
+const PACKAGED_BINARY = '/usr/bin/drover-coordinator'
 const STARTUP_TIMEOUT_MS = 30_000
 const CredentialsSchema = z.object({
   url: z.string(),
@@ -69,7 +72,8 @@ export const init: CliCommand = (program, io) => {
         )
     })
     .action(async (options: InitOptions) => {
-      if (!existsSync(COORDINATOR_BINARY) || !existsSync(COORDINATOR_UNIT_FILE))
+      const isPackaged = existsSync(PACKAGE_MARK)
+      if (!isPackaged && ![COORDINATOR_BINARY, COORDINATOR_UNIT_FILE].every((file) => existsSync(file)))
         throw new CliError(1, "the coordinator isn't installed on this machine", {
           remedy:
             'Run `sudo drover-coordinator install`, or ./install-coordinator.sh in the unpacked archive. On any other machine, use drover login.',
@@ -78,7 +82,7 @@ export const init: CliCommand = (program, io) => {
         throw new CliError(1, 'this command needs root', {
           remedy: `Run it with sudo: sudo drover init --advertise ${options.advertise[0] ?? 'https://ADDRESS:8443'}`,
         })
-      const output = run(COORDINATOR_BINARY, [
+      const output = run(isPackaged ? PACKAGED_BINARY : COORDINATOR_BINARY, [
         'init',
         // The key is created below, because the coordinator's user may not be able to write the user's file.
         '--no-recovery-key',
