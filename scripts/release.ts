@@ -9,6 +9,7 @@ import { ReleaseError } from './release/release-error.ts'
 import { hasUncommittedChanges, readReleaseTime } from './release/release-time.ts'
 import { checkRequiredTools } from './release/required-tools.ts'
 import { CREATE_KEY_HINT, openSigner, type Signer } from './release/signer.ts'
+import { findSystemLibraries } from './release/system-libraries.ts'
 
 const HELP = `Builds everything that is published into dist/release.
 
@@ -65,6 +66,7 @@ const main = async (): Promise<void> => {
   checkKeyOptions(key, passphraseFile)
   const arches: readonly Arch[] = fast ? [nativeArch()] : ['amd64', 'arm64']
   checkRequiredTools({ arches, fast, isSigned: key !== undefined })
+  for (const arch of arches) findSystemLibraries(arch) // throws now instead of after minutes
   const time = readReleaseTime(root, process.env['SOURCE_DATE_EPOCH'])
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   using signer = key === undefined ? null : openSigner({ key, passphraseFile, time })

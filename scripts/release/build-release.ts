@@ -6,9 +6,12 @@ import { makePackages } from '../package/make-packages.ts'
 import type { Arch, BuildPaths } from '../package/runtime.ts'
 import { writeAptRepository } from './apt-repository.ts'
 import { writeChecksums } from './checksums.ts'
+import { writeCliArchive } from './cli-archive.ts'
 import { buildDeb, type Deb } from './deb.ts'
+import { writeComposeFile, writeOciImage } from './oci-image.ts'
 import { ReleaseError } from './release-error.ts'
 import { buildRpm } from './rpm.ts'
+import { writeSbom } from './sbom.ts'
 import type { Signer } from './signer.ts'
 
 export interface ReleaseOptions {
@@ -56,7 +59,12 @@ const buildFiles = async (options: ReleaseOptions, build: string): Promise<void>
     debs.push(deb)
     report(deb.file)
     report(buildRpm({ ...options, arch, folder }, signer))
+    report(await writeOciImage({ ...options, arch, folder }))
+    // The CLI's archive has no Node, so it is the same from every folder.
+    if (arch === options.arches[0]) report(await writeCliArchive({ ...options, folder }))
   }
+  for (const file of [writeComposeFile(options), await writeSbom({ ...options, programs })])
+    say(`  ok  ${basename(file)}`)
   if (signer === null) return
   writeAptRepository(join(out, 'apt'), { debs, signer, time })
   say('  ok  apt/')

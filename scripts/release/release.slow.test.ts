@@ -79,7 +79,9 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
       stdout: expect.stringMatching(/NOT SIGNED[^]*npm run release -- --key/) as string,
     })
     const out = join(first, 'dist/release')
-    expect(sh('sha256sum --check SHA256SUMS', out)).toMatch(/\.rpm: OK[^]*\.tar\.gz: OK[^]*\.deb: OK/)
+    const checked = sh('sha256sum --check SHA256SUMS', out)
+    for (const part of ['.deb', '.rpm', '64.tar.gz', '.oci.tar', 'compose.yaml', '.cdx.json', 'drover-cli-'])
+      expect(checked).toContain(part)
     expect(readdirSync(out).filter((name) => name === 'apt' || name.endsWith('.asc'))).toEqual([])
   })
 

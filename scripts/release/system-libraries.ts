@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Component } from '../package/components.ts'
 import { ARCHES, type Arch } from '../package/runtime.ts'
+import { ReleaseError } from './release-error.ts'
 
 const GCC_LICENSE = 'GPL-3.0-or-later WITH GCC-exception-3.1'
 
@@ -43,7 +44,7 @@ const findInstalled = (wanted: string, arch: Arch) => {
       status === 0 ? stdout.split('|') : []
     if (state === 'installed') return { query, name, version, source, sourceVersion, builtUsing }
   }
-  throw new Error(
+  throw new ReleaseError(
     `the ${arch} image needs the Debian package ${wanted}. Build on Debian, after: sudo apt-get install ${wanted}-${arch}-cross`,
   )
 }
