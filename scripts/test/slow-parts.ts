@@ -8,7 +8,9 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'scripts/release/*'],
-  install: ['test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended}'],
+  install: [
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended}',
+  ],
   ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],

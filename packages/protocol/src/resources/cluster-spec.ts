@@ -48,7 +48,9 @@ const selector = {
     .max(1000)
     .optional()
     .describe('hosts by name, as drover get hosts lists them'),
-  select: LabelsSchema.optional().describe('labels that a host must have, from drover join-command --label or drover label host'),
+  select: LabelsSchema.optional().describe(
+    'labels that a host must have, from drover join-command --label or drover label host',
+  ),
 }
 
 const labelsAndTaints = {
