@@ -10,11 +10,10 @@ services:
     image: localhost/drover-coordinator:VERSION
     container_name: drover-coordinator
     restart: unless-stopped
-    # Lets the coordinator see the hosts' real addresses, and recognise a host that is this same machine.
-    network_mode: host
+    ports:
+      - "${DROVER_PORT:-8443}:8443"
     environment:
-      DROVER_ADVERTISE: ${DROVER_ADVERTISE:-}
-      DROVER_LISTEN: ${DROVER_LISTEN:-}
+      DROVER_ADVERTISE: ${DROVER_ADVERTISE}
     volumes:
       - data:/var/lib/drover-coordinator
     read_only: true

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { TarEntry } from '@drover/protocol/node'
 import { formatNotices, NOTICES_FILE } from '../package/notices.ts'
 import { readReleaseEntries } from '../package/release-folder.ts'
@@ -57,8 +57,8 @@ const systemLayer = (arch: Arch): readonly TarEntry[] => {
 export const imageLayers = (root: string, arch: Arch, release: string): readonly (readonly TarEntry[])[] => {
   const files = readReleaseEntries(release, IMAGE_RELEASE.slice(1))
   const isNode = ({ path }: TarEntry): boolean => `/${path}` === `${IMAGE_RELEASE}/node`
-  const commands = ['drover', 'drover-coordinator'].map((name) =>
-    copy(`usr/local/bin/${name}`, join(root, 'deploy/container', name), 0o755),
+  const commands = ['bin/sh', 'usr/local/bin/drover', 'usr/local/bin/drover-coordinator'].map((path) =>
+    copy(path, join(root, 'deploy/container', basename(path)), 0o755),
   )
   return [
     systemLayer(arch),

@@ -98,7 +98,7 @@ describe.skipIf(lacks(!existsSync('/usr/bin/dpkg-query'), 'the image is built fr
     test('a second build in another folder gives the same bytes', async () => {
       const again = await build('second', nativeArch())
       for (const kind of ['image', 'cli', 'sbom'] as const)
-        expect(sha256(readFileSync(again[kind])), kind).toBe(sha256(readFileSync(built[kind])))
+        expect([kind, sha256(readFileSync(again[kind]))]).toEqual([kind, sha256(readFileSync(built[kind]))])
     }, 600_000)
 
     test("the SBOM and the image's notices list the same software, and no development tool", () => {
@@ -156,13 +156,14 @@ describe.skipIf(lacks(!existsSync('/usr/bin/dpkg-query'), 'the image is built fr
         'get hosts -o yaml',
         'join-command',
         'open',
-        'audit',
+        'audit export',
         'token create --role viewer',
         'backup key create',
         'completion zsh',
         'doctor',
       ])
-        expect(drover(...command.split(' ')), command).toMatchObject({
+        expect({ command, ...drover(...command.split(' ')) }).toMatchObject({
+          command,
           status: 0,
           stderr: expect.not.stringMatching(/Warning:|bug in Drover/) as unknown,
         })

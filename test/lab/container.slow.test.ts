@@ -15,7 +15,7 @@ import { until } from './until.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const DATA = '/var/lib/drover-coordinator'
 
-// A lab host can't raise its limits or use crun on hybrid cgroups, and only /var/lib/rancher can hold overlays.
+// A lab host can't raise its limits or stack overlays, and crun refuses hybrid cgroups.
 const PODMAN_SETTINGS = {
   '/etc/containers/containers.conf': `[containers]
 default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]
@@ -24,8 +24,8 @@ runtime = "runc"
 cgroup_manager = "cgroupfs"
 `,
   '/etc/containers/storage.conf': `[storage]
-driver = "overlay"
-graphroot = "/var/lib/rancher/containers"
+driver = "vfs"
+graphroot = "/var/lib/containers/storage"
 runroot = "/run/containers/storage"
 `,
 }
@@ -45,12 +45,19 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
       await lab.admin.exec(argv, { stdin, env: { DROVER_PROFILE: join(work, 'profile') } }),
     )
   }
-  const untilHealthy = () =>
-    until(
+  const composeUp = async (): Promise<void> => {
+    // podman-compose exits with 0 even if the container doesn't start.
+    const output = await box.must('podman-compose up -d 2>&1')
+    expect(output).not.toMatch(/exit code: [^0]/)
+    await until(
       'the container to be healthy',
       async () => (await box.sh('podman healthcheck run drover-coordinator')).code === 0 || null,
-      { saw: () => box.must('podman logs drover-coordinator 2>&1') },
+      {
+        saw: () =>
+          box.must('podman logs drover-coordinator 2>&1; podman inspect drover-coordinator | grep Output'),
+      },
     )
+  }
   const untilOnline = () =>
     until(
       'node-1 to be online',
@@ -63,7 +70,7 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
       { limitMs: 120_000 },
     )
   const runAlone = (options: string, command = '') =>
-    box.sh(`podman run --rm -i --network host --read-only --cap-drop all ${options} ${image} ${command}`)
+    box.sh(`podman run --rm -i --network none --read-only --cap-drop all ${options} ${image} ${command}`)
 
   beforeAll(async () => {
     release = await ensureSharedReleaseBuild(join(work, 'out'))
@@ -79,7 +86,10 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
     image = imageNameOf(version)
     lab = await openLab({
       name: `container-${String(process.pid)}`,
-      hosts: [{ name: 'box', installed: ['podman', 'runc', 'podman-compose'] }, { name: 'node-1' }],
+      hosts: [
+        { name: 'box', installed: ['podman', 'runc', 'netavark', 'podman-compose'] },
+        { name: 'node-1' },
+      ],
     })
     box = lab.host('box')
     for (const [path, text] of Object.entries(PODMAN_SETTINGS)) await box.writeFile(path, text)
@@ -92,6 +102,15 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
     rmSync(work, { recursive: true, force: true })
   })
 
+  test("read in Docker's format, the archive is the same image, with its health check", async () => {
+    const id = await box.must(`podman inspect -f '{{.Id}}' ${image}`)
+    const podman = 'podman --root /srv/second-store --runroot /run/second-store'
+    await box.must(`${podman} pull docker-archive:image.tar`)
+    const found = await box.must(`${podman} inspect ${image}`)
+    expect(found).toContain(id.trim())
+    expect(found).toMatch(/"drover-coordinator",\s+"health"/)
+  })
+
   test('a first start without an address, or on a folder of another user, says what to do', async () => {
     expect((await runAlone('')).stderr).toContain('the first start needs DROVER_ADVERTISE')
     await box.must('mkdir /srv/data')
@@ -99,17 +118,31 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
   })
 
   test("the compose file starts a coordinator, and the commands in its log lead to a host's enrolment", async () => {
-    await box.must(`echo DROVER_ADVERTISE=https://${box.address}:8443 >.env; podman-compose up -d`)
-    await untilHealthy()
+    await box.must(`echo DROVER_ADVERTISE=https://${box.address}:8443 >.env`)
+    await composeUp()
     const [, recover] =
       /docker (exec .*) \| drover login/.exec(await box.must('podman logs drover-coordinator 2>&1')) ?? []
     await drover(['login'], await box.must(`podman ${String(recover)}`))
+    await drover(['login'], await box.must('podman-compose exec -T coordinator drover-coordinator recover'))
     await drover(['backup', 'key', 'create', '--recovery-key-file', key])
-    await lab.host('node-1').must(await drover(['join-command', '--quiet']), { timeoutMs: 300_000 })
+    for (const host of [box, lab.host('node-1')])
+      await host.must(await drover(['join-command', '--quiet']), { timeoutMs: 300_000 })
     await untilOnline()
     expect(await box.must('podman logs drover-coordinator 2>&1')).not.toMatch(
       /drv[jpsb]1_|AGE-SECRET|PRIVATE KEY/,
     )
+  })
+
+  test("the container's own machine, enrolled as a host, doesn't count as a place for backup copies", async () => {
+    const holders = await until(
+      'a host to store a copy',
+      async () => {
+        const table = await drover(['backup', 'hosts'])
+        return /^node-1 +\(coordinator\) +[1-9]/m.test(table) ? table : null
+      },
+      { limitMs: 180_000, saw: () => drover(['backup', 'hosts']) },
+    )
+    expect(holders).not.toMatch(/^box /m)
   })
 
   test('the coordinator runs without root, capabilities or a writable root filesystem', async () => {
@@ -141,8 +174,8 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
   test('SIGTERM stops it cleanly, and a new container keeps the login and the host', async () => {
     await box.must('podman stop drover-coordinator')
     expect(await box.must("podman inspect -f '{{.State.ExitCode}}' drover-coordinator")).toBe('0\n')
-    await box.must('podman-compose down; podman-compose up -d')
-    await untilHealthy()
+    await box.must('podman-compose down')
+    await composeUp()
     await untilOnline()
   })
 
@@ -154,8 +187,7 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
     await box.writeFile('/root/key', readFileSync(key))
     const restore = `restore --key - --yes --from /backups --advertise https://${box.address}:8443 <key`
     expect(await runAlone(mounts, restore)).toMatchObject({ code: 0 })
-    await box.must('podman-compose up -d')
-    await untilHealthy()
+    await composeUp()
     await untilOnline()
   })
 })

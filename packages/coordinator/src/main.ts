@@ -6,7 +6,8 @@ import type { DatabaseCommandContext } from './commands/init.ts'
 import { startSystemdWatchdog } from './system/systemd-watchdog.ts'
 import { runWithClockChangeRestart } from './startup/restart-on-clock-change.ts'
 import { createLog } from './system/log.ts'
-import { localAddresses } from './system/local-addresses.ts'
+import { readSettings } from './system/data-dir.ts'
+import { containerHostAddresses, localAddresses } from './system/local-addresses.ts'
 import { runProgram } from './program.ts'
 import { start } from './start.ts'
 
@@ -25,7 +26,10 @@ const serve = async (
       assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
       version,
       log,
-      addresses: localAddresses(),
+      addresses:
+        process.env['DROVER_CONTAINER'] === '1'
+          ? containerHostAddresses(readSettings(dataDir).advertise)
+          : localAddresses(),
       proxies: proxySettingsFromEnv(process.env),
       ...(nativeBinding === undefined ? {} : { nativeBinding }),
     })
