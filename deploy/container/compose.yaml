@@ -11,7 +11,7 @@ services:
     container_name: drover-coordinator
     restart: unless-stopped
     ports:
-      - "${DROVER_PORT:-8443}:8443"
+      - "8443:8443"
     environment:
       DROVER_ADVERTISE: ${DROVER_ADVERTISE}
     volumes:
