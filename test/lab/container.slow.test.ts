@@ -121,9 +121,10 @@ describe.skipIf(skipOrFail())("the coordinator's image, under podman-compose", (
     await box.must(`echo DROVER_ADVERTISE=https://${box.address}:8443 >.env`)
     await composeUp()
     const [, recover] =
-      /docker (exec .*) \| drover login/.exec(await box.must('podman logs drover-coordinator 2>&1')) ?? []
-    await drover(['login'], await box.must(`podman ${String(recover)}`))
-    await drover(['login'], await box.must('podman-compose exec -T coordinator drover-coordinator recover'))
+      /docker compose (exec .*) \| drover login/.exec(
+        await box.must('podman logs drover-coordinator 2>&1'),
+      ) ?? []
+    await drover(['login'], await box.must(`podman-compose ${String(recover)}`))
     await drover(['backup', 'key', 'create', '--recovery-key-file', key])
     for (const host of [box, lab.host('node-1')])
       await host.must(await drover(['join-command', '--quiet']), { timeoutMs: 300_000 })

@@ -27,7 +27,7 @@ To log in, and then create the key that recovers its backups:
 `
 
 const FIRST_START = {
-  container: firstStartText('docker exec drover-coordinator drover-coordinator recover'),
+  container: firstStartText('docker compose exec -T coordinator drover-coordinator recover'),
   other: firstStartText('drover-coordinator recover'),
 }
 
