@@ -60,12 +60,14 @@ export const injectAndDiagnose = async (site: Site, fault: Fault, hurry = false)
 }
 
 /** Runs a command as printed, adding only the flags that answer its questions and wait for its run. */
-const runPrinted = async (site: Site, command: string): Promise<void> => {
+const runPrinted = async (site: Site, command: string): Promise<string> => {
   const args = command.split(' ').slice(1)
   const help = await site.must([...args.slice(0, 1), '--help'])
-  const flags = ['--yes', '--wait'].filter((flag) => help.includes(`  ${flag} `) && !args.includes(flag))
+  const flags = ['--yes', '--wait'].filter(
+    (flag) => new RegExp(`^  (-., )?${flag} `, 'm').test(help) && !args.includes(flag),
+  )
   const confirmation = args[0] === 'restore' ? ['--confirm', CLUSTER] : []
-  await site.must([...args, ...flags, ...confirmation], { timeoutMs: 420_000 })
+  return site.must([...args, ...flags, ...confirmation], { timeoutMs: 420_000 })
 }
 
 /**
@@ -87,8 +89,10 @@ export const followRemedy = async (site: Site, fault: Fault, { line, shown }: Di
   if (remedy === null || !line.includes(command ?? '')) throw new Error('the first line has no remedy')
   const manual = manualPartOf(fault, remedy, command)
   if (manual !== undefined) await runFaultAction(site, fault, manual)
-  if (command !== null) await runPrinted(site, command)
-  await waitUntilHealthy(site)
+  const output = command === null ? '' : await runPrinted(site, command)
+  await waitUntilHealthy(site).catch((error: unknown) => {
+    throw new Error(`${String(error)}\nThe remedy printed:\n${output}`)
+  })
   return [manual === undefined ? [] : 'the manual fix', command ?? []].flat().join(', then ')
 }
 
