@@ -104,7 +104,7 @@ defer_to_package() {
   exec sh "$PACKAGE_DIR/install-coordinator.sh" "$@"
 }
 
-# A machine that has no coordinator only gets the commands. The package's drover-coordinator sets one up on demand.
+# A machine that has no coordinator only gets the commands. The first init or restore sets one up.
 configure_package() {
   replace_command drover
   replace_command drover-coordinator

@@ -117,7 +117,7 @@ const findSigningKey = (key: string, { env, names }: Keyring): { fingerprint: st
 
 const describeMissingKey = (key: string, isFile: boolean): string =>
   isFile
-    ? `${key} holds no secret gpg key. To export one: gpg --armor --export-secret-keys KEY_ID`
+    ? `${key} holds no secret gpg key, or is damaged. To export one: gpg --armor --export-secret-keys KEY_ID`
     : `${key} is neither a file nor a secret key in your keyring (gpg --list-secret-keys). ${CREATE_KEY_HINT}`
 
 const trySigning = (key: string, sign: (text: string) => string): void => {
@@ -126,7 +126,7 @@ const trySigning = (key: string, sign: (text: string) => string): void => {
   } catch (error) {
     const reason = (error as Error).message.split('\n').at(-1) ?? ''
     throw new ReleaseError(
-      `can't sign with ${key} (${reason}). If the key has a passphrase, type it on a terminal, or put it in a file and add --passphrase-file FILE`,
+      `can't sign with ${key} (${reason}). If the key has a passphrase, type it on a terminal, or put it in a file and add --passphrase-file FILE. Spaces and carriage returns in that file count`,
     )
   }
 }
