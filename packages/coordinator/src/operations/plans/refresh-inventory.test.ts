@@ -7,7 +7,7 @@ import {
   type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 
 const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; operator: string }
@@ -74,4 +74,20 @@ it('plans without waiting for offline hosts', async () => {
   fixture.coordinator.clock.advance(30_000)
   expect((await plan()).status).toBe(201)
   expect(refreshCounts()).toEqual([0, 0])
+})
+
+it('asks a member whose k3s is down for new facts, because it may just have been repaired by hand', async () => {
+  const { coordinator, site, operator: token } = fixture
+  const { id, hash } = (await plan()).json
+  await callApi(coordinator, `POST /api/v1/forecasts/${String(id)}/approve`, { token, body: { hash } })
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  const [, worker] = site.hosts
+  worker.facts = { ...worker.facts, k3s: { ...worker.facts.k3s, state: 'failed' } }
+  await reportFacts(coordinator, worker, {})
+  coordinator.clock.advance(1000)
+  await plan()
+  expect(site.hosts.map((host) => coordinator.hub.sent.get(host.id).at(-1).t === 'observe')).toEqual([
+    false,
+    true,
+  ])
 })

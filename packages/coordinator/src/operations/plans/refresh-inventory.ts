@@ -1,7 +1,7 @@
 import type { ClusterSpec, HostId } from '@drover/protocol'
 import type { Context, PlanningDeps } from '../../context/context.ts'
 import { type HostScope, previewResolvedConfig, previewNewMembers } from './create-plan.ts'
-import { refreshServerFacts } from './refresh-server-facts.ts'
+import { refreshMemberFacts } from './refresh-member-facts.ts'
 import { waitUntil } from '../../context/wait-until.ts'
 import { sendInventoryRefresh } from '../../orders/request-inventory.ts'
 
@@ -20,8 +20,8 @@ export const refreshInventories = async (context: Deps, ids: readonly HostId[]):
 }
 
 /**
- * Refreshes the connected hosts that a spec would install k3s on, and the facts of its etcd servers. Ports,
- * disk space and quorum are then evaluated on current data.
+ * Refreshes the connected hosts that a spec would install k3s on, and the facts of its members. Ports, disk
+ * space and quorum are then evaluated on current data.
  */
 export const refreshHostsForSpec = async (
   context: Deps,
@@ -33,7 +33,7 @@ export const refreshHostsForSpec = async (
       ...previewNewMembers(context, spec, among),
       ...replicaReporters(context, spec, among),
     ]),
-    refreshServerFacts(context, spec.cluster),
+    refreshMemberFacts(context, spec.cluster),
   ]))
 
 /**
