@@ -164,6 +164,10 @@ preflight() {
     [ -f "$SOURCE/$file" ] || fault "$SOURCE/$file is missing: unpack the whole archive and run the script from there"
   done
   "$SOURCE/node" --version >/dev/null 2>&1 || fault "$SOURCE/node does not start here: is this the archive for $(uname -m)?"
+  glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null || true)
+  case $glibc in
+    'glibc 2.'*) [ "${glibc#glibc 2.}" -ge 34 ] 2>/dev/null || fault "$glibc is too old; the coordinator's SQLite needs 2.34 or newer, as in Debian 12, Ubuntu 22.04 and RHEL 9" ;;
+  esac
   need=$(($(du -sk "$SOURCE" | cut -f1) / 1024 + 100))
   room_for /opt "$need"
   room_for /var/lib 500
