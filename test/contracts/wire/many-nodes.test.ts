@@ -121,6 +121,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
         },
         hello: async () => DEFAULT_HELLO_FACTS,
         asked: {
+          usage: async () => null,
           logs: {
             read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
             list: async () => null,

@@ -149,6 +149,11 @@ const answerForOthers: Forgery = async (coordinator, rogue) => {
     await coordinator.handlers['paths.listening'](sessionOf(coordinator, rogue), deaf, arrival)
     await coordinator.handlers['paths.probed'](sessionOf(coordinator, rogue), { re: id, paths: [] }, arrival)
     await coordinator.handlers['audit.heads'](sessionOf(coordinator, rogue), { re: id, heads: [] }, arrival)
+    await coordinator.handlers['usage.report'](
+      sessionOf(coordinator, rogue),
+      { re: id, usage: null },
+      arrival,
+    )
   }
 }
 
@@ -189,4 +194,5 @@ export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   'paths.listening': answerForOthers,
   'paths.probed': answerForOthers,
   'audit.heads': answerForOthers,
+  'usage.report': answerForOthers,
 }

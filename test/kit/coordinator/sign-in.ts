@@ -1,3 +1,4 @@
+import type { RouteInput } from '@drover/protocol'
 import { callApi, type TestRequest } from './call-api.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
@@ -5,20 +6,20 @@ import type { TestCoordinator } from './coordinator.ts'
 export const createSignInLink = async (
   coordinator: TestCoordinator,
   token: string,
-  wall = false,
+  body: RouteInput<'session.link'>['body'] = {},
 ): Promise<string> =>
   new URL(
-    String((await callApi(coordinator, 'POST /api/v1/session-links', { token, body: { wall } })).json['url']),
+    String((await callApi(coordinator, 'POST /api/v1/session-links', { token, body })).json['url']),
   ).hash.slice(1)
 
 /** Signs in as the web page does, and returns the headers that it sends with each request. */
 export const signIn = async (
   coordinator: TestCoordinator,
   token: string,
-  wall = false,
+  body: RouteInput<'session.link'>['body'] = {},
 ): Promise<Required<Pick<TestRequest, 'headers'>>> => {
   const { json, headers } = await callApi(coordinator, 'POST /api/v1/session', {
-    body: { link: await createSignInLink(coordinator, token, wall) },
+    body: { link: await createSignInLink(coordinator, token, body) },
   })
   const [cookie = ''] = String(headers['set-cookie']).split(';')
   return {

@@ -23,6 +23,7 @@ import {
   openCoordinatorIdentity,
 } from '../resident/state/coordinator-identity.ts'
 import { createHelloFactsReader, sanitizeHostname } from '../resident/reporting/hello-facts.ts'
+import { createUsageReader } from '../resident/reporting/usage-reader.ts'
 import { openEnrolmentStore, type EnrolmentStore } from '../resident/state/link-store.ts'
 import { openTakeoverStore } from '../resident/state/takeover-store.ts'
 import { type NodeKeys, openNodeKeys } from '../resident/state/node-keys.ts'
@@ -141,6 +142,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       logs: createRealLogSources(host),
       paths: createPathProber(createHostNetworkInfo(host)),
       heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
+      usage: createUsageReader(host.files),
     },
     orders: ({ onReport, serverNow }) =>
       createOrderService({

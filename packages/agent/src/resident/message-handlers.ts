@@ -7,6 +7,7 @@ import type { AuditHashStore } from './state/audit-heads.ts'
 import { runMinorGc } from './shared/minor-gc.ts'
 import type { startFactsReporter } from './reporting/facts-reporter.ts'
 import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
+import type { UsageReader } from './reporting/usage-reader.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { probeTcpTargets } from './probing/tcp-probe.ts'
 import { readLogs } from './logs/read-logs.ts'
@@ -19,6 +20,7 @@ type HandlerDependencies = {
   readonly logs: LogSources
   readonly paths: PathProber
   readonly heads: AuditHashStore
+  readonly usage: UsageReader
   readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
@@ -32,6 +34,7 @@ export const createMessageHandlers = ({
   logs,
   paths,
   heads,
+  usage,
   takeover,
   orders,
   facts,
@@ -75,6 +78,11 @@ export const createMessageHandlers = ({
       respond(
         'audit.heads',
         heads.read().then((kept) => [{ re: id, heads: kept }]),
+      ),
+    'usage.read': ({ id }) =>
+      respond(
+        'usage.report',
+        usage().then((read) => [{ re: id, usage: read }]),
       ),
   }
 }

@@ -88,6 +88,7 @@ describe('the agent daemon against a minimal coordinator', () => {
         journalHead: { count: executor.kept.submitted.length, hash: null },
       }),
       asked: {
+        usage: async () => null,
         logs: {
           read: async () => ({ code: 0, stdout: 'one\ntwo\n', stderr: '', timedOut: false }),
           list: async () => null,
@@ -241,6 +242,8 @@ describe('the agent daemon against a minimal coordinator', () => {
     await coordinator.send('audit.keep', head)
     await coordinator.send('audit.read', { id: 'a' })
     expect((await waitForMessage('audit.heads')).body).toEqual({ re: 'a', heads: [head] })
+    await coordinator.send('usage.read', { id: 'u' })
+    expect((await waitForMessage('usage.report')).body).toEqual({ re: 'u', usage: null })
     await coordinator.send('logs.read', { id: 'q', unit: 'k3s', lines: 10 })
     expect((await waitForMessage('logs.chunk')).body).toEqual({ re: 'q', lines: ['one', 'two'], end: true })
     const request = { id: 's', component: 'etcd', sinceS: null, lines: 10, bytes: 1000 } as const

@@ -28,6 +28,7 @@ import { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import { createInventoryWatch, readCertificateTimes, readNetwork } from './reporting/inventory-watch.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { createReportOutbox } from './reporting/report-outbox.ts'
+import type { UsageReader } from './reporting/usage-reader.ts'
 
 type Messages = typeof TO_AGENT_SCHEMAS
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
@@ -37,7 +38,12 @@ export type AgentDaemonOptions = {
   /** Returns the host details for the handshake's HELLO message. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** The sources used to answer the coordinator's queries. */
-  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHashStore }
+  readonly asked: {
+    readonly logs: LogSources
+    readonly paths: PathProber
+    readonly heads: AuditHashStore
+    readonly usage: UsageReader
+  }
   /**
    * Creates the step executor, given a callback that sends its reports and the coordinator's clock (ms, null
    * until known). The clock decides whether a step has expired.

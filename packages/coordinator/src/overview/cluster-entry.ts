@@ -57,6 +57,8 @@ export const buildClusterEntry = async (
     name: row.name,
     datastore: currentDatastoreOf(context, row),
     createdAt: row.createdAt,
+    version: row.spec.k3s.version,
+    apiEndpoint: view.apiEndpoint,
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),

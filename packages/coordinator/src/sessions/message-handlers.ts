@@ -58,6 +58,8 @@ export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COOR
       handleQueryResponse(context, session.nodeId, { t: 'paths.probed', part }),
     'audit.heads': async (session, part) =>
       handleQueryResponse(context, session.nodeId, { t: 'audit.heads', part }),
+    'usage.report': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'usage.report', part }),
     'logs.found': async (session, part) =>
       handleQueryResponse(context, session.nodeId, { t: 'logs.found', part }),
   }

@@ -7,6 +7,7 @@ export const QUERY_RESPONSE_TYPES = {
   'paths.listen': 'paths.listening',
   'paths.probe': 'paths.probed',
   'audit.read': 'audit.heads',
+  'usage.read': 'usage.report',
 } as const
 export type HostQueryType = keyof typeof QUERY_RESPONSE_TYPES
 /** The message type with which a host responds to a query. */

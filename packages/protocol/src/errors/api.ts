@@ -54,7 +54,7 @@ export const API_ERRORS = {
   'session.link': {
     status: 410,
     retryable: false,
-    cause: 'The link has already been used, or is more than a minute old.',
+    cause: 'The link has already been used, or is more than five minutes old.',
     remedy: 'Run `drover open` again.',
   },
   'live.gone': {

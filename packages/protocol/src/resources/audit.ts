@@ -73,6 +73,7 @@ export const ActivityLogSchema = z
         text: z.string(),
         cluster: z.string().nullable(),
         forecast: z.string().nullable(),
+        does: z.string().optional().describe('for an approval, what the plan does, such as "adds 2 servers"'),
         refused: z.string().nullable().describe('why'),
       }),
     ),

@@ -11,6 +11,8 @@ const ClusterOverviewSchema = z
     name: z.string(),
     datastore: z.enum(['sqlite', 'etcd']),
     createdAt: TimeSchema,
+    version: z.string().optional().describe('the k3s version of its approved spec'),
+    apiEndpoint: z.string().nullable().optional().describe('the URL of its Kubernetes API'),
     votes: z
       .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
       .describe('a server that a run is working on counts as up; of 0: none has started yet'),

@@ -5,6 +5,12 @@ import { API_ROLES } from '../roles.ts'
 /** Body of POST /session-links. */
 export const SessionLinkBodySchema = z.strictObject({
   wall: z.boolean().default(false).describe('a wall display: read-only, with no idle timeout'),
+  forMinutes: z
+    .int()
+    .min(1)
+    .max(43_200)
+    .optional()
+    .describe('how long the session lasts, with no idle timeout; default: 12 hours, or 30 idle minutes'),
 })
 
 /** A link that signs one browser in. */
@@ -23,6 +29,7 @@ export const SignInBodySchema = z.strictObject({ link: z.string().max(100) })
 export const SessionSchema = z
   .strictObject({
     who: z.string(),
+    token: z.string().optional().describe('the ID of the API token that opened it'),
     role: z.enum(API_ROLES),
     cluster: z.string().nullable().describe('the cluster that it is scoped to; null: all clusters'),
     wall: z.boolean(),

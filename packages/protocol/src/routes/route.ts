@@ -69,8 +69,8 @@ export type Route = AccessRule & {
   /** The response contains a secret, so it is never stored for idempotent replay. */
   readonly returnsSecret?: true
   /**
-   * Set if a signed-in browser may call the route, subject to its role. The only secret that such a route may
-   * return is a join command.
+   * Set if a signed-in browser may call the route, subject to its role. Such a route may return a new secret
+   * that expires or can be revoked, but never a stored one.
    */
   readonly allowsWebSession?: true
   /** One schema for each path parameter. */

@@ -29,6 +29,7 @@ export const TO_AGENT_SCHEMAS = {
   'paths.probe': PathProbeRequestSchema,
   'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
+  'usage.read': z.strictObject({ id: z.string().max(64) }),
 } as const
 export type ToAgentName = keyof typeof TO_AGENT_SCHEMAS
 export type ToAgentBody<T extends ToAgentName> = z.infer<(typeof TO_AGENT_SCHEMAS)[T]>

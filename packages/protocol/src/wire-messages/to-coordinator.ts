@@ -7,6 +7,7 @@ import { NodeListReportSchema } from './nodes.ts'
 import { OrderReportSchema } from './order-report.ts'
 import { ProbeListenersSchema, PathProbeResultsSchema } from './network-paths.ts'
 import { ProbeReportSchema } from './probe.ts'
+import { ResourceUsageSchema } from './usage.ts'
 
 const ages = Object.fromEntries(
   Object.keys(INVENTORY_SECTIONS).map((name) => [name, z.int().min(0).optional()]),
@@ -29,6 +30,9 @@ export const TO_COORDINATOR_SCHEMAS = {
   'paths.listening': ProbeListenersSchema,
   'paths.probed': PathProbeResultsSchema,
   'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditCheckpointsSchema }),
+  'usage.report': z.lazy(() =>
+    z.strictObject({ re: z.string().max(64), usage: ResourceUsageSchema.nullable() }),
+  ),
 } as const
 export type ToCoordinatorName = keyof typeof TO_COORDINATOR_SCHEMAS
 export type ToCoordinatorBody<T extends ToCoordinatorName> = z.infer<(typeof TO_COORDINATOR_SCHEMAS)[T]>

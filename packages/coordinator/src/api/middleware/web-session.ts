@@ -15,12 +15,13 @@ const IDLE_TIMEOUT_MS = 30 * 60_000
 export const sessionSecretDigest = (secret: string): string =>
   createHash('sha256').update(secret).digest('hex')
 
-/**
- * Returns when a session expires without further user input, or null for a wall display, which has no idle
- * timeout.
- */
-export const sessionIdleExpiry = ({ wall, input_at }: WebSessionRow): Time | null =>
-  wall === 1 ? null : input_at + IDLE_TIMEOUT_MS
+/** A session that was opened for a fixed time stores its end as the time of its last input. */
+export const hasNoIdleTimeout = ({ wall, input_at, ends_at }: WebSessionRow): boolean =>
+  wall === 1 || input_at >= ends_at
+
+/** Returns when a session expires without further user input, or null if it has no idle timeout. */
+export const sessionIdleExpiry = (session: WebSessionRow): Time | null =>
+  hasNoIdleTimeout(session) ? null : session.input_at + IDLE_TIMEOUT_MS
 
 /** Returns a session's principal, or null if the session or its token has expired or been revoked. */
 export const principalOfSession = async (
@@ -45,6 +46,17 @@ export const isStillSignedIn = async (context: Deps, { session }: Principal): Pr
   session === undefined ||
   (await principalOfSession(context, await readSession(context.db, session.cookie))) !== null
 
+/** Anyone may walk up to a wall display, so it gets none of the credentials that a viewer could create. */
+const isOpenToWallDisplays = ({ method, path }: Route): boolean =>
+  method === 'GET' || /^\/api\/v1\/session(?:\/|$)/.test(path)
+
+const requireAllowedRoute = ({ session }: Principal, route: Route | undefined): void => {
+  if (route?.allowsWebSession !== true)
+    throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
+  if (session?.wall === 1 && !isOpenToWallDisplays(route))
+    throw new DroverError('auth.forbidden', 'a wall display is read-only: run drover open')
+}
+
 /** Returns true if a request claims to come from the web page. */
 export const isWebPageRequest = (headers: IncomingHttpHeaders): boolean =>
   headers['x-drover-key'] !== undefined && headers.authorization === undefined
@@ -68,7 +80,6 @@ export const authenticateSession = async (
     session?.key === sessionSecretDigest(String(headers['x-drover-key'])) ? session : null,
   )
   if (principal === null) throw new DroverError('auth.missing', 'your session has ended: run drover open')
-  if (route?.allowsWebSession !== true)
-    throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
+  requireAllowedRoute(principal, route)
   return principal
 }

@@ -5,6 +5,7 @@ import { queryAuditHashesOnHosts } from '../../sessions/audit-witnesses.ts'
 import { type AuditFilter, readAudit, readAuditedActions } from '../../store/audit.ts'
 import { readEventsBefore } from '../../store/events.ts'
 import { memberHostsOf } from '../../state/fleet-state.ts'
+import { approvedPlanText } from '../../views/approved-plan-text.ts'
 import type { Handlers } from '../types.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
@@ -13,13 +14,25 @@ const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
 
 type Line = { readonly seq: number; readonly entry: ActivityLogEntry }
 
-const lineFromAuditEntry = (deed: AuditEntry): Line => {
+const lineFromAuditEntry = async (context: Deps, deed: AuditEntry): Promise<Line> => {
   const { seq, at, who, via, from, cluster, plan, outcome, why } = deed
   const text = `${formatAuditAction(deed)}${outcome === 'asked' ? ' (no outcome yet)' : ''}`
   const source = `${via === 'page' ? 'this page' : 'the API'}, ${from}`
+  const isApproval = deed.what === 'forecast.approve' && outcome === 'done' && plan !== null
+  const does = isApproval ? await approvedPlanText(context, plan) : null
   return {
     seq,
-    entry: { id: `a${String(seq)}`, at, who, from: source, text, cluster, forecast: plan, refused: why },
+    entry: {
+      id: `a${String(seq)}`,
+      at,
+      who,
+      from: source,
+      text,
+      cluster,
+      forecast: plan,
+      refused: why,
+      ...(does === null ? {} : { does }),
+    },
   }
 }
 
@@ -70,10 +83,8 @@ export const auditHandlers: Handlers<'audit'> = {
   'audit.log': async (context, { query: { before, by, cluster = null, host = null }, principal }) => {
     const [deed = MAX_SEQ, event = MAX_SEQ] = before?.split('-').map(Number) ?? []
     const filter = { cluster: principal.cluster ?? cluster, host, limit: PAGE_SIZE + 1 }
-    const auditLines =
-      by === 'drover'
-        ? []
-        : (await readAuditedActions(context.db, { ...filter, before: deed })).map(lineFromAuditEntry)
+    const actions = by === 'drover' ? [] : await readAuditedActions(context.db, { ...filter, before: deed })
+    const auditLines = await Promise.all(actions.map((action) => lineFromAuditEntry(context, action)))
     return mergePage(
       [auditLines, by === 'people' ? [] : await eventsFor(context, { ...filter, before: event })],
       [deed, event],

@@ -14,13 +14,14 @@ const statusOf = async (
 ): Promise<number> => (await callApi(fixture.coordinator, line, options)).status
 const redeem = (link: string) => callApi(fixture.coordinator, 'POST /api/v1/session', { body: { link } })
 
-it('a sign-in link works once and expires after a minute', async () => {
+it('a sign-in link works once and expires after five minutes', async () => {
   const [first, second] = [
     await createSignInLink(fixture.coordinator, fixture.admin),
     await createSignInLink(fixture.coordinator, fixture.admin),
   ]
+  fixture.coordinator.clock.advance(4 * MINUTE)
   expect((await redeem(first)).headers['set-cookie']).toMatch(
-    /^__Host-drover=[\w-]{43}; Max-Age=43200; Path=\/; Secure; HttpOnly; SameSite=Strict$/,
+    /^__Host-drover=[\w-]{43}; Max-Age=42960; Path=\/; Secure; HttpOnly; SameSite=Strict$/,
   )
   expect((await redeem(first)).json['code']).toBe('session.link')
   fixture.coordinator.clock.advance(MINUTE)
@@ -44,18 +45,48 @@ it('a web session needs its cookie and key header, a same-origin request and no 
   expect(all).toEqual([200, 401, 401, 403, 403, 400])
 })
 
-it("a web session, even an admin's, gets no secret except the join command", async () => {
+it("a web session, even an admin's, can create secrets but can't read the admin kubeconfig or rotate its token", async () => {
   const page = await signIn(fixture.coordinator, fixture.admin)
   const secret = Object.entries<Route>(ROUTES).filter(
     ([, { right, returnsSecret }]) => right === 'secret' || (returnsSecret && right !== 'public'),
   )
-  expect(secret.filter(([, route]) => route.allowsWebSession).map(([name]) => name)).toEqual(['token.make'])
-  for (const line of [
-    'POST /api/v1/clusters/home/kubeconfig',
-    'POST /api/v1/access',
-    'POST /api/v1/session-links',
-  ] as const)
+  expect(secret.filter(([, route]) => route.allowsWebSession).map(([name]) => name)).toEqual([
+    'token.make',
+    'access.make',
+    'session.link',
+    'receiver.add',
+  ])
+  for (const line of ['POST /api/v1/clusters/home/kubeconfig', 'POST /api/v1/access/own/rotation'] as const)
     expect(await statusOf({ ...page, body: {} }, line)).toBe(403)
+})
+
+const sessionFrom = async (request: TestRequest): Promise<unknown> => {
+  const { json } = await callApi(fixture.coordinator, 'POST /api/v1/session-links', request)
+  return (await redeem(new URL(String(json['url'])).hash.slice(1))).json['session']
+}
+
+it('a link from the page ends with its session, and a wall display can create neither links nor tokens', async () => {
+  const { coordinator, admin } = fixture
+  const [page, wall] = [await signIn(coordinator, admin), await signIn(coordinator, admin, { wall: true })]
+  const { endsAt } = (await callApi(coordinator, 'GET /api/v1/session', page)).json
+  coordinator.clock.advance(20 * MINUTE)
+  expect(await sessionFrom({ ...page, body: { forMinutes: 1_000 } })).toMatchObject({
+    endsAt,
+    idleAt: expect.any(Number) as number,
+  })
+  expect(await sessionFrom({ ...page, body: { wall: true } })).toMatchObject({ endsAt, role: 'viewer' })
+  expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/session-links')).toBe(403)
+  expect(await statusOf({ ...wall, body: { role: 'viewer' } }, 'POST /api/v1/access')).toBe(403)
+})
+
+it('a session for a fixed time has no idle timeout, even after input', async () => {
+  const { coordinator, admin } = fixture
+  const page = await signIn(coordinator, admin, { forMinutes: 20 * 60 })
+  await callApi(coordinator, 'POST /api/v1/session/input', page)
+  coordinator.clock.advance(19 * 60 * MINUTE)
+  expect(await sessionFrom({ ...page, body: {} })).toMatchObject({ idleAt: null })
+  coordinator.clock.advance(60 * MINUTE)
+  expect(await statusOf(page)).toBe(401)
 })
 
 it('a session expires after 30 idle minutes or 12 hours, but a read-only wall display stays signed in', async () => {
@@ -63,7 +94,7 @@ it('a session expires after 30 idle minutes or 12 hours, but a read-only wall di
   const [idle, used, wall] = [
     await signIn(coordinator, admin),
     await signIn(coordinator, admin),
-    await signIn(coordinator, admin, true),
+    await signIn(coordinator, admin, { wall: true }),
   ]
   const use = async (times: number): Promise<readonly number[]> => {
     for (let time = 0; time < times; time += 1) {

@@ -1,5 +1,5 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
-import { DroverError, type Session } from '@drover/protocol'
+import { DroverError, type ParsedRouteInput, type Session } from '@drover/protocol'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import {
@@ -9,6 +9,7 @@ import {
   type WebSessionRow,
 } from '../../store/web-sessions.ts'
 import {
+  hasNoIdleTimeout,
   SESSION_COOKIE,
   sessionSecretDigest,
   sessionIdleExpiry,
@@ -17,11 +18,14 @@ import {
 import type { Handlers } from '../types.ts'
 import type { FleetState } from '../../state/fleet-state.ts'
 
-const LINK_LIFETIME_MS = 60_000
+const LINK_LIFETIME_MS = 5 * 60_000
 const MAX_SESSION_MS = 12 * 3_600_000
 const COOKIE_FLAGS = 'Path=/; Secure; HttpOnly; SameSite=Strict'
 
-type Link = Pick<WebSessionRow, 'token_id' | 'wall' | 'ends_at'> & { readonly until: number }
+type Link = Pick<WebSessionRow, 'token_id' | 'wall' | 'ends_at'> & {
+  readonly until: number
+  readonly hasIdleTimeout: boolean
+}
 
 /** A coordinator's unused sign-in links, keyed by their digest. */
 const linksOf = memoizeByIdentity((_state: FleetState) => new Map<string, Link>())
@@ -33,8 +37,27 @@ const requireSession = ({ session }: Principal): WebSessionRow => {
   return session
 }
 
+const EXPIRED_LINK: Link = { until: 0, token_id: '', wall: 0, ends_at: 0, hasIdleTimeout: true }
+
+/**
+ * Returns the limits of the session that a link opens. A link made on the web page inherits those of its
+ * session, so that a session can't prolong itself.
+ */
+const sessionTermsOf = (
+  { wall, forMinutes }: ParsedRouteInput<'session.link'>['body'],
+  parent: WebSessionRow | undefined,
+  now: number,
+): { readonly endsAt: number; readonly hasIdleTimeout: boolean } => {
+  const usualMs = wall ? Infinity : MAX_SESSION_MS
+  if (parent !== undefined) return { endsAt: parent.ends_at, hasIdleTimeout: !hasNoIdleTimeout(parent) }
+  return forMinutes === undefined
+    ? { endsAt: now + usualMs, hasIdleTimeout: true }
+    : { endsAt: now + forMinutes * 60_000, hasIdleTimeout: false }
+}
+
 const toSessionResponse = ({ name, role, cluster }: Principal, session: WebSessionRow): Session => ({
   who: name,
+  token: session.token_id,
   role,
   cluster,
   wall: session.wall === 1,
@@ -48,7 +71,7 @@ const toSessionResponse = ({ name, role, cluster }: Principal, session: WebSessi
  * session.
  */
 export const webSessionHandlers: Handlers<'session'> = {
-  'session.link': async (context, { body: { wall }, principal: { token } }) => {
+  'session.link': async (context, { body, principal: { token, session } }) => {
     if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
     const [links, secret, now, wallNow] = [
       linksOf(context.state),
@@ -57,11 +80,12 @@ export const webSessionHandlers: Handlers<'session'> = {
       context.wallTime(),
     ]
     for (const [digest, { until }] of links) if (until <= now) links.delete(digest)
-    const ends_at = Math.min(token.expires_at, wall ? Infinity : wallNow + MAX_SESSION_MS)
+    const { endsAt, hasIdleTimeout } = sessionTermsOf(body, session, wallNow)
     links.set(sessionSecretDigest(secret), {
       token_id: token.id,
-      wall: wall ? 1 : 0,
-      ends_at,
+      wall: body.wall ? 1 : 0,
+      ends_at: Math.min(token.expires_at, endsAt),
+      hasIdleTimeout,
       until: now + LINK_LIFETIME_MS,
     })
     return {
@@ -77,7 +101,7 @@ export const webSessionHandlers: Handlers<'session'> = {
       sessionSecretDigest(request.body.link),
       context.wallTime(),
     ]
-    const { until = 0, token_id = '', wall = 0, ends_at = 0 } = links.get(digest) ?? {}
+    const { until, token_id, wall, ends_at, hasIdleTimeout } = links.get(digest) ?? EXPIRED_LINK
     links.delete(digest)
     const [cookie, key] = [newSecret(), newSecret()]
     const session = {
@@ -87,11 +111,14 @@ export const webSessionHandlers: Handlers<'session'> = {
       wall,
       ends_at,
       since: now,
-      input_at: now,
+      input_at: hasIdleTimeout ? now : ends_at,
     }
     const principal = until > context.now() ? await principalOfSession(context, session) : null
     if (principal === null)
-      throw new DroverError('session.link', 'this link has already been used, or is more than a minute old')
+      throw new DroverError(
+        'session.link',
+        'this link has already been used, or is more than five minutes old',
+      )
     request.principal = principal
     await insertSession(context.db, session)
     reply.header(
@@ -104,7 +131,8 @@ export const webSessionHandlers: Handlers<'session'> = {
   'session.read': async (_context, { principal }) => toSessionResponse(principal, requireSession(principal)),
 
   'session.input': async ({ db, wallTime }, { principal }) => {
-    const session = { ...requireSession(principal), input_at: wallTime() }
+    const before = requireSession(principal)
+    const session = { ...before, input_at: hasNoIdleTimeout(before) ? before.input_at : wallTime() }
     await recordSessionActivity(db, session.cookie, session.input_at)
     return toSessionResponse(principal, session)
   },

@@ -1,0 +1,18 @@
+import { readUsage } from '../../sessions/read-usage.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
+import type { Handlers } from '../types.ts'
+
+export const usageHandlers: Handlers<'usage'> = {
+  'usage.list': async (context, { query, principal }) => {
+    const wanted = [query.cluster ?? null, principal.cluster].filter((name) => name !== null)
+    const hosts = [...context.state.hosts.values()]
+      .filter(({ name }) => (query.host ?? name) === name)
+      .map((row) => ({ row, cluster: clusterOfHost(context.state, row.id)?.name ?? null }))
+      .filter(({ cluster }) => wanted.every((name) => name === cluster))
+    const usages = await readUsage(
+      context,
+      hosts.map(({ row }) => row),
+    )
+    return hosts.map(({ row, cluster }, at) => ({ host: row.name, cluster, usage: usages[at] ?? null }))
+  },
+}
