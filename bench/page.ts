@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { buildPageFiles } from '../scripts/package/page-files.ts'
+import { buildPageFiles, isLoadedOnDemand } from '../scripts/package/page-files.ts'
 import { reportFacts } from '../test/kit/coordinator/scripted-host.ts'
 import { signIn } from '../test/kit/coordinator/sign-in.ts'
 import { hasNoBrowser, evaluateInPage, openBrowser, waitForText } from '../test/kit/page/browser.ts'
@@ -179,12 +179,16 @@ const createCluster = async (site: WebPageFixture, hosts: number): Promise<void>
 
 /** Measures the web page's size, its response times, and the load that it puts on the coordinator. */
 export const measureWebPage = async (): Promise<readonly BenchRow[]> => {
-  const bytes = [...(await buildPageFiles()).values()].reduce(
-    (sum, file) => sum + gzipSync(file, { level: 9 }).length,
+  const bytes = [...(await buildPageFiles())].reduce(
+    (sum, [name, file]) => sum + (isLoadedOnDemand(name) ? 0 : gzipSync(file, { level: 9 }).length),
     0,
   )
   const rows: BenchRow[] = [
-    { name: 'page: all its files, gzip -9', value: `${(bytes / 1000).toFixed(1)} kB`, limit: '<= 60 kB' },
+    {
+      name: 'page: the files of a first visit, gzip -9',
+      value: `${(bytes / 1000).toFixed(1)} kB`,
+      limit: '<= 60 kB',
+    },
   ]
   if (hasNoBrowser()) return rows
   const [site, browser] = await Promise.all([WebPageFixture.open(), openBrowser()])

@@ -12,8 +12,10 @@ import {
   waitForText,
   tabTo,
   pageTextOf,
+  replaceText,
+  waitForEditorText,
 } from '../kit/page/browser.ts'
-import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
+import { COMMENTED_SPEC, WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
 
 const THREE = webPageClusterSpec('node-1', 'node-2', 'node-3')
 
@@ -52,15 +54,15 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await expect
       .poll(() => evaluateInPage(page, 'document.activeElement.tagName + document.title'))
       .toMatch(/^H1home matches its spec/)
-    const type = async (spec: string): Promise<void> => {
-      await evaluateInPage(page, "document.querySelector('textarea').select()")
-      await page.keyboard.sendCharacter(spec)
-      await tabToAndPress(page, /Plan this change/)
-    }
-    await page.focus('textarea')
-    await type(THREE.replace('servers:', 'sevrers:'))
+    await waitForEditorText(page, /^1$/, '.cm-lineNumbers > :nth-child(2)')
+    await tabTo(page, /^Spec$/)
+    await replaceText(page, THREE.replace('servers:', 'sevrers:'))
+    await waitForEditorText(page, /sevrers.*\n.*did you mean servers/)
+    await tabToAndPress(page, /Plan this change/)
     await waitForText(page, /Line 3 .*servers/, '#faults')
-    await type(THREE)
+    await page.waitForSelector('.editor:focus-within')
+    await replaceText(page, THREE)
+    await tabToAndPress(page, /Plan this change/)
     await waitForText(
       page,
       /^This plan adds 2 servers and moves the data to etcd, so home will have 3 servers \(tolerates 1 failure\)/,
@@ -93,14 +95,23 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This plan adds 1 server and removes 1 server/)
   })
 
-  it('the new-cluster form suggests an unused name, and refuses a name that exists', async () => {
-    await visit('/new', /Adopt/)
-    expect(await evaluateInPage(page, "document.querySelector('textarea').value")).toMatch(
-      /^cluster: home-2\n/,
+  it('the new-cluster form suggests an unused name, picks hosts, and refuses a name that exists', async () => {
+    await visit('/new', /and 0 agents/)
+    await waitForEditorText(page, /^cluster: home-2\n.*names: \[node-2, node-3, node-6\]/s)
+    await tabTo(page, /^server$/)
+    await page.keyboard.press('ArrowRight')
+    await waitForEditorText(page, /names: \[node-3, node-6\]\s+agents:\s+names: \[node-2\]/)
+    await waitForText(page, /Use an odd number/, 'main')
+    await page.setCacheEnabled(false)
+    await page.setRequestInterception(true)
+    page.on(
+      'request',
+      (request) => void (request.url().includes('on-demand') ? request.abort() : request.continue()),
     )
+    await visit('/new', /Adopt/) // Without the editor's files, the text area remains.
     await page.focus('textarea')
-    await evaluateInPage(page, "document.querySelector('textarea').select()")
-    await page.keyboard.sendCharacter(THREE)
+    await replaceText(page, `${THREE}typo: 1`)
+    await waitForText(page, /Line 10 typo/, '#faults')
     await tabToAndPress(page, /Plan this cluster/)
     await waitForText(page, /Cluster home exists already. Choose another name, such as home-2/, 'main')
     expect(page.url()).toBe(`${site.url}/new`)
@@ -157,6 +168,13 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This plan adds/)
     await using other = await browser.createBrowserContext()
     expect(await pageTextOf(await site.tab(other, link))).toMatch(/^This link has already been used/)
+    await page.bringToFront()
+    await tabToAndPress(page, /^anna$/)
+    await tabToAndPress(page, /^Sign in on a phone/)
+    await tabToAndPress(page, /^Create a link/)
+    await waitForText(page, /^https:..10.0.0.1:8443.sign-in#/, '.command')
+    const phone = await site.tab(other, `/sign-in${new URL(await pageTextOf(page, '.command code')).hash}`)
+    await waitForText(phone, /^anna$/, '.who summary')
   })
 
   it('approving a restore requires typing the cluster name, and viewers get no approve button', async () => {
@@ -174,6 +192,12 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await viewer.goto(page.url())
     await waitForText(viewer, /An admin can approve this/, 'main')
     expect([await pageTextOf(viewer, 'main button'), await runs()]).toEqual(['', 1])
+    await visit('/tokens', /viewer-person/)
+    await page.locator('::-p-xpath(//tr[th="viewer-person"]//button)').click()
+    await tabToAndPress(page, /^Revoke \w+$/)
+    await waitForText(page, /^1 API token is valid.*Revoked/, 'main')
+    await viewer.reload()
+    await waitForText(viewer, /^Sign in from a terminal/)
   })
 
   it("the page renders HTML from a host as text, and computes ages from the coordinator's clock", async () => {
@@ -181,8 +205,11 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     if (host === undefined) throw new Error('there is a node-4')
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: markup })
     await reportFacts(site.coordinator, host, site.nodes)
-    await visit('/h/node-4', /node-4: k3s failed: <img src=x onerror=alert\(1\)><b><\/code>.*k3s \d+ s ago/)
-    expect(await evaluateInPage(page, "document.querySelector('main img, h1 b')")).toBeNull()
+    await visit(
+      '/h/node-4',
+      /^k3s on node-4 has exited.*<img src=x onerror=alert\(1\)><b>`<\/code>`.*k3s \d+ s ago/,
+    )
+    expect(await evaluateInPage(page, "document.querySelector('main img, .answer b')")).toBeNull()
     await expect(evaluateInPage(page, "document.body.innerHTML = '<b>'")).rejects.toThrow('TrustedHTML')
     site.errors.length = 0
     await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
@@ -194,13 +221,18 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     Object.assign(host.facts.k3s ?? {}, { state: 'stopped' })
     host.health = { k3s: { status: 'failed', reason: 'K3sStopped', evidence: '<img src=x>' } }
     await reportFacts(site.coordinator, host, site.nodes)
-    await visit('/h/node-4', /K3sRunning became False.*drover apply home.*<img src=x>/)
+    await visit('/c/home', /^k3s is stopped on node-4.*Plan the repair….*Overview/)
+    await visit(
+      '/h/node-4',
+      /^k3s is stopped on node-4.*drover apply home.*K3sRunning has been False.*<img src=x>/,
+    )
+    expect((await pageTextOf(page, 'main')).match(/is stopped|Plan the repair/g)).toHaveLength(2)
     await tabToAndPress(page, /^All conditions/)
     await waitForText(page, /Mute alert/, 'main')
     await tabTo(page, /^Reason/)
     await page.keyboard.type('known')
     await tabToAndPress(page, /^Mute alert/)
-    await waitForText(page, /on node-4. Muted by anna until .*: known/, 'main')
+    await waitForText(page, /has been False since [\d:]+. Muted by anna until .*: known/, 'main')
     await tabToAndPress(page, /^Unmute/)
     await waitForText(page, /^(?!.*Muted by).*Unmuted K3sRunning on node-4/, 'main')
     await tabToAndPress(page, /^Plan the repair/)
@@ -242,7 +274,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This run removes 1 agent/)
   })
 
-  it("a user can discard a plan, then approve a cluster's deletion and watch it complete", async () => {
+  it('a user can discard a plan, delete a cluster, and see the ports that a bare one needs', async () => {
     await visit('/c/home/spec', /Maintenance/)
     await tabToAndPress(page, /^Release cluster/)
     await waitForText(page, /^This plan releases home/)
@@ -258,6 +290,10 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await site.until()
     await waitForText(page, /^Completed the plan that deletes home.*Drover no longer manages home/, 'main')
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
+    await (await site.plan(webPageClusterSpec('node-1').replace(/^agents.*\n|firewall:[^]*/gm, ''))).approve()
+    await site.until()
+    await visit('/c/home/ports', /Ports that k3s needs.*6443/)
+    expect(await pageTextOf(page, 'table')).not.toMatch(/On the agents|nothing|Anyone/)
   })
 
   it('the run page shows a failed step\'s error, and "Try again" continues the run', async () => {
@@ -277,6 +313,22 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await site.until()
     await waitForText(page, /^Completed/)
     expect(spare.facts.k3s?.state).toBe('active')
+  })
+
+  it('an upgrade plans the approved text with only its version changed', async () => {
+    await visit('/c/home/upgrade', /import folder/)
+    await tabTo(page, /^Version/)
+    await page.keyboard.type('1.36.4+k3s1')
+    await waitForEditorText(page, /version: v1.36.4.k3s1, origin: file, sha256/)
+    await (await site.plan(COMMENTED_SPEC.replace(', node-2, node-3', ''))).approve()
+    await site.until()
+    await visit('/c/home', /Upgrade…/)
+    await tabToAndPress(page, /^Upgrade…/)
+    await waitForText(page, /Plan the upgrade/, 'main')
+    await tabToAndPress(page, /^Plan the upgrade/)
+    await waitForText(page, /^This plan changes k3s from v1.36.2.k3s1 to v1.36.4.k3s1/)
+    const { json } = await site.request(`GET /api/v1/forecasts/${String(page.url().split('/').at(-1))}/spec`)
+    expect(json['text']).toBe(COMMENTED_SPEC.replace(', node-2, node-3', '').replace('36.2', '36.4'))
   })
 
   it('the page points to the CLI when JavaScript is disabled', async () => {

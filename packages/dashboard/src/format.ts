@@ -44,8 +44,10 @@ export const formatDateTime = (at: number, now: number, hasSeconds = false): str
   `${isSameDay(at, now) ? '' : `${formatDate(at, now)}, `}${formatTimeOfDay(at, hasSeconds)}`
 
 /** Formats a size as rounded MB or GB. */
-export const formatMegabytes = (mb: number): string =>
-  mb < 1_000 ? `${String(Math.round(mb))} MB` : `${String(Math.round(mb / 1_024))} GB`
+export const formatMegabytes = (mb: number): string => {
+  if (mb < 1_000) return `${String(Math.round(mb))} MB`
+  return mb < 1_024_000 ? `${String(Math.round(mb / 1_024))} GB` : `${(mb / 1_048_576).toFixed(1)} TB`
+}
 
 /** Formats a host's hardware as `4 CPUs, 8 GB`. */
 export const formatHardware = ({ cpus, memoryMb }: HostOverview): string =>
@@ -62,9 +64,18 @@ const offlineStatus = (host: HostOverview, since: number, now: number): HostStat
   return [isHostDown(host) ? 'lost' : 'silent', `${describeUnreachableHost(host)}; ${seen}`]
 }
 
-const idleStatus = ({ cluster, others }: HostOverview): string => {
+/** Returns the state of a host's Node as kubectl shows it, or `free` for a host without a cluster. */
+export const nodeStatus = ({ cluster, others: { node } }: HostOverview): string => {
   if (cluster === null) return 'free'
-  return others.node === 'ready' ? 'Ready' : 'idle'
+  return node === null ? 'unknown' : capitalize(node)
+}
+
+/** Formats how many of a cluster's Nodes are Ready, as `4/5 Ready`. */
+export const formatReadyCount = (hosts: readonly HostOverview[]): string => {
+  const nodes = hosts.map(({ others }) => others.node)
+  return nodes.every((node) => node === null)
+    ? `${pluralize(hosts.length, 'node')}, state unknown`
+    : `${String(nodes.filter((node) => node === 'ready').length)}/${String(hosts.length)} Ready`
 }
 
 /**
@@ -84,7 +95,7 @@ export const hostStatusLabel = (
     return ['lost', [`k3s ${String(k3s)}`, ...(host.fatal === null ? [] : [host.fatal])].join(': ')]
   const wait = withoutRunningStepWaits(waits).find(({ on }) => on.includes(name))
   if (wait !== undefined) return ['wait', formatWait(wait, now)]
-  return [null, idleStatus(host)]
+  return [null, nodeStatus(host)]
 }
 
 const editDistance = (a: string, b: string): number => {

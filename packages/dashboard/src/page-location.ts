@@ -13,11 +13,15 @@ const SCREEN_PATHS = {
   snapshots: /^\/c\/(?<cluster>[\w-]+)\/snapshots$/,
   ports: /^\/c\/(?<cluster>[\w-]+)\/ports$/,
   spec: /^\/c\/(?<cluster>[\w-]+)\/spec$/,
+  upgrade: /^\/c\/(?<cluster>[\w-]+)\/upgrade$/,
   host: /^\/h\/(?<name>[\w.-]+)$/,
   hosts: /^\/hosts$/,
   log: /^\/log$/,
   add: /^\/add$/,
   new: /^\/new$/,
+  tokens: /^\/tokens$/,
+  alerts: /^\/alerts$/,
+  phone: /^\/phone$/,
   'sign-in': /^\/sign-in$/,
 } as const
 

@@ -6,7 +6,7 @@ export const PORT_SOURCE_LABELS = {
   anyone: 'anyone',
   admins: 'your networks',
   nodes: 'the hosts of the cluster',
-  servers: 'its servers',
+  servers: 'the servers',
 } as const
 
 /**
@@ -61,7 +61,7 @@ export const formatOpenPorts = ({ ports, proto }: Opening): string =>
 
 /** Describes in one sentence which ports of the cluster are open to anyone. */
 export const summarizePublicPorts = ({ cluster, closed, openings }: PortsResponse): string => {
-  if (!closed) return `Every port in ${cluster} is open to anyone who can reach it.`
+  if (!closed) return `Drover manages no firewall in ${cluster}.`
   const places = Map.groupBy(
     openings.filter(({ from }) => from === 'anyone'),
     ({ on, host }) => host ?? (on === 'all' ? 'all hosts' : `the ${on}`),

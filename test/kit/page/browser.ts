@@ -46,10 +46,32 @@ export const waitForText = async (page: Page, pattern: RegExp, selector = 'h1'):
   })
 }
 
+/** Waits until the text of an element in the code editor matches the pattern. */
+export const waitForEditorText = async (
+  page: Page,
+  pattern: RegExp,
+  selector = '.cm-content',
+): Promise<void> => {
+  const text = `document.querySelector('.editor')?.shadowRoot?.querySelector('${selector}')?.innerText`
+  await page
+    .waitForFunction(`${String(pattern)}.test(${text})`, { polling: 50, timeout: 45_000 })
+    .catch(async () => {
+      throw new Error(`${selector} never had ${String(pattern)}; it has: ${await evaluateInPage(page, text)}`)
+    })
+}
+
+/** Replaces the text of the focused field. */
+export const replaceText = async (page: Page, text: string): Promise<void> => {
+  await page.keyboard.down('Control')
+  await page.keyboard.press('a')
+  await page.keyboard.up('Control')
+  await page.keyboard.sendCharacter(text)
+}
+
 /** Presses Tab until the focused element's text or label matches, as a keyboard user would. */
 export const tabTo = async (page: Page, pattern: RegExp): Promise<void> => {
   const name =
-    "(({ labels, ariaLabel, textContent, tabIndex }) => tabIndex < 0 ? '' : ariaLabel ?? labels?.[0]?.textContent ?? textContent)(document.activeElement)"
+    "(({ labels, ariaLabel, textContent, tabIndex }) => tabIndex < 0 ? '' : ariaLabel ?? labels?.[0]?.textContent ?? textContent)(document.activeElement.shadowRoot?.activeElement ?? document.activeElement)"
   for (let stops = 0; stops < 200; stops += 1) {
     await page.keyboard.press('Tab')
     if (pattern.test(await evaluateInPage(page, name))) return

@@ -25,6 +25,7 @@ import {
   processOrders,
 } from '../coordinator/scripted-host.ts'
 import { createSignInLink } from '../coordinator/sign-in.ts'
+import { enableUsageReports } from '../coordinator/usage-host.ts'
 import { waitForText } from './browser.ts'
 
 /** The spec of `home` with these servers, and node-4 and node-5 as agents. */
@@ -35,6 +36,13 @@ export const webPageClusterSpec = (...servers: readonly string[]): string =>
       'snapshots: false',
       'firewall:\n  admins: [10.0.0.0/28]\n  expose:\n    - { ports: [80, 443], to: anyone, on: agents }',
     )
+
+/** A spec of `home` as a user would write it, with comments and a release from upstream. */
+export const COMMENTED_SPEC = `# Our cluster at home
+${webPageClusterSpec('node-1', 'node-2', 'node-3').replace(/^k3s: .*/m, 'k3s:\n  version: "v1.36.2+k3s1" # upgrade on Saturdays')}`
+
+/** The newest release of each channel. Tests never contact upstream. */
+const CHANNELS: Readonly<Record<string, string>> = { 'v1.36': 'v1.36.4+k3s1', 'v1.37': 'v1.37.1+k3s1' }
 
 /** A local coordinator that serves the web page, with scripted hosts and a manually advanced clock. */
 export class WebPageFixture {
@@ -61,12 +69,17 @@ export class WebPageFixture {
       await startTestCoordinator({ assetsFolder, clock: createTestClock(now) }),
       assetsFolder,
     )
-    site.token = await site.coordinator.token('admin', { owner: 'anna', expiresAt: Number.MAX_SAFE_INTEGER })
+    const expiresAt = site.coordinator.clock.now() + 365 * 86_400_000
+    site.token = await site.coordinator.token('admin', { owner: 'anna', expiresAt })
     await site.#listen()
     return site
   }
 
   async #listen(): Promise<void> {
+    Object.assign(this.coordinator.context, {
+      channels: { read: async (url: string) => ({ url, version: CHANNELS[url] ?? 'v1.36.2+k3s1' }) },
+      releases: { read: async (url: string) => ({ url, text: `${'a'.repeat(64)}  k3s\n`, failure: null }) },
+    })
     await this.coordinator.app.listen({ host: '127.0.0.1', port: this.#port })
     this.#port = (this.coordinator.app.server.address() as AddressInfo).port
   }
@@ -97,6 +110,13 @@ export class WebPageFixture {
       await (tokenId === undefined
         ? enrolHost(this.coordinator, host)
         : enrolWithToken(this.coordinator, host, tokenId))
+      enableUsageReports(this.coordinator, host.id, () => ({
+        cpuPercent: 4 + ((at * 17) % 40),
+        memoryUsedMb: 1_200 + ((at * 1_300) % 5_000),
+        memoryMb: 8_192,
+        diskUsedMb: 11_200,
+        diskMb: 51_200,
+      }))
     }
     // Enrolling creates API tokens that expire within a day. Delete them, so the page doesn't warn about
     // them.

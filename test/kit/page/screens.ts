@@ -1,7 +1,44 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { ROUTES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
-import { tabToAndPress, waitForText } from './browser.ts'
-import { type WebPageFixture, webPageClusterSpec } from './page-site.ts'
+import { replaceText, tabTo, tabToAndPress, waitForEditorText, waitForText } from './browser.ts'
+import { COMMENTED_SPEC, type WebPageFixture, webPageClusterSpec } from './page-site.ts'
+
+type Visit = (name: string, path: string | null, pattern: RegExp) => Promise<void>
+
+const visitAccessScreens = async (site: WebPageFixture, page: Page, visit: Visit): Promise<void> => {
+  const open = async (path: string, button: RegExp): Promise<void> => {
+    await page.goto(site.url + path)
+    await waitForText(page, button, 'main')
+  }
+  await open('/tokens', /Create token/)
+  await tabTo(page, /^Owner/)
+  await page.keyboard.type('ben')
+  await tabToAndPress(page, /Create token/)
+  await visit('tokens', null, /machine of ben.*drover login.*benviewer/)
+  await open('/alerts', /Add channel/)
+  await tabTo(page, /^Name/)
+  await page.keyboard.type('ops')
+  await tabTo(page, /^URL/)
+  await using webhook = createServer((_request, response) => response.end()).listen(0, '127.0.0.1')
+  await once(webhook, 'listening')
+  await page.keyboard.sendCharacter(
+    `http://127.0.0.1:${String((webhook.address() as AddressInfo).port)}/drover`,
+  )
+  await tabToAndPress(page, /Add channel/)
+  await waitForText(page, /^Alerts go to ops/)
+  await tabToAndPress(page, /^Send a test/)
+  await visit('alerts', null, /whsec_.*webhook to 127.0.0.1.*delivered/)
+  await tabToAndPress(page, /^Remove…/)
+  await tabToAndPress(page, /^Remove ops/)
+  await waitForText(page, /^No notification channel/)
+  await open('/phone', /Create a link/)
+  await tabToAndPress(page, /Create a link/)
+  await page.waitForSelector('.qr')
+  await visit('phone', null, /sign-in#drvs1_/)
+}
 
 /**
  * Visits each screen of the web page while taking a cluster through its lifecycle, and calls `onScreen` once
@@ -27,10 +64,12 @@ export const visitScreens = async (
   await site.enrol(3, line?.id)
   await visit('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)
   await site.enrol(6)
-  await visit('new', '/new', /Adopt/)
+  await page.goto(`${site.url}/new`)
+  await waitForEditorText(page, /node-6/)
+  await visit('new', null, /and 3 agents.*Adopt/)
   await (await site.plan(webPageClusterSpec('node-1'))).approve()
   await site.until()
-  const grown = await site.plan(webPageClusterSpec('node-1', 'node-2', 'node-3'))
+  const grown = await site.plan(COMMENTED_SPEC)
   await visit('plan', grown.path, /Approve \d+ steps/)
   await grown.approve()
   for (let round = 0; round < 11; round += 1) await site.advanceSeconds(14 + (round % 3) * 5)
@@ -38,16 +77,26 @@ export const visitScreens = async (
   await site.until()
   await site.request('POST /api/v1/clusters/home/snapshots')
   for (const seconds of [1, 1, 600, 1, 1, 1]) await site.advanceSeconds(seconds)
-  await visit('cluster', '/c/home?if=node-1', /If node-1 died.*adds 2 servers/)
+  await visit(
+    'cluster',
+    '/c/home?if=node-1',
+    /v1.36.2.*https:..10.0.0.11:6443.*5.5 Ready.*% of 20 CPUs.*If node-1 died.*adds 2 servers/,
+  )
   await visit('snapshots', '/c/home/snapshots', /If the site is lost.*Restore…/s)
   await visit('ports', '/c/home/ports', /Port 6443 is/)
-  await visit('spec', '/c/home/spec', /History/)
+  await page.goto(`${site.url}/c/home/spec`)
+  await waitForEditorText(page, /on Saturdays/)
+  await page.focus('.editor >>> .cm-content')
+  await replaceText(page, COMMENTED_SPEC.replace('network:', 'netwrok:'))
+  await visit('spec', null, /Line 7.*History/)
+  await visit('upgrade', '/c/home/upgrade', /v1.36.4.k3s1 is available.*Plan the upgrade/)
   await visit('host', '/h/node-3', /If it died.*Fingerprint/)
-  await visit('log', '/log', /approved plan/)
+  await visit('log', '/log', /approved the plan that adds 2 servers/)
+  await visitAccessScreens(site, page, visit)
   await site.enrol(16)
   await site.pullPlug('node-2')
   await visit('dead-server', '/c/home', /node-2 has been down.*Since then/)
-  await visit('fleet', '/', /5 hosts, 1 down.*16 hosts.*Coordinator backups/s)
+  await visit('fleet', '/', /4.5 Ready, 1 down.*16 hosts.*Coordinator backups/s)
   await visit('hosts', '/hosts?differs=free', /node-16/)
   await page.setOfflineMode(true)
   await visit('stale', null, /offline since/)

@@ -11,11 +11,11 @@ import {
   type RouteInput,
 } from '@drover/protocol/routes'
 
-/** The subset of the route table that the page needs, injected by the bundler. */
-declare const PAGE_CALLS: Readonly<
+/** The subset of the route table that the page needs, as JSON, injected by the bundler. */
+declare const PAGE_CALLS: string
+export const API_ROUTES = JSON.parse(PAGE_CALLS) as Readonly<
   Record<WebSessionRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
 >
-export const API_ROUTES = PAGE_CALLS
 
 /** The JSON routes that the page can call. */
 export type CallableRoute = (WebSessionRoute | 'session.begin') & JsonRoute

@@ -31,8 +31,12 @@ export const useHasPermission = (right: Permission): boolean => hasPermission(us
 const NO_RESPONSE_TEXT =
   "No answer came, so it may or may not have been done. Press again to find out: it won't be done twice."
 
-const errorText = ({ status, message, problem: { remedy = '' } }: RequestError): string =>
-  status === 0 ? NO_RESPONSE_TEXT : `${ensureFullStop(capitalize(message))} ${remedy}`
+const errorText = ({ status, message, problem: { remedy = '', faults = [] } }: RequestError): string => {
+  if (status === 0) return NO_RESPONSE_TEXT
+  return faults.length > 0
+    ? faults.map(({ path, reason }) => ensureFullStop(`${path && `\`${path}\`: `}${reason}`)).join(' ')
+    : `${ensureFullStop(capitalize(message))} ${remedy}`
+}
 
 /**
  * A button that makes one idempotent API call and shows any error. It is hidden from users who lack the

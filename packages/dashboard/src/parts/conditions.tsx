@@ -2,12 +2,12 @@ import { useState } from 'preact/hooks'
 import type { ClusterConditions, ClusterOverview, Condition } from '@drover/protocol'
 import { type QueryResult, useQuery, usePage } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
-import { ActionButton } from './action-button.tsx'
+import { FixButton } from './fix-button.tsx'
 import { MuteForm } from './mute-form.tsx'
 import { Section } from './section.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Table } from './table.tsx'
-import { FormattedText, HostLinks, Time } from './text.tsx'
+import { FormattedText, Time } from './text.tsx'
 
 type Props = { readonly cluster: ClusterOverview; readonly host?: string | undefined }
 
@@ -22,41 +22,20 @@ const muteText = ({ muted }: Condition, now: number): string =>
     ? ''
     : ` Muted by ${muted.by}${muted.until === null ? '' : ` until ${formatDateTime(muted.until, now)}`}: ${muted.reason}`
 
-/** Plans the approved spec again, as `drover apply CLUSTER` does. */
-const RepairButton = ({ name }: { readonly name: string }) => (
-  <p class="does">
-    <ActionButton first route="cluster.forecast" ask={{ params: { name }, query: {}, body: {} }}>
-      Plan the repair…
-    </ActionButton>
-  </p>
-)
-
-const Transition = ({ condition, cluster }: { readonly condition: Condition; readonly cluster: string }) => {
-  const { type, status, reason, hosts, lastTransitionTime } = condition
-  return (
-    <>
-      {type} became {status} ({reason}) <Time at={lastTransitionTime} as="ago" />
-      {hosts.length > 0 && [' on ', <HostLinks hosts={hosts} all={`/hosts?cluster=${cluster}`} />]}.
-      {muteText(condition, usePage().now)}
-    </>
-  )
+/** Returns the lines that follow a condition's message: its remedy, and since when it holds. */
+export const explainCondition = (condition: Condition, now: number): readonly string[] => {
+  const { type, status, remedy, lastTransitionTime } = condition
+  const since = `${type} has been ${status} since ${formatDateTime(lastTransitionTime, now)}.`
+  return [...(remedy === null ? [] : [remedy]), since + muteText(condition, now)]
 }
 
-const Explanation = ({ condition: { message, remedy, evidence } }: { readonly condition: Condition }) => (
-  <>
+/** Shows a line from a host exactly as it was reported. */
+export const Evidence = ({ text }: { readonly text: string | null | undefined }) =>
+  Boolean(text) && (
     <p>
-      <b>
-        <FormattedText>{message}</FormattedText>
-      </b>{' '}
-      <FormattedText>{remedy ?? ''}</FormattedText>
+      <code>{text}</code>
     </p>
-    {evidence !== null && (
-      <p>
-        <code>{evidence}</code>
-      </p>
-    )}
-  </>
-)
+  )
 
 /** Returns a host's conditions. Without a name it returns those of any host, for their types. */
 const hostConditionsOf = (report: ClusterConditions | null, host: string | undefined): readonly Condition[] =>
@@ -73,13 +52,18 @@ const AllConditions = ({
   const shown = host === undefined ? value.conditions : ofHost
   const rows = shown.map((one) => ({
     key: one.type,
-    cells: () => [one.type, one.status, <FormattedText>{one.message + muteText(one, now)}</FormattedText>],
+    cells: () => [
+      one.type,
+      one.status,
+      <Time at={one.lastTransitionTime} />,
+      <FormattedText>{one.message + muteText(one, now)}</FormattedText>,
+    ],
   }))
   const all = [...shown, ...ofHost].map(({ type }) => type)
   const failing = problemsOf({ cluster, host }).flatMap(({ type }) => (all.includes(type) ? type : []))
   return (
     <>
-      <Table columns={[['Condition', 2], ['Status'], ['Message', 3]]} rows={rows} />
+      <Table columns={[['Condition', 2], ['Status'], ['Since'], ['Message', 2]]} rows={rows} />
       <MuteForm cluster={cluster.name} host={host} types={[...failing, ...all]} onDone={again} />
     </>
   )
@@ -92,35 +76,55 @@ const rootCausesOf = (all: readonly Condition[]): readonly Condition[] => {
 }
 
 /**
- * The conditions of a cluster or of one of its hosts: the root causes, and the complete list. A cluster's
- * summaries already explain its problems. A host's are loaded, because the overview has only the text of the
+ * Loads the root causes of a host's problems. The overview isn't enough, because it has only the text of the
  * first host with each fault.
  */
-export const Conditions = ({ cluster, host }: Props) => {
-  const [[isOpen, setOpen], { name }] = [useState(false), cluster]
-  const problems = problemsOf({ cluster, host })
-  const isNeeded = isOpen || (host !== undefined && problems.length > 0)
-  const query = useQuery('condition.list', isNeeded ? { params: { name } } : null, JSON.stringify(problems))
-  const shown = rootCausesOf(host === undefined ? problems : hostConditionsOf(query.value, host))
+export const useHostFaults = (cluster: ClusterOverview | undefined, host: string) => {
+  const problems = cluster === undefined ? [] : problemsOf({ cluster, host })
+  const request = cluster !== undefined && problems.length > 0 ? { params: { name: cluster.name } } : null
+  const { value, again } = useQuery('condition.list', request, JSON.stringify(problems))
+  return { faults: rootCausesOf(hostConditionsOf(value, host)), again }
+}
+
+type ConditionsProps = Props & {
+  /** The faults that the screen's headline doesn't explain. */
+  readonly faults?: readonly Condition[]
+  readonly onMute?: () => void
+}
+
+/** All conditions of a cluster or of one of its hosts, and their mutes. */
+export const Conditions = ({ cluster, host, faults = [], onMute }: ConditionsProps) => {
+  const [[isOpen, setOpen], { name }, { now }] = [useState(false), cluster, usePage()]
+  const query = useQuery(
+    'condition.list',
+    isOpen ? { params: { name } } : null,
+    JSON.stringify(problemsOf({ cluster, host })),
+  )
+  const again = (): void => (query.again(), onMute?.())
   return (
     <Section title="Conditions">
-      {shown.length > 0 && (
+      {faults.length > 0 && (
         <ul class="items">
-          {shown.map((condition) => (
+          {faults.map((condition) => (
             <li>
               <p>
                 <StatusIcon is={condition.status === 'False' ? 'lost' : 'silent'} />
-                <Transition condition={condition} cluster={name} />
+                <b>
+                  <FormattedText>{condition.message}</FormattedText>
+                </b>{' '}
+                <FormattedText>{explainCondition(condition, now).join(' ')}</FormattedText>
               </p>
-              {host !== undefined && <Explanation condition={condition} />}
+              <Evidence text={condition.evidence} />
+              <p class="does">
+                <FixButton cluster={name} condition={condition} />
+              </p>
             </li>
           ))}
         </ul>
       )}
-      {shown.some(({ command }) => command === `drover apply ${name}`) && <RepairButton name={name} />}
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>All conditions and mutes</summary>
-        {isOpen && <AllConditions cluster={cluster} host={host} query={query} />}
+        {isOpen && <AllConditions cluster={cluster} host={host} query={{ ...query, again }} />}
       </details>
     </Section>
   )

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { usePage } from '../live/page-context.ts'
 
 /** The props of a controlled input. */
 export type FieldProps = {
@@ -30,6 +31,12 @@ export const Select = ({
     </select>
   </label>
 )
+
+/** A drop-down for one cluster, or for all of them with the empty value. */
+export const ClusterSelect = ({ field }: { readonly field: FieldProps }) => {
+  const names = usePage().live.clusters.map(({ name }) => [name, name] as const)
+  return <Select label="Cluster" field={field} among={Object.fromEntries([['', 'all'], ...names])} />
+}
 
 export const Checkbox = ({
   is,

@@ -3,6 +3,7 @@ import { type Summary, buildSummaries, type StatusIconKind, formatDuration } fro
 import type { RequestError } from '../live/api.ts'
 import { usePage } from '../live/page-context.ts'
 import { capitalize, formatDateTime } from '../format.ts'
+import { FixButton } from './fix-button.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Section } from './section.tsx'
 import { FormattedText } from './text.tsx'
@@ -70,6 +71,20 @@ const SummaryLink = ({ to, as }: Pick<Summary, 'to'> & { readonly as?: string })
     </a>
   )
 
+/** The button for the condition whose remedy a summary ends with. */
+const SummaryFix = ({
+  of: { cluster, sentence },
+  first = false,
+}: {
+  readonly of: Summary
+  readonly first?: boolean
+}) => {
+  const condition = usePage()
+    .live.clusters.find(({ name }) => name === cluster)
+    ?.conditions?.find(({ remedy }) => remedy !== null && sentence.endsWith(remedy))
+  return <FixButton cluster={cluster ?? ''} condition={condition} first={first} />
+}
+
 const MAX_VISIBLE_SUMMARIES = 8
 
 /** Shows the first summary as the headline and lists the others below it. */
@@ -82,14 +97,17 @@ export const SummaryList = ({
 }) => {
   const items = (some: readonly Summary[]) => (
     <ul class="items">
-      {some.map(({ mark, sentence, lines, to, kind, cluster, about }) => (
-        <li key={`${kind} ${String(cluster)} ${String(about[0])}`}>
+      {some.map((one) => (
+        <li key={`${one.kind} ${String(one.cluster)} ${String(one.about[0])}`}>
           <p>
-            <StatusIcon is={mark} />
+            <StatusIcon is={one.mark} />
             <b>
-              <FormattedText>{sentence}</FormattedText>
+              <FormattedText>{one.sentence}</FormattedText>
             </b>{' '}
-            <FormattedText>{lines.join(' ')}</FormattedText> <SummaryLink to={to} />
+            <FormattedText>{one.lines.join(' ')}</FormattedText> <SummaryLink to={one.to} />
+          </p>
+          <p class="does">
+            <SummaryFix of={one} />
           </p>
         </li>
       ))}
@@ -99,6 +117,7 @@ export const SummaryList = ({
     <>
       <StatusHeadline {...first}>
         <p class="does">
+          <SummaryFix of={first} first />
           <SummaryLink to={first.to} as="button" />
           {children}
         </p>

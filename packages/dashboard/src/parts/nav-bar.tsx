@@ -24,9 +24,10 @@ const Account = () => {
       </p>
       <p>
         since <Time at={session.since} />, until <Time at={session.endsAt} />
-        {!session.wall && ' or 30 min without input'}
+        {session.idleAt !== null && ' or 30 min without input'}
       </p>
       <Select label="Theme" field={theme} among={{ '': 'system', light: 'light', dark: 'dark' }} />
+      {!session.wall && <a href="/phone">Sign in on a phone</a>}
       <button onClick={() => void signOut()}>Sign out</button>
     </div>
   )
@@ -46,9 +47,21 @@ const AccountMenu = () => {
 /** A link as [path, label], or null for a separator. */
 type Breadcrumb = readonly [string, string] | null
 
+const fleetLinks = (isScoped: boolean, mayOperate: boolean): readonly Breadcrumb[] => [
+  ['/log', 'Audit log'],
+  ...(isScoped ? [] : ([['/alerts', 'Alerts']] as const)),
+  ['/tokens', 'API tokens'],
+  ...(isScoped || !mayOperate
+    ? []
+    : ([
+        ['/add', 'Add hosts'],
+        ['/new', 'New cluster'],
+      ] as const)),
+]
+
 const useBreadcrumbs = (): readonly Breadcrumb[] => {
   const { place, live, session } = usePage()
-  const mayAdd = useHasPermission('operate') && session.cluster === null
+  const mayOperate = useHasPermission('operate')
   const cluster = place.cluster || (place.query.get('cluster') ?? '')
   const within = (name: string): readonly Breadcrumb[] => [null, [`/c/${name}`, name]]
   if (place.screen === 'host') {
@@ -56,15 +69,7 @@ const useBreadcrumbs = (): readonly Breadcrumb[] => {
     return [...(own === null ? [] : within(own)), null, [`/h/${place.name}`, place.name]]
   }
   if (!live.clusters.some(({ name }) => name === cluster))
-    return [
-      ['/log', 'Audit log'],
-      ...(mayAdd
-        ? ([
-            ['/add', 'Add hosts'],
-            ['/new', 'New cluster'],
-          ] as const)
-        : []),
-    ]
+    return fleetLinks(session.cluster !== null, mayOperate)
   const screens = ['Snapshots', 'Ports', 'Spec'].map(
     (text) => [`/c/${cluster}/${text.toLowerCase()}`, text] as const,
   )
@@ -96,7 +101,7 @@ export const NavBar = () => {
         <span class={isStale ? 'ask' : 'soft'}>
           {isStale ? `As of ${formatTimeOfDay(live.at, true)}` : 'Live'}
         </span>
-        <AccountMenu />
+        <AccountMenu key={location.pathname} />
       </div>
     </header>
   )

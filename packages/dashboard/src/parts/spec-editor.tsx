@@ -1,76 +1,53 @@
-import { useRef, useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { FieldError, SpecText } from '@drover/protocol'
 import { clusterNameFromSpec, clusterNameConflictMessage } from '../cluster-names.ts'
 import type { RequestError } from '../live/api.ts'
+import { useQuery } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
-import { Checkbox, useField } from './field.tsx'
-import { StatusIcon } from './status-icon.tsx'
-import { FormattedText } from './text.tsx'
+import { Checkbox } from './field.tsx'
+import { HostPicker } from './host-picker.tsx'
+import { SpecField } from './spec-field.tsx'
 
 type Props = {
   readonly spec: Pick<SpecText, 'text' | 'files'>
+  /** Omitted for a new cluster. */
   readonly cluster?: string
   readonly adopts?: boolean
   /** Cluster names that are already in use. */
   readonly taken?: readonly string[]
 }
 
-/** An editor from which a spec can be planned. Each validation error links to its line. */
-export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
-  const [text, field, mayEdit] = [
-    useField(spec.text),
-    useRef<HTMLTextAreaElement>(null),
-    useHasPermission('operate'),
-  ]
-  const [faults, setFaults] = useState<readonly FieldError[]>([])
+const TYPING_PAUSE_MS = 400
+
+/** Has the coordinator check the text whenever typing pauses. A refused plan's errors take precedence. */
+const useSpecFaults = (text: string, files: SpecText['files'], isEnabled: boolean) => {
+  const [paused, setPaused] = useState(text)
+  const [found, setFound] = useState({ text: '', faults: [] as readonly FieldError[], refusals: 0 })
+  useEffect(() => {
+    const timer = setTimeout(() => setPaused(text), TYPING_PAUSE_MS)
+    return () => clearTimeout(timer)
+  }, [text])
+  const checked = useQuery('spec.check', isEnabled ? { body: { spec: paused, files } } : null).value
+  if (checked !== null && paused === text && found.text !== text) setFound({ ...found, ...checked, text })
+  const onRefused = ({ problem: { faults = [] } }: RequestError): boolean => {
+    if (faults.length > 0) setFound({ text, faults, refusals: found.refusals + 1 })
+    return faults.length > 0
+  }
+  return { faults: found.faults, refusals: found.refusals, onRefused }
+}
+
+/** An editor from which a spec can be planned. */
+export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
+  const [[text, setText], mayEdit] = [useState(spec.text), useHasPermission('operate')]
+  const { onRefused, ...found } = useSpecFaults(text, spec.files, mayEdit)
   const [upgrades, setUpgrades] = useState(false)
-  const lines = text.value.split('\n')
-  const select = (line: number): void => {
-    const from = lines.slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0)
-    field.current?.focus()
-    field.current?.setSelectionRange(from, from + (lines[line - 1]?.length ?? 0))
-  }
-  const onRefused = ({ problem: { faults: found = [] } }: RequestError): boolean => {
-    setFaults(found)
-    if (found.length > 0) select(found[0]?.line ?? 1)
-    return found.length > 0
-  }
-  const query = { adopt: adopts ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
-  const name = cluster ?? clusterNameFromSpec(text.value)
-  const ask = {
-    params: { name },
-    query,
-    body: { spec: text.value, files: spec.files },
-  }
+  const query = { adopt: adopts === true ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
+  const name = cluster ?? clusterNameFromSpec(text)
   return (
     <div class="question">
-      <textarea
-        ref={field}
-        aria-label="Spec"
-        aria-describedby="faults"
-        aria-invalid={faults.length > 0}
-        rows={Math.min(40, lines.length + 1)}
-        spellcheck={false}
-        wrap="off"
-        readOnly={!mayEdit}
-        {...text}
-      />
-      <ul id="faults" class="items" aria-live="polite">
-        {faults.map(({ line, path, reason, nearest }) => (
-          <li>
-            <p>
-              <StatusIcon is="lost" />
-              {line !== null && (
-                <button class="link" onClick={() => select(line)}>
-                  Line {line}
-                </button>
-              )}{' '}
-              <FormattedText>{`${path && `\`${path}\`: `}${reason}${nearest === null ? '' : `; did you mean \`${nearest}\`?`}`}</FormattedText>
-            </p>
-          </li>
-        ))}
-      </ul>
-      {mayEdit && cluster !== undefined && !text.value.includes('+k3s') && (
+      {cluster === undefined && <HostPicker text={text} setText={setText} />}
+      <SpecField text={text} setText={setText} isReadOnly={!mayEdit} {...found} />
+      {mayEdit && cluster !== undefined && !text.includes('+k3s') && (
         <Checkbox is={upgrades} set={setUpgrades}>
           Look for a newer k3s
         </Checkbox>
@@ -79,7 +56,7 @@ export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
         <ActionButton
           first
           route="cluster.forecast"
-          ask={ask}
+          ask={{ params: { name }, query, body: { spec: text, files: spec.files } }}
           onRefused={onRefused}
           whyNot={clusterNameConflictMessage(name, taken)}
         >

@@ -14,7 +14,8 @@ type Props = {
   readonly columns: readonly (readonly [name: string, sixths?: number])[]
   readonly rows: readonly TableRow[]
   readonly isHeadHidden?: boolean
-  readonly kind?: 'log' | 'steps'
+  /** `hosts` and `clusters` have their own column widths, and show their last cell as a second line. */
+  readonly kind?: 'log' | 'steps' | 'hosts' | 'clusters'
 }
 
 type RenderedRow = { readonly row: TableRow; readonly node: VNode }

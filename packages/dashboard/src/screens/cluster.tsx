@@ -1,6 +1,7 @@
 import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
-import { isHostUnreachable } from '@drover/protocol/summary'
+import { isHostUnreachable, pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
+import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
 import { Conditions } from '../parts/conditions.tsx'
@@ -10,7 +11,9 @@ import { DefinitionList, Section } from '../parts/section.tsx'
 import { QuorumDiagram } from '../parts/quorum.tsx'
 import { Table } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
-import { formatDateTime } from '../format.ts'
+import { usageFacts, useUsage } from '../parts/usage.tsx'
+import { formatDateTime, formatReadyCount } from '../format.ts'
+import { totalUsage, type UsageByHost } from '../usage.ts'
 import { ReplaceHostButton } from './host-actions.tsx'
 
 const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; readonly since: number }) => {
@@ -19,9 +22,12 @@ const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; re
     .filter(({ at }) => at >= since)
     .slice(0, 12)
     .toReversed()
-    .map(({ id, at, who, text }) => ({
+    .map(({ id, at, who, text, does }) => ({
       key: id,
-      cells: () => [<Time at={at} as="seconds" />, who === null ? text : `${who}: ${text}`],
+      cells: () => [
+        <Time at={at} as="seconds" />,
+        who === null ? text : `${who}: ${text}${does === undefined ? '' : `, which ${does}`}`,
+      ],
     }))
   return (
     rows.length > 0 && (
@@ -72,12 +78,47 @@ const Addons = ({ details }: { readonly details: Details | null }) =>
     </Section>
   )
 
+type OverviewProps = {
+  readonly cluster: ClusterOverview
+  readonly hosts: readonly HostOverview[]
+  readonly usages: UsageByHost
+}
+
+const Overview = ({ cluster: { name, version, apiEndpoint }, hosts, usages }: OverviewProps) => {
+  const behind = hosts.filter((host) => host.version !== null && host.version !== version).length
+  const { known } = totalUsage(hosts, usages)
+  const k3s = [
+    `${String(version)}${behind === 0 ? '' : `, not yet on ${pluralize(behind, 'host')}`}`,
+    useHasPermission('operate') && [' · ', <a href={`/c/${name}/upgrade`}>Upgrade…</a>],
+  ]
+  return (
+    <Section title="Overview">
+      <div class="columns">
+        <DefinitionList
+          facts={[
+            ['k3s', k3s],
+            ['API address', apiEndpoint],
+            ['Nodes', formatReadyCount(hosts)],
+          ]}
+        />
+        <DefinitionList facts={usageFacts(hosts, usages)} />
+      </div>
+      {known > 0 && known < hosts.length && (
+        <p class="soft">
+          Usage is known for {known} of {hosts.length} hosts.
+        </p>
+      )}
+    </Section>
+  )
+}
+
 /** The cluster screen: fault tolerance and current activity. */
 export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }) => {
   const page = usePage()
   const hosts = page.live.hosts.filter((host) => host.cluster === cluster.name)
   const servers = hosts.filter(({ role }) => role === 'server')
   const details = useQuery('cluster.read', { params: { name: cluster.name } }, cluster).value
+  const usages = useUsage({ cluster: cluster.name })
   const isDown = (host: HostOverview): boolean =>
     isHostUnreachable(host, page.live, page.now) && host.others.reached === false
   const [[down], notes] = [servers.filter(isDown), cluster.findings.filter(({ level }) => level === 'note')]
@@ -86,15 +127,16 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <SummaryList all={useSummaries(cluster.name)}>
         {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
       </SummaryList>
-      <Conditions cluster={cluster} />
+      <Overview cluster={cluster} hosts={hosts} usages={usages} />
       {cluster.votes.of > 0 && (
         <Section title={cluster.datastore === 'etcd' ? 'etcd' : 'SQLite'}>
           <QuorumDiagram cluster={cluster} servers={servers} details={details} />
         </Section>
       )}
       <Section title="Hosts">
-        <HostTable hosts={hosts} />
+        <HostTable hosts={hosts} usages={usages} />
       </Section>
+      <Conditions cluster={cluster} />
       <Addons details={details} />
       {notes.length > 0 && (
         <Section title="Notes">

@@ -20,28 +20,30 @@ import { Section } from '../parts/section.tsx'
 import { QuorumBars } from '../parts/quorum.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { HostLinks, FormattedText } from '../parts/text.tsx'
-import { formatDateTime } from '../format.ts'
+import { RESOURCES, usageCells, useUsage } from '../parts/usage.tsx'
+import { formatDateTime, formatReadyCount } from '../format.ts'
+import type { UsageByHost } from '../usage.ts'
 
 const DISPLAY_LIMITS = { hosts: 12, clusters: 20, differences: 8 } as const
 
 const statusOf = ({ run, pending }: ClusterOverview): string => {
   if (run !== null) return run.state === 'asking' ? 'needs attention' : run.state
-  return pending === null ? 'idle' : 'waiting for approval'
+  return pending === null ? '' : 'waiting for approval'
 }
 
 const clusterRow = (
   { live, now }: PageContextValue,
   cluster: ClusterOverview,
-  hosts: readonly HostOverview[],
+  { hosts, usages }: { readonly hosts: readonly HostOverview[]; readonly usages: UsageByHost },
 ): TableRow => {
-  const { name, votes, restorePoint } = cluster
+  const { name, votes, restorePoint, version, apiEndpoint } = cluster
   const [offline, status] = [hosts.filter((host) => isHostUnreachable(host, live, now)), statusOf(cluster)]
   const down = offline.filter(isHostDown).length
   const some = [
     down > 0 && `${String(down)} down`,
     offline.length > down && `${String(offline.length - down)} unreachable`,
   ]
-  const counted = [pluralize(hosts.length, 'host'), ...some].filter(Boolean).join(', ')
+  const counted = [formatReadyCount(hosts), ...some].filter(Boolean).join(', ')
   const tolerance =
     offline.length === hosts.length
       ? 'unknown'
@@ -51,18 +53,32 @@ const clusterRow = (
   const point = restorePoint === null ? 'none' : formatDateTime(restorePoint, now)
   return {
     key: name,
-    from: [cluster, counted, point],
+    from: [cluster, counted, point, usages],
     cells: () => [
       <a href={`/c/${name}`}>{name}</a>,
       [<QuorumBars {...votes} />, votes.of === 0 ? 'none yet' : tolerance],
       counted,
+      ...usageCells(hosts, usages),
       [<span class="narrow">restore point </span>, point],
-      <span class={cluster.run === null && cluster.pending === null ? 'soft' : undefined}>{status}</span>,
+      [
+        <span class="soft">{[`k3s ${String(version)}`, apiEndpoint].filter(Boolean).join(' · ')}</span>,
+        status && [' · ', <b>{status}</b>],
+      ],
     ],
   }
 }
 
-const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
+const CLUSTER_COLUMNS = ['Cluster', 'Servers', 'Nodes', ...RESOURCES, 'Restore point', 'Details'].map(
+  (name) => [name] as const,
+)
+
+const Clusters = ({
+  summaries,
+  usages,
+}: {
+  readonly summaries: readonly Summary[]
+  readonly usages: UsageByHost
+}) => {
   const page = usePage()
   const [{ clusters, hosts }, [isOpen, setOpen]] = [page.live, useState(false)]
   const ranks = new Map(summaries.map(({ cluster }, at) => [cluster, at] as const).toReversed())
@@ -73,15 +89,10 @@ const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => 
   )
   const rows = shown
     .toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.name, b.name))
-    .map((cluster) => clusterRow(page, cluster, members.get(cluster.name) ?? []))
+    .map((cluster) => clusterRow(page, cluster, { hosts: members.get(cluster.name) ?? [], usages }))
   return (
     <Section title="Clusters">
-      {rows.length > 0 && (
-        <Table
-          columns={[['Cluster'], ['Servers', 2], ['Hosts'], ['Restore point'], ['Status']]}
-          rows={rows}
-        />
-      )}
+      {rows.length > 0 && <Table kind="clusters" columns={CLUSTER_COLUMNS} rows={rows} />}
       {clusters.length > DISPLAY_LIMITS.clusters && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -141,6 +152,7 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
   const own =
     useQuery('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 15_000))
       .value ?? []
+  const usages = useUsage()
   const backups = useBackupStatus(
     session.cluster === null && hosts.length > 0 ? { only: 'coordinator' } : null,
   )
@@ -151,12 +163,16 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
           <Findings findings={own} />
         </Section>
       )}
-      {clusters.length > 0 && <Clusters summaries={summaries} />}
+      {clusters.length > 0 && <Clusters summaries={summaries} usages={usages} />}
       {hosts.length === 0 ? (
         <FirstSteps />
       ) : (
         <Section title="Hosts">
-          {hosts.length > DISPLAY_LIMITS.hosts ? <Differences /> : <HostTable hosts={hosts} />}
+          {hosts.length > DISPLAY_LIMITS.hosts ? (
+            <Differences />
+          ) : (
+            <HostTable hosts={hosts} usages={usages} />
+          )}
         </Section>
       )}
       <BackupSection title="Coordinator backups" of={backups} />

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
@@ -51,11 +52,12 @@ const RemoveHostButton = ({ host: { name } }: Props) => {
 }
 
 /** The actions available for a host in its current state. */
-export const HostActions = ({ host }: Props) => {
+export const HostActions = ({ host, children }: Props & { readonly children: ComponentChildren }) => {
   const { name, state, cluster, silentSince, findings } = host
   const isBlocked = findings.some(({ code }) => code === 'host.clone' || code === 'host.rolled-back')
   return (
     <p class="does">
+      {children}
       {(state === 'pending' || isBlocked) && (
         <ActionButton first route="host.approve" ask={{ params: { name } }} onDone={() => undefined}>
           {isBlocked ? 'This is the right machine' : 'Approve host'}

@@ -1,6 +1,7 @@
 import type { HostResponse, HostOverview } from '@drover/protocol'
 import { DefinitionList, Section } from '../parts/section.tsx'
 import { Time } from '../parts/text.tsx'
+import { usageFacts, useUsage } from '../parts/usage.tsx'
 import { formatHardware, formatMegabytes } from '../format.ts'
 
 type Props = { readonly host: HostOverview; readonly details: HostResponse }
@@ -43,7 +44,7 @@ const Machine = ({ host, details: { seenAt, inventory, clockOffsetMs } }: Props)
           ['Hardware', `${inventory.hardware.cpu.brand}, ${formatHardware(host)}`],
           ['System', `${host.os}, kernel ${host.kernel}, ${host.arch}`],
           [
-            'Disk',
+            'Data disk',
             `${formatMegabytes(host.freeMb)} free${host.fsyncUs === null ? '' : `; fsync p99 ${(host.fsyncUs / 1000).toFixed(1)} ms`}`,
           ],
           ['Clock', clockOffsetMs !== null && formatClockOffset(clockOffsetMs)],
@@ -85,12 +86,28 @@ const Network = ({
   )
 }
 
+const Usage = ({ host }: Pick<Props, 'host'>) => {
+  const usages = useUsage({ host: host.name })
+  return (
+    <Section title="Usage">
+      <DefinitionList facts={usageFacts([host], usages)} />
+      {usages.get(host.name) === null && host.silentSince === null && host.state === 'active' && (
+        <p class="soft">
+          A Drover agent before 0.6.0 doesn't report usage. To update it, run a{' '}
+          <a href="/add">join command</a> on the host.
+        </p>
+      )}
+    </Section>
+  )
+}
+
 /** Shows everything that is known about a host, with the age of each section. */
 export const HostDetails = (props: Props) => {
   const { enrolledAt, address, fingerprint, agentVersion, labels } = props.details
   return (
     <>
       <K3s {...props} />
+      <Usage host={props.host} />
       <Machine {...props} />
       <Network {...props} />
       <Section title="Enrolled">

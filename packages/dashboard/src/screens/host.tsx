@@ -1,4 +1,10 @@
-import type { ClusterOverview, ClusterResponse, HostOverview } from '@drover/protocol'
+import type {
+  ClusterOverview,
+  ClusterResponse,
+  Condition,
+  HostOverview,
+  HostResponse,
+} from '@drover/protocol'
 import {
   ensureFullStop,
   describeFailureImpact,
@@ -8,7 +14,8 @@ import {
 } from '@drover/protocol/summary'
 import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
 import { StatusHeadline } from '../parts/headline.tsx'
-import { Conditions, problemsOf } from '../parts/conditions.tsx'
+import { Conditions, Evidence, explainCondition, problemsOf, useHostFaults } from '../parts/conditions.tsx'
+import { FixButton } from '../parts/fix-button.tsx'
 import { findingTexts } from '../parts/findings.tsx'
 import { Section } from '../parts/section.tsx'
 import { withQuery } from '../page-location.ts'
@@ -72,6 +79,16 @@ const hostHeadline = (
   return [mark, ensureFullStop(`${host.name}${isClause ? ':' : ' is'} ${status}`)]
 }
 
+/** Returns the fault that the headline names. A running step or a lost connection says more than its effects. */
+const leadingFault = (
+  { does, silentSince }: HostOverview,
+  [first]: readonly Condition[],
+): Condition | undefined =>
+  does === null && silentSince === null && first?.status === 'False' ? first : undefined
+
+const faultHeadline = (fault: Condition, now: number) =>
+  ({ mark: 'lost', sentence: fault.message, lines: explainCondition(fault, now) }) as const
+
 const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOverview): readonly string[] => {
   const member = cluster?.members.find(({ host }) => host === name)
   if (!cluster || !member) return []
@@ -79,6 +96,11 @@ const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOver
     `It is ${member.role === 'server' ? 'a server' : 'an agent'} in ${cluster.name}.${member.online ? ` If it died, ${describeFailureImpact(cluster, member)}.` : ''}`,
   ]
 }
+
+const fingerprintHint = ({ state }: HostOverview, details: HostResponse | null): readonly string[] =>
+  state === 'pending' && details
+    ? [`Approve it only if the join command printed this fingerprint: \`${details.fingerprint}\``]
+    : []
 
 /** The host screen: the host's status, and what would happen if it failed. */
 export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
@@ -94,21 +116,33 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
     ...host.findings.map((message) => ensureFullStop(formatMessage(message))),
     ...findingTexts(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [], 'fatal', 'asks'),
   ]
-  const [mark, sentence] = hostHeadline(page, host, found.length > 0)
-  const compare =
-    host.state === 'pending' && details
-      ? [`Approve it only if the join command printed this fingerprint: \`${details.fingerprint}\``]
-      : []
+  const { faults, again } = useHostFaults(own, host.name)
+  const [fault, [mark, sentence]] = [leadingFault(host, faults), hostHeadline(page, host, found.length > 0)]
+  const headline = fault === undefined ? { mark, sentence, lines: [] } : faultHeadline(fault, page.now)
   return (
     <>
       <StatusHeadline
-        mark={mark}
-        sentence={sentence}
-        lines={[...compare, ...found, ...describeClusterRole(cluster, host)]}
+        {...headline}
+        lines={[
+          ...headline.lines,
+          ...fingerprintHint(host, details),
+          ...found,
+          ...describeClusterRole(cluster, host),
+        ]}
       >
-        <HostActions host={host} />
+        {fault && <Evidence text={fault.evidence ?? host.fatal} />}
+        <HostActions host={host}>
+          <FixButton first cluster={String(host.cluster)} condition={fault} />
+        </HostActions>
       </StatusHeadline>
-      {own && <Conditions cluster={own} host={host.name} />}
+      {own && (
+        <Conditions
+          cluster={own}
+          host={host.name}
+          faults={faults.filter((one) => one !== fault)}
+          onMute={again}
+        />
+      )}
       {details && <HostDetails host={host} details={details} />}
       <Logs host={host} />
     </>

@@ -5,6 +5,7 @@ import { type PageContextValue, usePage } from '../live/page-context.ts'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { Section } from '../parts/section.tsx'
+import { useUsage } from '../parts/usage.tsx'
 
 const STATE_FILTERS = new Map<string, (host: HostOverview) => boolean>([
   ['silent', ({ silentSince }) => silentSince !== null],
@@ -27,7 +28,7 @@ const filterHosts = (
 
 /** The filterable host list that every host count on the page links to. */
 export const HostListScreen = () => {
-  const page = usePage()
+  const [page, usages] = [usePage(), useUsage()]
   const { cluster, differs = null, via, q = '' } = Object.fromEntries(page.place.query)
   const hosts = filterHosts(page, differs).filter(
     (host) =>
@@ -52,7 +53,7 @@ export const HostListScreen = () => {
       </StatusHeadline>
       {hosts.length > 0 && (
         <Section title="Hosts">
-          <HostTable hosts={hosts} isExpanded />
+          <HostTable hosts={hosts} usages={usages} isExpanded />
         </Section>
       )}
     </>

@@ -26,6 +26,7 @@ const rowOf = ({
   text,
   cluster,
   forecast: plan,
+  does,
   refused,
 }: ActivityLogEntry): TableRow => ({
   key: id,
@@ -37,7 +38,9 @@ const rowOf = ({
       plan === null || cluster === null ? (
         text
       ) : (
-        <a href={`/c/${cluster}/plan/${plan}`}>{text}</a>
+        <a href={`/c/${cluster}/plan/${plan}`}>
+          {does === undefined ? text : `approved the plan that ${does}`}
+        </a>
       )
     ) : (
       [<StatusIcon is="lost" />, `${text}; refused: ${refused}`]

@@ -63,7 +63,9 @@ export const NewClusterScreen = () => {
     useState(''),
   ]
   const free = live.hosts
-    .filter(({ cluster }) => cluster === null)
+    .filter(
+      ({ cluster, state, silentSince }) => cluster === null && state === 'active' && silentSince === null,
+    )
     .map(({ name }) => name)
     .toSorted(compareNames)
   if (id !== null && earlier.value === null) return <LoadingOrError refusal={earlier.refusal} />

@@ -56,39 +56,41 @@ const ReachabilityForm = ({ ports: { cluster, admins } }: Props) => {
   )
 }
 
-const AccessTable = ({ ports: { openings, admins } }: Props) => {
+/** Lists who can reach which ports, without roles that no host has and sources that can reach nothing. */
+const AccessTable = ({ ports: { cluster, openings, admins, closed } }: Props) => {
+  const hasAgents = usePage().live.hosts.some((host) => host.cluster === cluster && host.role === 'agent')
+  const roles = hasAgents ? ['servers', 'agents'] : ['servers']
   const cell = (from: string, role: string) => {
     const open = openings.filter(
       (one) =>
         one.from === from &&
         (one.on === 'all' || one.on === role || (one.on === 'one' && role === 'servers')),
     )
-    const words = open
-      .map(
-        (one) =>
-          `${formatOpenPorts(one)}${one.for.startsWith('firewall.') ? '' : ` ${one.for}`}${one.host === null ? '' : ` (only on ${one.host})`}`,
-      )
-      .join('; ')
-    return [<span class="narrow">{role}: </span>, words || <span class="soft">nothing</span>]
+    const lines = open.map((one) => (
+      <span class="line">
+        {formatOpenPorts(one)}{' '}
+        <span class="soft">
+          {!one.for.startsWith('firewall.') && one.for}
+          {one.host !== null && ` (only on ${one.host})`}
+        </span>
+      </span>
+    ))
+    return [
+      hasAgents && <span class="narrow">{role}: </span>,
+      open.length > 0 ? lines : <span class="soft">nothing</span>,
+    ]
   }
-  const rows = Object.entries(PORT_SOURCE_LABELS).map(([key, who]) => ({
-    key,
-    cells: () => [
-      [capitalize(who), ...(key === 'admins' ? admins : [])].join(', '),
-      cell(key, 'servers'),
-      cell(key, 'agents'),
-    ],
-  }))
-  return (
-    <Table
-      columns={[
-        ['Who', 2],
-        ['On the servers', 2],
-        ['On the agents', 2],
-      ]}
-      rows={rows}
-    />
-  )
+  const rows = Object.entries(PORT_SOURCE_LABELS)
+    .filter(([key]) => openings.some(({ from }) => from === key))
+    .map(([key, who]) => ({
+      key,
+      cells: () => [
+        [capitalize(who), ...(key === 'admins' ? admins : [])].join(', '),
+        ...roles.map((role) => cell(key, role)),
+      ],
+    }))
+  const columns = roles.map((role) => [`On the ${role}`, hasAgents ? 2 : 4] as const)
+  return <Table columns={[[closed ? 'Open to' : 'Needed by', 2], ...columns]} rows={rows} />
 }
 
 const NetworkProbe = ({ ports: { cluster } }: Props) => {
@@ -98,7 +100,7 @@ const NetworkProbe = ({ ports: { cluster } }: Props) => {
       <Section title="Between hosts">
         <p class="does">
           <ActionButton route="cluster.check-network" ask={{ params: { name: cluster } }} onDone={setCheck}>
-            Probe the paths now
+            Check the network
           </ActionButton>
           <span class="soft" role="status">
             {check === null
@@ -121,18 +123,19 @@ export const PortsScreen = ({ cluster }: { readonly cluster: ClusterOverview }) 
   )
   if (ports === null) return <LoadingOrError refusal={refusal} />
   const isInForce = ports.openings.every(({ inForce, hosts }) => inForce === hosts)
+  const forceMark = isInForce ? 'well' : 'ask'
   const force = isInForce
     ? 'These rules are in force on all its hosts.'
     : "These rules aren't in force on all its hosts yet."
   return (
     <>
       <StatusHeadline
-        mark={isInForce ? 'well' : 'ask'}
+        mark={ports.closed ? forceMark : null}
         sentence={summarizePublicPorts(ports)}
         lines={[
           ports.closed
             ? force
-            : 'Its spec has no `firewall`. If something else guards its hosts, open these ports there.',
+            : 'Its spec has no `firewall`, so Drover closes no ports. If another firewall protects its hosts, open these ports there.',
         ]}
       />
       {ports.closed && (
@@ -140,11 +143,13 @@ export const PortsScreen = ({ cluster }: { readonly cluster: ClusterOverview }) 
           <ReachabilityForm ports={ports} />
         </Section>
       )}
-      <Section title="Access">
+      <Section title={ports.closed ? 'Open ports' : 'Ports that k3s needs'}>
         <AccessTable ports={ports} />
         <p class="soft">
-          Ping, DHCP and replies to a host's own requests are always allowed. Between pods, network policies
-          decide. To change access, edit <a href={`/c/${cluster.name}/spec`}>firewall in the spec</a>.
+          {ports.closed
+            ? "Ping, DHCP and replies to a host's own requests are always allowed. Between pods, network policies decide. To change access, edit "
+            : 'To close all other ports, add a '}
+          <a href={`/c/${cluster.name}/spec`}>firewall in the spec</a>.
         </p>
       </Section>
       <NetworkProbe ports={ports} />

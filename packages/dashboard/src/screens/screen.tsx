@@ -3,16 +3,20 @@ import { usePage } from '../live/page-context.ts'
 import { StatusHeadline, InternalError } from '../parts/headline.tsx'
 import { closestName } from '../format.ts'
 import { AddHostsScreen } from './add-hosts.tsx'
+import { AlertsScreen } from './alerts.tsx'
 import { ClusterScreen } from './cluster.tsx'
 import { FleetScreen } from './fleet.tsx'
 import { HostScreen } from './host.tsx'
 import { HostListScreen } from './hosts.tsx'
 import { AuditLogScreen } from './log.tsx'
 import { NewClusterScreen } from './new-cluster.tsx'
+import { PhoneScreen } from './phone.tsx'
 import { PlanScreen } from './plan.tsx'
 import { PortsScreen } from './ports.tsx'
 import { SnapshotsScreen } from './snapshots.tsx'
 import { SpecScreen } from './spec.tsx'
+import { TokensScreen } from './tokens.tsx'
+import { UpgradeScreen } from './upgrade.tsx'
 
 const GLOBAL_SCREENS = {
   fleet: FleetScreen,
@@ -22,12 +26,16 @@ const GLOBAL_SCREENS = {
   add: AddHostsScreen,
   new: NewClusterScreen,
   plan: PlanScreen,
+  tokens: TokensScreen,
+  alerts: AlertsScreen,
+  phone: PhoneScreen,
 } as const
 const CLUSTER_SCREENS = {
   cluster: ClusterScreen,
   snapshots: SnapshotsScreen,
   ports: PortsScreen,
   spec: SpecScreen,
+  upgrade: UpgradeScreen,
 } as const
 
 const NotFound = ({

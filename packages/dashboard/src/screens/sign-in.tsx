@@ -10,9 +10,13 @@ export const SignInScreen = ({ fault }: { readonly fault: string }) => (
   >
     <CopyableCommand text="drover open" />
     <p>
-      It prints a link that works once, within a minute, and the fingerprint of the coordinator's certificate.
-      Compare that with the fingerprint your browser shows for this page, and open the link only if they
-      match.
+      It prints a link that works once, within five minutes. If your browser warned of the certificate, open
+      the link only if its fingerprint matches the one that is printed.
+    </p>
+    <p>
+      To stay signed in for a week, run <code>drover open --for 7d</code>. On a phone, scan the code from{' '}
+      <code>drover open --qr</code>, or choose <b>Sign in on a phone</b> in the menu of a browser that is
+      signed in.
     </p>
     <p class="soft">
       No drover command here? Run it on a machine that has one, or as root on the coordinator's machine.

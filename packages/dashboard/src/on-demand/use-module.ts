@@ -1,0 +1,10 @@
+// The other files in this folder are loaded on demand. Import only their types statically, and let them import
+// only types from the rest of the page, or the bundler moves code into the first visit.
+import { useEffect, useState } from 'preact/hooks'
+
+/** Loads a module once. Returns undefined while it is loading, and null if it can't be loaded. */
+export const useModule = <T extends object>(load: () => Promise<T>): T | null | undefined => {
+  const [module, setModule] = useState<T | null>()
+  useEffect(() => void load().then(setModule, () => setModule(null)), [])
+  return module
+}

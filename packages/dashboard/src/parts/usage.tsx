@@ -1,0 +1,55 @@
+import { useMemo, useRef } from 'preact/hooks'
+import type { HostOverview } from '@drover/protocol'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { type Gauge, totalUsage, type UsageByHost } from '../usage.ts'
+
+export const RESOURCES = ['CPU', 'Memory', 'Disk'] as const
+
+const REFRESH_MS = 15_000
+/** A gauge changes its colour from here on. */
+const HIGH_PERCENT = 90
+
+/** Loads the usage of a cluster's hosts, of one host, or of all. It isn't refreshed in a hidden tab. */
+export const useUsage = (query: { readonly cluster?: string; readonly host?: string } = {}): UsageByHost => {
+  const [{ now }, tick] = [usePage(), useRef(0)]
+  if (!document.hidden) tick.current = Math.floor(now / REFRESH_MS)
+  const { value } = useQuery('usage.list', { query }, tick.current)
+  return useMemo(() => new Map(value?.map(({ host, usage }) => [host, usage])), [value])
+}
+
+const Meter = ({ percent, capacity }: Gauge) => (
+  <span class={percent < HIGH_PERCENT ? 'meter' : 'meter ask'} style={{ '--used': `${String(percent)}%` }}>
+    {percent}% <span class="soft">of {capacity}</span>
+  </span>
+)
+
+/** Returns a meter for each of {@link RESOURCES}, for the hosts together. They are empty while loading. */
+export const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
+  const { gauges } = totalUsage(hosts, usages)
+  return RESOURCES.map((_, at) => {
+    const gauge = gauges[at]
+    return gauge ? (
+      <Meter {...gauge} />
+    ) : (
+      hosts.some(({ name }) => usages.has(name)) && <span class="soft">unknown</span>
+    )
+  })
+}
+
+/** The meters as table cells, which name their resource on a narrow screen. */
+export const usageCells = (hosts: readonly HostOverview[], usages: UsageByHost) =>
+  usageMeters(hosts, usages).map(
+    (meter, at) =>
+      meter && (
+        <span class="n">
+          <span class="narrow">{RESOURCES[at]} </span>
+          {meter}
+        </span>
+      ),
+  )
+
+/** The meters as entries of a definition list. */
+export const usageFacts = (hosts: readonly HostOverview[], usages: UsageByHost) => {
+  const meters = usageMeters(hosts, usages)
+  return RESOURCES.map((name, at) => [name, meters[at] || '…'] as const)
+}

@@ -1,0 +1,163 @@
+import { useState } from 'preact/hooks'
+import type { NotificationChannelResponse, NotificationFormat } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol/routes'
+import { formatList } from '@drover/protocol/summary'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
+import { CopyableCommand } from '../parts/command.tsx'
+import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { ClusterSelect, Select, useField } from '../parts/field.tsx'
+import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Section } from '../parts/section.tsx'
+import { type TableRow, Table } from '../parts/table.tsx'
+import { Time } from '../parts/text.tsx'
+
+type Added = RouteResponse<'receiver.add'>
+
+const FORMAT_LABELS: Readonly<Record<NotificationFormat, string>> = {
+  webhook: 'webhook',
+  slack: 'Slack',
+  discord: 'Discord',
+  ntfy: 'ntfy',
+  email: 'e-mail',
+}
+
+const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) => {
+  const [name, form, to, cluster, quiet] = [
+    useField(),
+    useField('webhook'),
+    useField(),
+    useField(),
+    useField(),
+  ]
+  const body = {
+    name: name.value.trim(),
+    form: form.value as NotificationFormat,
+    to: to.value.trim(),
+    ...(cluster.value !== '' && { cluster: cluster.value }),
+    ...(quiet.value.trim() !== '' && {
+      quiet: quiet.value.trim(),
+      timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
+    }),
+  }
+  return (
+    <Section title="New channel">
+      <div class="fields">
+        <label>
+          Name <input autocapitalize="off" {...name} />
+        </label>
+        <Select label="Format" field={form} among={FORMAT_LABELS} />
+        <label class="wide">
+          {body.form === 'email' ? 'E-mail address' : 'URL'}{' '}
+          <input autocapitalize="off" autocomplete="off" {...to} />
+        </label>
+        <ClusterSelect field={cluster} />
+        <label>
+          Quiet hours <input placeholder="22:00-07:00" {...quiet} />
+        </label>
+        <div>
+          <ActionButton
+            first
+            route="receiver.add"
+            ask={{ body }}
+            onDone={onAdded}
+            whyNot={(body.name === '' || body.to === '') && 'Give a name and an address first.'}
+          >
+            Add channel
+          </ActionButton>
+        </div>
+      </div>
+    </Section>
+  )
+}
+
+const Delivery = ({ sentAt, failure }: NotificationChannelResponse) => {
+  if (failure !== null) return <span class="lost">failed: {failure}</span>
+  return sentAt === null ? (
+    <span class="soft">nothing sent yet</span>
+  ) : (
+    <>
+      delivered <Time at={sentAt} as="ago" />
+    </>
+  )
+}
+
+const rowOf = (channel: NotificationChannelResponse, again: () => void, mayChange: boolean): TableRow => {
+  const { name, form, at, cluster, quiet, timeZone } = channel
+  const ask = { params: { name } }
+  return {
+    key: name,
+    cells: () => [
+      name,
+      [`${FORMAT_LABELS[form]} to ${at}`, cluster && `only ${cluster}`, quiet && `quiet ${quiet} ${timeZone}`]
+        .filter(Boolean)
+        .join(', '),
+      <span role="status">
+        <Delivery {...channel} />
+      </span>,
+      mayChange && (
+        <span class="links">
+          <ActionButton route="receiver.test" ask={ask} onDone={again}>
+            Send a test
+          </ActionButton>
+          <ConfirmButton label="Remove…">
+            <ActionButton route="receiver.remove" ask={ask} onDone={again}>
+              Remove {name}
+            </ActionButton>
+          </ConfirmButton>
+        </span>
+      ),
+    ],
+  }
+}
+
+const alertsHeadline = (channels: readonly NotificationChannelResponse[]) => {
+  const failing = channels.filter(({ failure }) => failure !== null).map(({ name }) => name)
+  if (failing.length > 0)
+    return { mark: 'lost', sentence: `Alerts don't reach ${formatList(failing)}.` } as const
+  return channels.length === 0
+    ? ({ mark: 'next', sentence: 'No notification channel receives alerts yet.' } as const)
+    : ({ mark: 'well', sentence: `Alerts go to ${formatList(channels.map(({ name }) => name))}.` } as const)
+}
+
+/** The screen that lists, adds, tests and removes notification channels. */
+export const AlertsScreen = () => {
+  const [{ now }, mayChange, [added, setAdded]] = [
+    usePage(),
+    useHasPermission('admin'),
+    useState<Added | null>(null),
+  ]
+  const {
+    value: channels,
+    refusal,
+    again,
+  } = useQuery('receiver.list', { query: {} }, Math.floor(now / 15_000))
+  if (channels === null) return <LoadingOrError refusal={refusal} />
+  const signed = channels.find(({ name, form }) => name === added?.receiver.name && form === 'webhook')
+  return (
+    <>
+      <StatusHeadline
+        {...alertsHeadline(channels)}
+        lines={[
+          `Drover sends one alert when a cluster needs attention, and one when that is over.${mayChange ? '' : ' An admin can change the channels.'}`,
+        ]}
+      >
+        {signed && added && (
+          <>
+            <p>Alerts to {signed.name} are signed with this secret. It isn't shown again.</p>
+            <CopyableCommand text={added.secret} />
+          </>
+        )}
+      </StatusHeadline>
+      {channels.length > 0 && (
+        <Section title="Channels">
+          <Table
+            columns={[['Name'], ['Destination', 2], ['Last alert'], ['Actions', 2]]}
+            rows={channels.map((channel) => rowOf(channel, again, mayChange))}
+          />
+        </Section>
+      )}
+      {mayChange && <ChannelForm key={added?.secret} onAdded={(one) => (setAdded(one), again())} />}
+    </>
+  )
+}

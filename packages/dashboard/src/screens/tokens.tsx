@@ -1,0 +1,131 @@
+import { useState } from 'preact/hooks'
+import type { ApiTokenResponse, LoginResponse } from '@drover/protocol'
+import { API_ROLES, type ApiRole, canGrantRole } from '@drover/protocol/routes'
+import { pluralize } from '@drover/protocol/summary'
+import { formatDateTime } from '../format.ts'
+import { useQuery, usePage } from '../live/page-context.ts'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
+import { CopyableCommand } from '../parts/command.tsx'
+import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { ClusterSelect, Select, useField } from '../parts/field.tsx'
+import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Section } from '../parts/section.tsx'
+import { Table } from '../parts/table.tsx'
+import { Time } from '../parts/text.tsx'
+
+/** The default is shortened to the lifetime of the user's own token, whereas any other choice is refused. */
+const LIFETIMES_BY_MINUTES = {
+  1440: '1 day',
+  10_080: '7 days',
+  129_600: '90 days',
+  '': '30 days',
+} as const
+
+/** The same line as `drover token create` prints. */
+const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
+  `echo '${JSON.stringify(login).replaceAll("'", String.raw`\u0027`)}' | drover login`
+
+const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => void }) => {
+  const { session } = usePage()
+  const [name, role, minutes, cluster] = [useField(), useField('viewer'), useField(), useField()]
+  const roles = API_ROLES.filter((one) => canGrantRole(session.role, one)).map((one) => [one, one] as const)
+  const body = {
+    name: name.value.trim() || session.who,
+    role: role.value as ApiRole,
+    ...(minutes.value !== '' && { forMinutes: Number(minutes.value) }),
+    ...(cluster.value !== '' && { cluster: cluster.value }),
+  }
+  return (
+    <Section title="New token">
+      <div class="fields">
+        <label>
+          Owner <input placeholder={session.who} autocapitalize="off" {...name} />
+        </label>
+        <Select label="Role" field={role} among={Object.fromEntries(roles)} />
+        {session.cluster === null && <ClusterSelect field={cluster} />}
+        <Select label="Valid for" field={minutes} among={LIFETIMES_BY_MINUTES} />
+        <div>
+          <ActionButton first route="access.make" ask={{ body }} onDone={onToken}>
+            Create token
+          </ActionButton>
+        </div>
+      </div>
+    </Section>
+  )
+}
+
+type TableProps = {
+  readonly tokens: readonly ApiTokenResponse[]
+  readonly onRevoked: (id: string, related: readonly string[]) => void
+}
+
+const TokenTable = ({ tokens, onRevoked }: TableProps) => {
+  const [{ session }, mayRevoke] = [usePage(), useHasPermission('operate')]
+  const rows = tokens.map(({ id, name, role, cluster, createdBy, expiresAt }) => ({
+    key: id,
+    cells: () => [
+      name,
+      `${role}${cluster === null ? '' : ` of ${cluster}`}`,
+      <code>{id}</code>,
+      [<span class="narrow">expires </span>, <Time at={expiresAt} />],
+      mayRevoke && (session.role === 'admin' || [name, createdBy].includes(session.who)) && (
+        <span class="links">
+          <ConfirmButton label="Revoke…">
+            <ActionButton
+              route="token.revoke"
+              ask={{ params: { id } }}
+              onDone={({ related = [] }) => onRevoked(id, related)}
+            >
+              {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}
+            </ActionButton>
+          </ConfirmButton>
+          {id === session.token && <span class="soft">this session</span>}
+        </span>
+      ),
+    ],
+  }))
+  return <Table columns={[['Owner'], ['Role'], ['ID'], ['Expires'], ['Actions', 2]]} rows={rows} />
+}
+
+/** The screen that lists, creates and revokes API tokens. */
+export const TokensScreen = () => {
+  const [{ now }, mayCreate] = [usePage(), useHasPermission('operate')]
+  const { value, refusal, again } = useQuery('access.list', { query: {} })
+  const [[created, setCreated], [note, setNote]] = [useState<LoginResponse | null>(null), useState('')]
+  if (value === null) return <LoadingOrError refusal={refusal} />
+  const valid = value.filter(({ revokedAt, expiresAt }) => revokedAt === null && expiresAt > now)
+  const onRevoked = (id: string, related: readonly string[]): void => {
+    const warning =
+      related.length === 0
+        ? ''
+        : ` If it was stolen, also check ${related.join(', ')}, which it could have created.`
+    setNote(`Revoked ${id}.${warning}`)
+    if (created?.access.id === id) setCreated(null)
+    again()
+  }
+  return (
+    <>
+      {created === null ? (
+        <StatusHeadline
+          sentence={`${pluralize(valid.length, 'API token')} ${valid.length === 1 ? 'is' : 'are'} valid.`}
+          lines={['A token lets a person or a program use `drover`, the API and this page.']}
+        />
+      ) : (
+        <StatusHeadline
+          mark="done"
+          sentence={`Run this line on the machine of ${created.access.name}.`}
+          lines={[
+            `It logs in as ${created.access.role} until ${formatDateTime(created.access.expiresAt, now)}. The token in it isn't shown again.`,
+          ]}
+        >
+          <CopyableCommand text={loginLine(created)} />
+        </StatusHeadline>
+      )}
+      {mayCreate && <TokenForm onToken={(login) => (setCreated(login), again())} />}
+      <Section title="Tokens">
+        <TokenTable tokens={valid} onRevoked={onRevoked} />
+        <p role="status">{note}</p>
+      </Section>
+    </>
+  )
+}
