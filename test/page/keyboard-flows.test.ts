@@ -1,7 +1,11 @@
+import { createPublicKey, hash } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { buildSummaries } from '@drover/protocol/summary'
 import { ROUTES } from '@drover/protocol'
 import type { Browser, BrowserContext, Page } from 'puppeteer-core'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { reportFacts } from '../kit/coordinator/scripted-host.ts'
 import { createSignInLink } from '../kit/coordinator/sign-in.ts'
 import {
@@ -315,7 +319,33 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(spare.facts.k3s?.state).toBe('active')
   })
 
-  it('an upgrade plans the approved text with only its version changed', async () => {
+  it('a user downloads a kubeconfig whose key stays in the browser, then plans an upgrade of the approved text', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'drover-download-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    await (
+      await browser.target().createCDPSession()
+    ).send('Browser.setDownloadBehavior', {
+      behavior: 'allow',
+      downloadPath: folder,
+      browserContextId: String(profile.id),
+    })
+    const sent: string[] = []
+    page.on('request', (request) => void sent.push(request.postData() ?? ''))
+    await visit('/c/home/kubeconfig', /Download kubeconfig/)
+    await page.locator('button.first').click()
+    await site.serveUntil(waitForText(page, /^Downloaded/))
+    await expect
+      .poll(() => readdirSync(folder).join(), { timeout: 45_000 })
+      .toMatch(/^home-\w{6}\.kubeconfig$/)
+    const text = readFileSync(join(folder, readdirSync(folder).join()), 'utf8')
+    const key = createPublicKey(atob(/client-key-data: (.*)/.exec(text)?.[1] ?? ''))
+    const id = `kc-${hash('sha256', key.export({ type: 'spki', format: 'der' })).slice(0, 16)}`
+    expect(text).toContain('server: https://10.0.0.11:6443')
+    expect(sent.join().match(/BEGIN [A-Z ]+/g)).toEqual(['BEGIN CERTIFICATE REQUEST'])
+    await waitForText(page, new RegExp(id), 'table')
+    await tabToAndPress(page, /^Revoke…/)
+    await tabToAndPress(page, /^Revoke kc-/)
+    await site.serveUntil(waitForText(page, /revoked$/, 'table'))
     await visit('/c/home/upgrade', /import folder/)
     await tabTo(page, /^Version/)
     await page.keyboard.type('1.36.4+k3s1')

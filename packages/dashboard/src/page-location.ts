@@ -13,6 +13,7 @@ const SCREEN_PATHS = {
   snapshots: /^\/c\/(?<cluster>[\w-]+)\/snapshots$/,
   ports: /^\/c\/(?<cluster>[\w-]+)\/ports$/,
   spec: /^\/c\/(?<cluster>[\w-]+)\/spec$/,
+  kubeconfig: /^\/c\/(?<cluster>[\w-]+)\/kubeconfig$/,
   upgrade: /^\/c\/(?<cluster>[\w-]+)\/upgrade$/,
   host: /^\/h\/(?<name>[\w.-]+)$/,
   hosts: /^\/hosts$/,

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { SnapshotFact } from '@drover/protocol'
 import type { BrowserContext, Page } from 'puppeteer-core'
 import { writePageFiles } from '../../../scripts/package/page-files.ts'
@@ -154,6 +155,13 @@ export class WebPageFixture {
     this.coordinator.clock.advance(seconds * 1_000)
     for (const host of this.hosts) await processOrders(this.coordinator, host, this.nodes)
     await this.coordinator.plan()
+  }
+
+  /** Lets the hosts execute their steps until `promise` settles, for a request that waits for a host. */
+  async serveUntil(promise: Promise<unknown>): Promise<void> {
+    const settled = promise.then(() => true)
+    while (!(await Promise.race([settled, pause(20, false)])))
+      for (const host of this.hosts) await processOrders(this.coordinator, host, this.nodes)
   }
 
   /** Cuts a host's power and lets the other hosts detect it. */

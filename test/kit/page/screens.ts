@@ -13,6 +13,11 @@ const visitAccessScreens = async (site: WebPageFixture, page: Page, visit: Visit
     await page.goto(site.url + path)
     await waitForText(page, button, 'main')
   }
+  await open('/c/home/kubeconfig', /Download kubeconfig/)
+  await (await page.createCDPSession()).send('Browser.setDownloadBehavior', { behavior: 'deny' })
+  await page.locator('button.first').click()
+  await site.serveUntil(waitForText(page, /^Downloaded/))
+  await visit('kubeconfig', null, /annaviewkc-/)
   await open('/tokens', /Create token/)
   await tabTo(page, /^Owner/)
   await page.keyboard.type('ben')

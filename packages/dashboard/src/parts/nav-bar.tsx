@@ -70,7 +70,7 @@ const useBreadcrumbs = (): readonly Breadcrumb[] => {
   }
   if (!live.clusters.some(({ name }) => name === cluster))
     return fleetLinks(session.cluster !== null, mayOperate)
-  const screens = ['Snapshots', 'Ports', 'Spec'].map(
+  const screens = ['Kubeconfig', 'Snapshots', 'Ports', 'Spec'].map(
     (text) => [`/c/${cluster}/${text.toLowerCase()}`, text] as const,
   )
   return [...within(cluster), ...screens, [`/log?cluster=${cluster}`, 'Audit log']]

@@ -8,6 +8,7 @@ import { ClusterScreen } from './cluster.tsx'
 import { FleetScreen } from './fleet.tsx'
 import { HostScreen } from './host.tsx'
 import { HostListScreen } from './hosts.tsx'
+import { KubeconfigScreen } from './kubeconfig.tsx'
 import { AuditLogScreen } from './log.tsx'
 import { NewClusterScreen } from './new-cluster.tsx'
 import { PhoneScreen } from './phone.tsx'
@@ -35,6 +36,7 @@ const CLUSTER_SCREENS = {
   snapshots: SnapshotsScreen,
   ports: PortsScreen,
   spec: SpecScreen,
+  kubeconfig: KubeconfigScreen,
   upgrade: UpgradeScreen,
 } as const
 

@@ -65,7 +65,7 @@ const sessionFrom = async (request: TestRequest): Promise<unknown> => {
   return (await redeem(new URL(String(json['url'])).hash.slice(1))).json['session']
 }
 
-it('a link from the page ends with its session, and a wall display can create neither links nor tokens', async () => {
+it('a link from the page ends with its session, and a wall display can create no credentials', async () => {
   const { coordinator, admin } = fixture
   const [page, wall] = [await signIn(coordinator, admin), await signIn(coordinator, admin, { wall: true })]
   const { endsAt } = (await callApi(coordinator, 'GET /api/v1/session', page)).json
@@ -77,6 +77,7 @@ it('a link from the page ends with its session, and a wall display can create ne
   expect(await sessionFrom({ ...page, body: { wall: true } })).toMatchObject({ endsAt, role: 'viewer' })
   expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/session-links')).toBe(403)
   expect(await statusOf({ ...wall, body: { role: 'viewer' } }, 'POST /api/v1/access')).toBe(403)
+  expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/clusters/home/kubeconfigs')).toBe(403)
 })
 
 it('a session for a fixed time has no idle timeout, even after input', async () => {

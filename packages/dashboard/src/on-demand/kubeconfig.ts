@@ -1,0 +1,1 @@
+export { assembleKubeconfig, createKubeconfigKey, kubernetesRolesOf } from '@drover/protocol/kubeconfig'

@@ -1,0 +1,177 @@
+import { useEffect, useState } from 'preact/hooks'
+import type { ClusterOverview } from '@drover/protocol'
+import type {
+  IssuedKubeconfig,
+  KubeconfigKey,
+  KubernetesRole,
+  PersonalKubeconfig,
+} from '@drover/protocol/kubeconfig'
+import { formatDateTime } from '../format.ts'
+import { useQuery, usePage } from '../live/page-context.ts'
+import type * as Kubeconfig from '../on-demand/kubeconfig.ts'
+import { useModule } from '../on-demand/use-module.ts'
+import { ActionButton } from '../parts/action-button.tsx'
+import { CopyableCommand } from '../parts/command.tsx'
+import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { Select, useField } from '../parts/field.tsx'
+import { InternalError, StatusHeadline } from '../parts/headline.tsx'
+import { Section } from '../parts/section.tsx'
+import { Table } from '../parts/table.tsx'
+import { Time } from '../parts/text.tsx'
+
+const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
+  view: 'The role view reads most objects in all namespaces, but no Secrets.',
+  edit: 'The role edit changes workloads and reads Secrets, in all namespaces.',
+  admin: 'The role admin is cluster-admin: it can do anything.',
+}
+/** The default is shortened to the lifetime of the user's token, whereas any other choice is refused. */
+const LIFETIMES = [
+  ['60', '1 hour'],
+  ['', '8 hours'],
+  ['1440', '1 day'],
+  ['10080', '7 days'],
+] as const
+
+const fileNameOf = ({ cluster, id }: PersonalKubeconfig): string => `${cluster}-${id.slice(3, 9)}.kubeconfig`
+
+const saveFile = (name: string, text: string): void => {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }))
+  Object.assign(document.createElement('a'), { href, download: name }).click()
+  setTimeout(() => URL.revokeObjectURL(href), 60_000)
+}
+
+type FormProps = {
+  readonly cluster: string
+  readonly tools: typeof Kubeconfig
+  readonly onSaved: (issued: IssuedKubeconfig) => void
+}
+
+const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
+  const [{ session }, role, minutes] = [usePage(), useField('view'), useField()]
+  // Each key can be signed only once, so every answer is followed by a new one.
+  const [key, setKey] = useState<KubeconfigKey | null>(null)
+  useEffect(() => {
+    if (key === null) void tools.createKubeconfigKey(crypto.subtle, session.who).then(setKey)
+  }, [key])
+  const body = {
+    request: key?.request ?? '',
+    role: role.value as KubernetesRole,
+    ...(minutes.value !== '' && { forMinutes: Number(minutes.value) }),
+  }
+  const save = (issued: IssuedKubeconfig): void => {
+    if (key !== null) saveFile(fileNameOf(issued), tools.assembleKubeconfig(issued, key))
+    setKey(null)
+    onSaved(issued)
+  }
+  return (
+    <Section title="New kubeconfig">
+      <div class="fields">
+        <Select
+          label="Role"
+          field={role}
+          among={Object.fromEntries(tools.kubernetesRolesOf(session.role).map((one) => [one, one]))}
+        />
+        <label>
+          Valid for{' '}
+          <select {...minutes}>
+            {LIFETIMES.map(([value, text]) => (
+              <option value={value}>{text}</option>
+            ))}
+          </select>
+        </label>
+        <div class="wide">
+          <ActionButton
+            first
+            route="kubeconfig.issue"
+            ask={{ params: { name: cluster }, body }}
+            whyNot={key === null && 'The key is being created. Try again.'}
+            onDone={save}
+            onRefused={({ status }) => (status !== 0 && setKey(null), false)}
+          >
+            Download kubeconfig
+          </ActionButton>
+        </div>
+      </div>
+      <p class="soft">{ROLE_DESCRIPTIONS[body.role]}</p>
+    </Section>
+  )
+}
+
+type ListProps = { readonly all: readonly PersonalKubeconfig[]; readonly again: () => void }
+
+const IssuedList = ({ all, again }: ListProps) => {
+  const { session } = usePage()
+  const rows = all.toReversed().map(({ id, cluster, user, role, state, expiresAt }) => ({
+    key: id,
+    cells: () => [
+      user,
+      role,
+      <code>{id}</code>,
+      [<span class="narrow">expires </span>, <Time at={expiresAt} />],
+      state === 'active' && !session.wall && (session.role === 'admin' || user === session.who) ? (
+        <span class="links">
+          <ConfirmButton label="Revoke…">
+            <ActionButton
+              route="kubeconfig.revoke"
+              ask={{ params: { name: cluster, target: id } }}
+              onDone={again}
+            >
+              Revoke {id}
+            </ActionButton>
+          </ConfirmButton>
+        </span>
+      ) : (
+        state
+      ),
+    ],
+  }))
+  return (
+    <Section title="Issued">
+      <Table columns={[['User'], ['Role'], ['ID'], ['Expires'], ['State', 2]]} rows={rows} />
+    </Section>
+  )
+}
+
+const SavedHeadline = ({ saved }: { readonly saved: PersonalKubeconfig }) => (
+  <StatusHeadline
+    mark="done"
+    sentence={`Downloaded ${fileNameOf(saved)}.`}
+    lines={[
+      `It has the role ${saved.role} until ${formatDateTime(saved.expiresAt, usePage().now)}. It contains your key, so keep it private. In its folder, run:`,
+    ]}
+  >
+    <CopyableCommand
+      text={`chmod 600 ${fileNameOf(saved)} && export KUBECONFIG="$PWD/${fileNameOf(saved)}"`}
+    />
+  </StatusHeadline>
+)
+
+/** The screen that issues, lists and revokes a cluster's personal kubeconfigs. */
+export const KubeconfigScreen = ({
+  cluster: { name, apiEndpoint },
+}: {
+  readonly cluster: ClusterOverview
+}) => {
+  const [{ session, now }, [saved, setSaved]] = [usePage(), useState<PersonalKubeconfig | null>(null)]
+  const tools = useModule(() => import('../on-demand/kubeconfig.ts'))
+  const { value, again } = useQuery('kubeconfig.list', { params: { name } }, Math.floor(now / 15_000))
+  if (tools === null) return <InternalError id="the kubeconfig module didn't load" />
+  return (
+    <>
+      {saved === null ? (
+        <StatusHeadline
+          sentence={`Get your own kubeconfig for ${name}.`}
+          lines={[
+            `Its key is created in this browser and isn't sent anywhere. It connects to ${String(apiEndpoint)}.`,
+          ]}
+        />
+      ) : (
+        <SavedHeadline saved={saved} />
+      )}
+      {tools && !session.wall && (
+        <DownloadForm cluster={name} tools={tools} onSaved={(one) => (setSaved(one), again())} />
+      )}
+      {value !== null && value.length > 0 && <IssuedList all={value} again={again} />}
+    </>
+  )
+}
