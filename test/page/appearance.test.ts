@@ -29,7 +29,7 @@ const VIEWS = [
  * code.
  */
 const rawMessageCodesOn = async (page: Page): Promise<string[]> => {
-  const text = await pageTextOf(page, 'main')
+  const text = (await pageTextOf(page, 'main')).replaceAll(/upgrade/gi, '') // It contains the code `grade`.
   return Object.keys(MESSAGES).filter((code) => text.includes(code))
 }
 

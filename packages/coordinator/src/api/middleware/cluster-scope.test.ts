@@ -61,6 +61,7 @@ const guarded = (Object.entries(ROUTES) as [RouteName, Route][])
 const bodies: { readonly [K in RouteName]?: unknown } = {
   'access.make': { role: 'viewer' },
   'cluster.forecast': { spec: 'cluster: x' },
+  'spec.check': { spec: 'cluster: x' },
 }
 
 const lineOf = ({ method, path, about }: Route, ids: ResourceIds): string =>
