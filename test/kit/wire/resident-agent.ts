@@ -78,6 +78,7 @@ export const startResidentAgent = async (
       maxEpochSeen: Math.max(claimedEpoch, store.epoch()),
     }),
     asked: {
+      usage: async () => null,
       logs: NO_LOGS,
       paths: createPathProber(loopbackHost()),
       heads: openAuditHashStore(join(folder, 'audit-heads.json'), ignore),
