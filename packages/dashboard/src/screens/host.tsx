@@ -93,7 +93,7 @@ const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOver
   const member = cluster?.members.find(({ host }) => host === name)
   if (!cluster || !member) return []
   return [
-    `It is ${member.role === 'server' ? 'a server' : 'an agent'} in ${cluster.name}.${member.online ? ` If it died, ${describeFailureImpact(cluster, member)}.` : ''}`,
+    `It is ${member.role === 'server' ? 'a server' : 'an agent'} in ${cluster.name}.${member.online && member.k3s === 'active' ? ` If it died, ${describeFailureImpact(cluster, member)}.` : ''}`,
   ]
 }
 

@@ -110,6 +110,7 @@ const IssuedList = ({ all, again }: ListProps) => {
       [<span class="narrow">expires </span>, <Time at={expiresAt} />],
       state === 'active' && !session.wall && (session.role === 'admin' || user === session.who) ? (
         <span class="links">
+          {state}
           <ConfirmButton label="Revoke…">
             <ActionButton
               route="kubeconfig.revoke"
