@@ -15,7 +15,13 @@ allowBuilds:
 
 # Every version that is used anywhere, pinned: the newest that all siblings of a release have.
 catalog:
+  '@codemirror/commands': 6.11.2
+  '@codemirror/lang-yaml': 6.1.3
+  '@codemirror/language': 6.13.1
+  '@codemirror/state': 6.7.6
+  '@codemirror/view': 6.44.3
   '@fastify/swagger': 9.9.3
+  '@lezer/highlight': 1.2.5
   '@noble/hashes': 2.4.0
   '@peculiar/x509': 2.2.0
   '@redocly/openapi-core': 1.34.25
@@ -57,6 +63,7 @@ catalog:
   systeminformation: 5.33.23
   tweetnacl: 1.0.3
   typescript: 7.0.2
+  uqr: 0.1.3
   vitest: 5.1.0
   wrap-ansi: 10.0.2
   ws: 8.23.0

@@ -30,6 +30,11 @@ const pageMessagesPlugin: Plugin = {
   },
 }
 
+const ON_DEMAND_PREFIX = 'on-demand-'
+
+/** True for a file that only some screens load, such as the spec editor. It isn't part of the size budget. */
+export const isLoadedOnDemand = (name: string): boolean => name.startsWith(ON_DEMAND_PREFIX)
+
 /** Builds the web page's files by name: index.html, and its assets with content hashes in their names. */
 export const buildPage = async () => {
   const { outputFiles, metafile } = await build({
@@ -37,8 +42,11 @@ export const buildPage = async () => {
     entryPoints: ['main.tsx', 'styles/page.css', 'icon.svg'].map((name) => join(SOURCES, name)),
     loader: { '.svg': 'copy' },
     entryNames: '[name]',
+    splitting: true,
+    chunkNames: `${ON_DEMAND_PREFIX}[name]-[hash]`,
     outdir: 'page',
-    define: { PAGE_CALLS: JSON.stringify(Object.fromEntries(CALLS)) },
+    // As a string, because the bundler would put an object into a chunk that every other file imports.
+    define: { PAGE_CALLS: JSON.stringify(JSON.stringify(Object.fromEntries(CALLS))) },
     // Makes Chromium compile the script off the main thread while it loads.
     banner: { js: '//# allFunctionsCalledOnLoad' },
     write: false,
@@ -54,7 +62,7 @@ export const buildPage = async () => {
   })
   const loaded = outputFiles.map(({ path, contents }) => {
     const [name, hash] = [basename(path), createHash('sha256').update(contents).digest('hex').slice(0, 12)]
-    return { name, hashed: name.replace('.', `-${hash}.`), contents }
+    return { name, hashed: isLoadedOnDemand(name) ? name : name.replace('.', `-${hash}.`), contents }
   })
   const document = loaded.reduce(
     (text, { name, hashed }) => text.replace(`/page/${name}`, `/page/${hashed}`),

@@ -441,6 +441,7 @@ export {
 } from './resources/notification-channel.ts'
 export type { CoordinatorRecovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
+export type { ResourceUsage } from './wire-messages/usage.ts'
 export type { RestorePoint } from './resources/snapshot.ts'
 export { AUDIT_RETENTION_DAYS, hashAuditEntry, findAuditChainBreak } from './audit-chain.ts'
 export type { TaskResponse } from './resources/task.ts'

@@ -27,6 +27,8 @@ import { runHandlers } from './routes/runs.ts'
 import { webSessionHandlers } from './routes/web-sessions.ts'
 import { snapshotHandlers } from './routes/snapshots.ts'
 import { tokenHandlers } from './routes/tokens.ts'
+import { specHandlers } from './routes/specs.ts'
+import { usageHandlers } from './routes/usage.ts'
 import type { Handlers } from './types.ts'
 
 /** The handler of every route in the route table. A missing handler is a compile error. */
@@ -60,4 +62,6 @@ export const HANDLERS: Handlers<string> = {
   ...metricsHandlers,
   ...notificationChannelHandlers,
   ...webSessionHandlers,
+  ...usageHandlers,
+  ...specHandlers,
 }

@@ -71,6 +71,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'target.update': 'update the backup target #',
   'target.test': 'test the backup target #',
   'target.remove': 'remove the backup target #',
+  'spec.check': null,
   'session.link': 'create a link to the web page',
   'session.begin': 'sign in',
   'session.input': null,

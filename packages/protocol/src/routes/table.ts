@@ -18,6 +18,7 @@ import { RETENTION_ROUTES } from './retention-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
+import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
 
 const TABLE = {
   ...COORDINATOR_ROUTES,
@@ -38,6 +39,7 @@ const TABLE = {
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,
+  ...WEB_PAGE_ROUTES,
 }
 
 /** The name of a route, such as `host.approve`. */

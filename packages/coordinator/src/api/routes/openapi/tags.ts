@@ -60,4 +60,6 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   metrics: COORDINATOR,
   receiver: COORDINATOR,
   session: ACCESS,
+  usage: HOSTS,
+  spec: CLUSTERS,
 }
