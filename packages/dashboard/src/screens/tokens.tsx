@@ -28,7 +28,9 @@ const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
 const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => void }) => {
   const { session } = usePage()
   const [name, role, minutes, cluster] = [useField(), useField('viewer'), useField(), useField()]
-  const roles = API_ROLES.filter((one) => canGrantRole(session.role, one)).map((one) => [one, one] as const)
+  const roles = API_ROLES.filter((one) => one !== 'admin' && canGrantRole(session.role, one)).map(
+    (one) => [one, one] as const,
+  )
   const body = {
     name: name.value.trim() || session.who,
     role: role.value as ApiRole,
@@ -50,6 +52,11 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
           </ActionButton>
         </div>
       </div>
+      {session.role === 'admin' && (
+        <p class="soft">
+          For an admin token, run <code>drover token create --role admin</code>.
+        </p>
+      )}
     </Section>
   )
 }

@@ -101,6 +101,12 @@ const requireUnusedName = async ({ db }: Deps, name: string, principal: Principa
 }
 
 const validatedRole = ({ role }: ApiTokenBody, principal: Principal): ApiRole => {
+  // An admin token would let a web session read the admin kubeconfig, which can't be revoked.
+  if (role === 'admin' && principal.session !== undefined)
+    throw new DroverError(
+      'auth.forbidden',
+      "the web page can't create an admin token: run drover token create --role admin",
+    )
   if (canGrantRole(principal.role, role)) return role
   throw new DroverError(
     'auth.forbidden',

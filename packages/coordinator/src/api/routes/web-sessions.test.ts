@@ -45,7 +45,7 @@ it('a web session needs its cookie and key header, a same-origin request and no 
   expect(all).toEqual([200, 401, 401, 403, 403, 400])
 })
 
-it("a web session, even an admin's, can create secrets but can't read the admin kubeconfig or rotate its token", async () => {
+it("a web session, even an admin's, can't create an admin token, read the admin kubeconfig or rotate its token", async () => {
   const page = await signIn(fixture.coordinator, fixture.admin)
   const secret = Object.entries<Route>(ROUTES).filter(
     ([, { right, returnsSecret }]) => right === 'secret' || (returnsSecret && right !== 'public'),
@@ -58,6 +58,8 @@ it("a web session, even an admin's, can create secrets but can't read the admin 
   ])
   for (const line of ['POST /api/v1/clusters/home/kubeconfig', 'POST /api/v1/access/own/rotation'] as const)
     expect(await statusOf({ ...page, body: {} }, line)).toBe(403)
+  expect(await statusOf({ ...page, body: { role: 'admin' } }, 'POST /api/v1/access')).toBe(403)
+  expect(await statusOf({ ...page, body: { role: 'operator' } }, 'POST /api/v1/access')).toBe(201)
 })
 
 const sessionFrom = async (request: TestRequest): Promise<unknown> => {
