@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # The cluster of small.yaml with three servers. Apply it to that cluster, and its data moves from SQLite to etcd.
 cluster: home
 k3s:

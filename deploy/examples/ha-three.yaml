@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Three servers, which tolerate the failure of one, and agents.
 cluster: ha-three
 k3s:

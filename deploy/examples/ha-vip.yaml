@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Three servers that share a virtual IP and run workloads too, with a GPU machine and an arm64 board as agents.
 cluster: homelab
 k3s:

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Two hosts in an air-gapped network: no default route, and files from the coordinator's cache.
 cluster: home
 k3s:

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Hosts with two NICs: a private network for the nodes, and a public one for admins and clients.
 cluster: segregated
 k3s:

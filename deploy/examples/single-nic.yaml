@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Hosts with one NIC, which nodes, people and clients share.
 cluster: single-nic
 k3s:

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # The cluster of small.yaml with a firewall. Apply it at any time to close the ports, and small.yaml again to open them.
 cluster: home
 k3s:

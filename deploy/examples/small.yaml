@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # One server and one agent, with SQLite: two machines at home.
 cluster: home
 k3s:

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Hosts at two sites, joined by a VPN that already exists: Tailscale, or WireGuard set up by you.
 # Drover never sees its keys.
 cluster: two-sites

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Two virtual machines at home: master is the server, worker an agent.
 # Services get addresses of your LAN, and volumes have a replica on each machine.
 cluster: home

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
 # Two rented machines, with SQLite: one runs only the control plane, the other the workloads.
 cluster: two-vps
 k3s:

@@ -48,9 +48,7 @@ const selector = {
     .max(1000)
     .optional()
     .describe('hosts by name, as drover get hosts lists them'),
-  select: LabelsSchema.optional().describe(
-    'labels that a host must have, from drover join-command --label or drover label host',
-  ),
+  select: LabelsSchema.optional().describe('labels that a host must have, such as role: server'),
 }
 
 const labelsAndTaints = {

@@ -12,6 +12,7 @@ import {
   CoordinatorRecoverySchema,
   LostServersSchema,
 } from '../resources/recovery.ts'
+import { SPEC_SCHEMA_FILE } from '../resources/spec-schema-file.ts'
 import { TaskResponseSchema } from '../resources/task.ts'
 import { TokenIdSchema } from '../resources/token.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
@@ -35,6 +36,15 @@ export const COORDINATOR_ROUTES = {
     summary: 'Get the OpenAPI document',
     gives: 'file',
     returns: 'The document, in OpenAPI 3.1',
+    media: 'application/json',
+  },
+  'api.spec-schema': {
+    method: 'GET',
+    path: `/${SPEC_SCHEMA_FILE}`,
+    right: 'public',
+    summary: 'Get the JSON Schema of a spec, for editors',
+    gives: 'file',
+    returns: 'The schema, in JSON Schema draft 7',
     media: 'application/json',
   },
   'api.page': {

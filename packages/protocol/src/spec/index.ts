@@ -35,6 +35,7 @@ export {
   disabledComponentsOf,
   findOption,
   k3sOptionsFor,
+  NEWEST_KNOWN_K3S_MINOR,
   optionTable,
 } from './options/options.ts'
 export type { SpecFiles } from './parse/inline-files.ts'

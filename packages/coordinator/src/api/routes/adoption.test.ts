@@ -69,7 +69,8 @@ describe("adopting a k3s that Drover didn't install", () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     expect(json['spec']).toMatchInlineSnapshot(`
-      "# What ran on node-1 when Drover took it over.
+      "# yaml-language-server: $schema=./drover-spec.schema.json
+      # What ran on node-1 when Drover took it over.
       # From now on this is the spec of cluster home: keep it, change it, apply it.
 
       cluster: home

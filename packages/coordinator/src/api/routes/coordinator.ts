@@ -1,3 +1,5 @@
+import { once } from '@drover/protocol'
+import { specJsonSchemaText } from '@drover/protocol/spec'
 import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
 import type { Handlers } from '../types.ts'
 import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
@@ -21,6 +23,8 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
 
   'api.description': async (_context, { server }, reply) =>
     reply.type('application/json').send(`${JSON.stringify(server.swagger(), null, 2)}\n`),
+
+  'api.spec-schema': async (_context, _request, reply) => reply.type('application/json').send(specSchema()),
 
   /**
    * The health check. It needs no token and reveals no names. The status is degraded if the database fails,
@@ -56,6 +60,8 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
   /** Lists the coordinator's background tasks and their status. */
   'task.list': async ({ state }) => tasksView(state),
 }
+
+const specSchema = once(specJsonSchemaText)
 
 const API_INDEX = {
   name: 'Drover coordinator',

@@ -44,7 +44,8 @@ const written = (hosts: readonly AdoptableHost[], overrides = OPTIONS): string =
 describe('writeAdoptedSpec', () => {
   it('writes a minimal spec when k3s was installed without flags', () => {
     expect(written([host('one', 11, { datastore: 'sqlite' })])).toMatchInlineSnapshot(`
-      "# What ran on one when Drover took it over.
+      "# yaml-language-server: $schema=./drover-spec.schema.json
+      # What ran on one when Drover took it over.
       # From now on this is the spec of cluster home: keep it, change it, apply it.
 
       cluster: home
@@ -76,7 +77,8 @@ describe('writeAdoptedSpec', () => {
       }),
     ]
     expect(written(hosts)).toMatchInlineSnapshot(`
-      "# What ran on a, b, c, w when Drover took it over.
+      "# yaml-language-server: $schema=./drover-spec.schema.json
+      # What ran on a, b, c, w when Drover took it over.
       # From now on this is the spec of cluster home: keep it, change it, apply it.
 
       cluster: home

@@ -1,4 +1,4 @@
-import { type ExistingK3s, mergeCidrs } from '@drover/protocol'
+import { type ExistingK3s, mergeCidrs, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { isUsableSan } from '@drover/protocol/spec'
 import { Document, isMap, isScalar, visit } from 'yaml'
 import { defaultCidrFlags } from './effective-settings.ts'
@@ -146,5 +146,5 @@ export const writeAdoptedSpec = (hosts: readonly AdoptableHost[], options: Adopt
     )} when Drover took it over.\n From now on this is the spec of cluster ${options.cluster}: keep it, change it, apply it.`
   addComments(doc)
   useFlowLists(doc)
-  return doc.toString({ lineWidth: 0, flowCollectionPadding: false })
+  return `${SPEC_SCHEMA_COMMENT}\n${doc.toString({ lineWidth: 0, flowCollectionPadding: false })}`
 }

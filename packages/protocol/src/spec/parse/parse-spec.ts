@@ -3,7 +3,7 @@ import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spe
 import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
 import { checkSpec } from '../checks/check-spec.ts'
-import { locateIssues, type YamlSource } from '../errors/spec-error.ts'
+import { formatValue, locateIssues, type YamlSource } from '../errors/spec-error.ts'
 import { specWarningsOf } from '../checks/spec-warnings.ts'
 import { findSecrets } from './find-secrets.ts'
 import { normalizeSpec } from '../normalize/normalize-spec.ts'
@@ -40,6 +40,13 @@ type NormalizedSpec = ReturnType<typeof normalizeSpec>
 
 const refused = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
 
+/** Shows a manifest as the spec has it, so that an error names its file instead of quoting the content. */
+const withManifestName = ({ doc }: YamlSource, error: FieldError): FieldError => {
+  const at = /^addons\.(\d+)\.manifest$/.exec(error.path)?.[1]
+  const written = at === undefined ? null : formatValue(doc.getIn(['addons', Number(at), 'manifest']))
+  return written === null ? error : { ...error, value: written }
+}
+
 const validate = (
   source: YamlSource,
   { value, understood }: NormalizedSpec,
@@ -47,7 +54,7 @@ const validate = (
 ): ParsedSpec => {
   const parsed = ClusterSpecSchema.safeParse(value)
   if (!parsed.success) return refused(schemaErrors(source, parsed.error.issues))
-  const faults = checkSpec(source, parsed.data)
+  const faults = checkSpec(source, parsed.data).map((error) => withManifestName(source, error))
   return faults.length > 0
     ? refused(faults)
     : {

@@ -1,0 +1,58 @@
+import type { FieldError } from '@drover/protocol'
+import type { OfflineSpecCheck } from '@drover/protocol/spec'
+import { CliError } from '../cli-error.ts'
+import { manifestPathsIn, readManifest, readManifestFiles } from '../input/read-manifests.ts'
+import { readSpec } from '../input/read-spec.ts'
+import type { Io } from '../io.ts'
+
+/** The result of checking one spec file. `file` is `-` for standard input. */
+export type SpecValidation = { readonly file: string; readonly valid: boolean } & OfflineSpecCheck
+
+const messageOf = (error: unknown): string => {
+  if (error instanceof CliError) return error.message
+  throw error
+}
+
+/** Reads each manifest by itself, so that one unreadable file hides no other error. */
+const readManifests = (text: string, folder: string) => {
+  const files = new Map<string, string>()
+  const failures = new Map<string | null, string>()
+  for (const name of manifestPathsIn(text))
+    try {
+      files.set(name, readManifest(folder, name))
+    } catch (error) {
+      failures.set(name, messageOf(error))
+    }
+  return { files: Object.fromEntries(files), failures }
+}
+
+const checkFile = async (io: Io, file: string): Promise<OfflineSpecCheck> => {
+  // Loaded on demand, so that other commands start without the spec's parser.
+  const { checkSpecOffline } = await import('@drover/protocol/spec')
+  const { text, folder } = await readSpec(io, file)
+  const { files, failures } = readManifests(text, folder)
+  // This applies the limit for the spec and its manifests together.
+  if (failures.size === 0) readManifestFiles(text, folder)
+  const checked = checkSpecOffline(text, files)
+  const withReadFailure = (error: FieldError): FieldError => {
+    const reason = error.path.endsWith('.manifest') ? failures.get(error.value) : undefined
+    return reason === undefined ? error : { ...error, reason, value: null }
+  }
+  return { ...checked, errors: checked.errors.map(withReadFailure) }
+}
+
+/** Checks a spec file and its manifests without a coordinator. A file that can't be read is invalid. */
+export const validateSpecFile = async (io: Io, file: string): Promise<SpecValidation> => {
+  const checked = await checkFile(io, file).catch((error: unknown): OfflineSpecCheck => {
+    const unreadable = {
+      path: '',
+      line: null,
+      column: null,
+      value: null,
+      reason: messageOf(error),
+      nearest: null,
+    }
+    return { cluster: null, errors: [unreadable], remarks: [] }
+  })
+  return { file, valid: checked.errors.length === 0, ...checked }
+}

@@ -1,0 +1,89 @@
+import { type FieldError, SPEC_SCHEMA_FILE } from '@drover/protocol'
+import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { outputOption } from '../input/arguments.ts'
+import { jsonText } from '../render/text/json-yaml.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+/** Formats an error as `FILE:LINE:COLUMN: error: …`, which editors and CI systems turn into a link. */
+const errorLine = (name: string, { line, column, path, reason, value, nearest }: FieldError): string =>
+  [
+    line === null ? name : `${name}:${String(line)}:${String(column ?? 1)}`,
+    ': error: ',
+    path === '' ? '' : `${path}: `,
+    reason,
+    value === null ? '' : ` (${value})`,
+    nearest === null ? '' : `; did you mean ${nearest}?`,
+  ].join('')
+
+const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation): readonly string[] => {
+  const name = file === '-' ? '<stdin>' : file
+  return [
+    ...errors.map((error) => errorLine(name, error)),
+    ...remarks.map(({ level, message }) => `${name}: ${level}: ${message}`),
+    ...(valid ? [`${name}: the spec of cluster ${cluster ?? ''} is valid`] : []),
+  ]
+}
+
+const quoteForShell = (word: string): string =>
+  /^[\w./+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+
+const renderResults = (results: readonly SpecValidation[], planOnly: readonly string[]): string => {
+  const file = results.length === 1 && results[0]?.file !== '-' ? results[0]?.file : undefined
+  const next = [
+    '',
+    'Only a plan can check:',
+    ...planOnly.map((text) => `  - ${text}`),
+    `Next: drover plan -f ${quoteForShell(file ?? 'FILE')}`,
+  ]
+  return [...results.flatMap(resultLines), ...(results.every(({ valid }) => valid) ? next : [])]
+    .map((line) => `${sanitizeLine(line)}\n`)
+    .join('')
+}
+
+const invalidSpecsError = (invalid: readonly SpecValidation[], total: number): CliError => {
+  const errors = invalid.flatMap((one) => one.errors).length
+  const count = `${String(errors)} ${errors === 1 ? 'error' : 'errors'}`
+  const where = total === 1 ? 'the spec' : `${String(invalid.length)} of ${String(total)} specs`
+  return new CliError(1, `${count} in ${where}`, {
+    remedy: `Correct ${errors === 1 ? 'it' : 'them'} and validate again; some checks run only once these pass.`,
+  })
+}
+
+type Options = { readonly file: readonly string[]; readonly output: string }
+
+/** `drover validate -f FILE…` */
+export const validate: CliCommand = (program, io) => {
+  program
+    .command('validate')
+    .description('check specs and their manifest files, without a coordinator')
+    .argument('[files...]', 'the same as --file')
+    .option('-f, --file <files...>', 'the spec files, or - for standard input', [])
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover validate -f home.yaml')
+    .action(async (named: readonly string[], { file, output }: Options) => {
+      const files = [...new Set([...named, ...file])]
+      if (files.length === 0)
+        throw new CliError(2, 'which spec? Name a file', { remedy: 'Run drover validate -f FILE' })
+      const results = await Promise.all(files.map((one) => validateSpecFile(io, one)))
+      const invalid = results.filter(({ valid }) => !valid)
+      const { PLAN_ONLY_CHECKS } = await import('@drover/protocol/spec')
+      const report = { valid: invalid.length === 0, specs: results, notChecked: PLAN_ONLY_CHECKS }
+      io.out(output === 'json' ? jsonText(report) : renderResults(results, PLAN_ONLY_CHECKS))
+      if (invalid.length > 0) throw invalidSpecsError(invalid, files.length)
+    })
+}
+
+/** `drover schema` */
+export const schema: CliCommand = (program, io) => {
+  program
+    .command('schema')
+    .description('print the JSON Schema of a spec, for editors')
+    .addOption(outputOption('the schema is JSON in both formats'))
+    .addHelpText('after', `\nExample: drover schema > ${SPEC_SCHEMA_FILE}`)
+    .action(async () => {
+      const { specJsonSchemaText } = await import('@drover/protocol/spec')
+      io.out(specJsonSchemaText())
+    })
+}
