@@ -5,6 +5,7 @@ import {
   MESSAGE_LIMIT_CATEGORIES,
   TO_COORDINATOR_SCHEMAS,
 } from '@drover/protocol'
+import { limitConnections } from './api/middleware/connection-limits.ts'
 import { API_LIMITS, type ApiLimits } from './api/middleware/limits.ts'
 import type { Api } from './api/types.ts'
 import { buildApp } from './api/app.ts'
@@ -18,7 +19,9 @@ import { createConnectionHandlers } from './sessions/session-events.ts'
 import { flushHostReports } from './context/host-reports.ts'
 import { endpointsFor } from './takeover/addresses.ts'
 import { createBackgroundTasks } from './tasks/index.ts'
+import { createWebTlsTask } from './tasks/reload-web-tls.ts'
 import { startTasks } from './tasks/runner.ts'
+import { createWebListener } from './web-tls/listener.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
 export type RunningCoordinator = {
@@ -52,7 +55,14 @@ export const start = async ({
   const app = await buildApp(context, limits)
   hub.attach(app.server)
   await app.listen({ host: settings.listen.host, port: settings.listen.port })
-  const stopTasks = startTasks(context, createBackgroundTasks(context, opened.backup))
+  const web = createWebListener(context, {
+    api: app.server,
+    limit: (server) => limitConnections(server, limits.connections),
+  })
+  const stopTasks = startTasks(context, [
+    ...createBackgroundTasks(context, opened.backup),
+    createWebTlsTask(web),
+  ])
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
@@ -60,6 +70,7 @@ export const start = async ({
   )
   const stop = async (): Promise<void> => {
     await stopTasks()
+    web.close()
     hub.stop()
     await loop.stop()
     await flushHostReports(context).catch((error: unknown) =>

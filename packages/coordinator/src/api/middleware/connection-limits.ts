@@ -1,5 +1,6 @@
-import type { Server } from 'node:https'
+import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
+import type { Server } from 'node:tls'
 import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
 
 /**
@@ -37,5 +38,5 @@ export const limitConnections = (server: Server, limits: ConnectionLimits): void
     counts.set(key, count + 1)
     socket.once('close', () => release(name))
   })
-  server.prependListener('upgrade', ({ socket }) => release(connectionKey(socket)))
+  server.prependListener('upgrade', ({ socket }: IncomingMessage) => release(connectionKey(socket)))
 }

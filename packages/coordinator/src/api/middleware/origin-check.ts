@@ -22,7 +22,7 @@ const isRouteForHosts = ({ routeOptions: { config } }: FastifyRequest): boolean 
  * Rejects three kinds of request: those whose Host header doesn't name this coordinator (DNS rebinding),
  * cross-site requests other than links to the web page, and those with both a cookie and a bearer token.
  */
-export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): void => {
+export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'state'>): void => {
   const allowed = new Set([
     'localhost',
     '127.0.0.1',
@@ -30,9 +30,14 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings'>): vo
     ...context.settings.advertise.map((url) => new URL(url).hostname),
   ])
   const origins = new Set(context.settings.advertise.map((url) => new URL(url).origin))
+  const isOwnName = (host: string): boolean => {
+    const name = host.replace(/:\d{1,5}$/, '').toLowerCase()
+    const { served } = context.state.webTls
+    return allowed.has(name) || (served !== null && new URL(served.url).hostname === name)
+  }
   app.addHook('onRequest', async (request) => {
     const { host = '' } = request.headers
-    if (!allowed.has(host.replace(/:\d{1,5}$/, '').toLowerCase()) && !isRouteForHosts(request))
+    if (!isOwnName(host) && !isRouteForHosts(request))
       throw new DroverError('request.host', "this coordinator doesn't advertise that name")
     if (request.raw.url?.startsWith('/') !== true)
       throw new DroverError('request.invalid', 'the request target must be a path')
