@@ -95,7 +95,7 @@ describe('an unreadable backup folder', () => {
 
   it('an unreadable backup folder throws an error with its path instead of appearing empty', async () => {
     symlinkSync('other', join(fixture.folder, 'other'))
-    const message = `${join(fixture.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
+    const message = `${join(fixture.folder, 'other')} can't be used for snapshot backups (too many symbolic links encountered).\nCheck its disk`
     await expect(store().list()).rejects.toThrow(message)
     await expect(store().removeStaleUploads(0)).rejects.toThrow(message)
     await expect(

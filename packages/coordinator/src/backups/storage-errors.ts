@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { dataFileError } from '../system/data-file-error.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 /**
  * How long startup waits for the backup folder. Listing the backups of hundreds of clusters takes only about
@@ -14,7 +15,7 @@ const toStorageError = (folder: string, error: unknown): unknown => {
     code === 'EACCES' || code === 'EPERM'
       ? `Give it to the coordinator's user: sudo chown -R --reference=${dirname(folder)} ${folder} && sudo chmod -R u+rwX ${folder}`
       : 'Check its disk or mount. To start without the backups in it, move it elsewhere.'
-  return dataFileError(path, `can't be used for snapshot backups (${code})`, remedy)
+  return dataFileError(path, `can't be used for snapshot backups (${fileErrorText(error)})`, remedy)
 }
 
 /**

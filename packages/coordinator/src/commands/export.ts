@@ -17,6 +17,7 @@ import { refuseCommand } from './arguments.ts'
 import { runAsOwnerOfAsync } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { coordinatorServiceState } from './service.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 type Context = DatabaseCommandContext & { readonly version: string; readonly out: (text: string) => void }
 
@@ -60,7 +61,7 @@ const collectArchives = async (context: Context, work: string) => {
 const cannotWrite = (folder: string) => (error: NodeJS.ErrnoException) => {
   if (isDiskFault(error)) refuseCommand(`can't write to ${folder}: its disk is full or read-only`)
   if (!['EACCES', 'ENOTDIR', 'EEXIST'].includes(error.code ?? '')) throw error
-  refuseCommand(`can't write to ${folder} (${String(error.code)}): choose another folder`)
+  refuseCommand(`can't write to ${folder} (${fileErrorText(error)}): choose another folder`)
 }
 
 /** `export FOLDER`: writes a new backup of the coordinator, and the newest of each cluster, for a move. */

@@ -24,6 +24,18 @@ it.each<[readonly string[], string]>([
   expect(await listens(...argv)).toEqual({ host, port: 8443 })
 })
 
+it.each([
+  [['10.0.0.11'], 'https://10.0.0.11:8443', '0.0.0.0'],
+  [['drover.example.org:9000'], 'https://drover.example.org:9000', '0.0.0.0'],
+  [['fd00::1'], 'https://[fd00::1]:8443', '::'],
+  [['10.0.0.11', '--listen', '10.0.0.11:9000'], 'https://10.0.0.11:9000', '10.0.0.11'],
+  [['https://drover.example.org/'], 'https://drover.example.org', '0.0.0.0'],
+])('init --advertise %j advertises %s', async (argv, url, host) => {
+  const dataDir = dataDirAt(mkdtempSync(join(folder, 'home-')))
+  await runInitCommand(['--no-recovery-key', '--advertise', ...argv], { dataDir, now: 1 })
+  expect(readSettings(dataDir)).toMatchObject({ advertise: [url], listen: { host } })
+})
+
 it.each(['8443', '[::]', 'fd00::1:8443:x'])('init rejects the invalid listen address %s', async (listen) => {
   await expect(listens('--advertise', 'https://10.0.0.1:8443', '--listen', listen)).rejects.toThrow(
     'add at least one address',
@@ -54,6 +66,7 @@ it("init shows a recovery key once, with the coordinator's key, and doesn't stor
 it('init writes the recovery key only to a new, private file', async () => {
   const [{ dataDir, shown, run }, file] = [initIn('written'), join(folder, 'key.txt')]
   await expect(run('--recovery-key-file', dataDir.kek)).rejects.toThrow('no recovery key was created')
+  await expect(run('--recovery-key-file', join(file, 'key'))).rejects.toThrow('(no such file or directory)')
   await run('--recovery-key-file', file)
   expect(readFileSync(file, 'utf8')).toMatch(/^(?:#.*\n)+AGE-SECRET-KEY-1\w+\n$/)
   expect([statSync(file).mode & 0o777, shown.join().includes('AGE-SECRET')]).toEqual([0o600, false])

@@ -14,6 +14,7 @@ import type { DatabaseCommandContext } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Dialog } from './prompt.ts'
 import { findProcessUsing, coordinatorServiceState, controlService } from './service.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 /**
  * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
@@ -87,7 +88,9 @@ const openToRead = (file: string): number => {
     return openSync(file, 'r')
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown'
-    return refuseCommand(code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${code})`)
+    return refuseCommand(
+      code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${fileErrorText(error)})`,
+    )
   }
 }
 

@@ -33,6 +33,8 @@ const FINDING_SOURCES: ReadonlyMap<string, FindingSource> = new Map<string, Find
   ['finding.catch-up-blocked', ['MatchesSpec', 'CatchUpBlocked', APPLY]],
   ['finding.no-quorum', ['EtcdQuorum']],
   ['finding.fewer-servers', ['EtcdQuorum', 'ServersMissing']],
+  ['finding.server-stopped', ['EtcdQuorum', 'ServersMissing', APPLY]],
+  ['finding.server-down', ['EtcdQuorum', 'ServersMissing']],
   ['finding.etcd-full', ['EtcdAlarmsClear', 'EtcdFull']],
   ['finding.etcd-fills', ['EtcdSpaceAvailable', 'EtcdNearlyFull']],
   ['finding.tunnel-gone', ['PodNetworkAvailable', 'FlannelInterfaceMissing']],

@@ -24,6 +24,8 @@ type Scenario = {
   /** The k3s agent's free disk space on each of the last days, in MB. */
   readonly free?: readonly number[]
   readonly etcd?: Partial<EtcdResponse>
+  /** The state of k3s that both hosts report while connected. */
+  readonly k3s?: 'stopped' | 'active'
 }
 
 const certificates = (left: number, authority: number): HostCertificates => ({
@@ -34,7 +36,7 @@ const certificates = (left: number, authority: number): HostCertificates => ({
 
 const stateWith = (
   cluster: ClusterRow,
-  { taken = [1], left = {}, authority = 3600, run, free = [] }: Scenario,
+  { taken = [1], left = {}, authority = 3600, run, free = [], k3s }: Scenario,
 ): FleetState => {
   const state = emptyFleetState()
   state.freeSpace.set(
@@ -54,7 +56,7 @@ const stateWith = (
     state.hosts.set(id, {
       id,
       name,
-      facts: { value: { facts: { snapshots } } },
+      facts: { value: { facts: { snapshots, k3s: { state: k3s } } } },
       inventory: {
         sections: {
           state: {
@@ -64,6 +66,7 @@ const stateWith = (
         },
       },
     } as unknown as HostRow)
+  state.live.set(ONE, { online: k3s !== undefined } as never)
   return state
 }
 
@@ -168,6 +171,14 @@ describe('missing servers', () => {
       ['asks finding.fewer-servers', { cluster: 'home', have: 2, want: 3, tolerates: 0 }],
     ])
     expect(findingsFor({ etcd: { ...etcd, healthy: 3 } })).toEqual([])
+  })
+
+  it('the warning names the server that is down, and drover apply if its k3s is merely stopped', () => {
+    const down = { ...etcd, members: [{ ...known, host: 'one', member: 'voter' as const, healthy: false }] }
+    const args = { cluster: 'home', have: 2, want: 3, tolerates: 0, host: 'one' }
+    expect(findingsFor({ etcd: down, k3s: 'stopped' })).toEqual([['asks finding.server-stopped', args]])
+    expect(findingsFor({ etcd: down, k3s: 'active' })).toEqual([['asks finding.server-down', args]])
+    expect(findingsFor({ etcd: down })).toEqual([['asks finding.server-down', args]])
   })
 
   it('the warning about too few etcd voters is suppressed during a run, or without reports on peers', () => {

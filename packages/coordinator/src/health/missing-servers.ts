@@ -1,9 +1,33 @@
-import { type EtcdResponse, type Finding, createMessage, desiredServerCount } from '@drover/protocol'
+import {
+  type EtcdResponse,
+  type Finding,
+  createMessage,
+  desiredServerCount,
+  type Message,
+} from '@drover/protocol'
 import { isRunActive } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
 import { type FleetState, memberHostsOf } from '../state/fleet-state.ts'
 import { policyFailure } from '../state/tasks.ts'
+
+type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
+
+/** Names the servers whose member is down, if they are known. A stopped k3s has a simpler fix than the rest. */
+const missingServerMessages = (
+  { hosts, live }: State,
+  { members }: EtcdResponse,
+  counts: Message['args'],
+): readonly Message[] => {
+  const names = members.flatMap(({ host, healthy }) => (healthy === true ? [] : (host ?? [])))
+  const messages = [...hosts.values()]
+    .filter(({ name }) => names.includes(name))
+    .map(({ id, name: host, facts }) => {
+      const isStopped = live.get(id)?.online === true && facts?.value.facts.k3s?.state === 'stopped'
+      return createMessage(isStopped ? 'finding.server-stopped' : 'finding.server-down', { ...counts, host })
+    })
+  return messages.length > 0 ? messages : [createMessage('finding.fewer-servers', counts)]
+}
 
 /**
  * Reports a cluster with fewer healthy etcd voters than its spec requires, unless a plan is being executed.
@@ -11,23 +35,22 @@ import { policyFailure } from '../state/tasks.ts'
  * can't reach may still be running.
  */
 export const findMissingServers = (
-  { runs, plans }: Pick<FleetState, 'runs' | 'plans'>,
+  state: State,
   { name, spec }: ClusterRow,
   etcd: EtcdResponse | null,
 ): Finding[] => {
-  const run = runs.get(name)
+  const run = state.runs.get(name)
   const want = desiredServerCount(spec)
   if (etcd === null || etcd.healthy === 0 || etcd.healthy >= want) return []
-  const isRunInProgress =
-    run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow({ runs, plans }, name)
+  const isRunInProgress = run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow(state, name)
   if (isRunInProgress || etcd.members.every(({ apart }) => apart === null)) return []
-  const message = createMessage('finding.fewer-servers', {
+  const messages = missingServerMessages(state, etcd, {
     cluster: name,
     have: etcd.healthy,
     want,
     tolerates: etcd.tolerates,
   })
-  return [{ level: 'asks', said: message, on: [] }]
+  return messages.map((said) => ({ level: 'asks', said, on: [] }))
 }
 
 /** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */

@@ -14,6 +14,7 @@ import {
 import { decodeText, parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { openTarget, type TargetAccess } from './open-target.ts'
 import { mapInBatches, pairFiles, readMatchingVersion, readSmallFile } from './stored-backups.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 /** A target as a command line names it. `env` provides the AWS and proxy variables. */
 export type TargetArguments = {
@@ -46,8 +47,8 @@ const checked = <T extends string | null>(value: T, schema: z.ZodType, what: str
 const readText = async (file: string | undefined): Promise<string | null> =>
   file === undefined
     ? null
-    : readFile(file).then(decodeText, ({ code }: NodeJS.ErrnoException) => {
-        throw new DroverError('request.invalid', `can't read ${file} (${String(code)})`)
+    : readFile(file).then(decodeText, (error: unknown) => {
+        throw new DroverError('request.invalid', `can't read ${file}: ${fileErrorText(error)}`)
       })
 
 const accessFrom = async (given: TargetArguments): Promise<TargetAccess> => {

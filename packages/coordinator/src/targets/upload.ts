@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
 import { checkArchiveBytes } from '../archives/archive-files.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 export type Checksum = { readonly bytes: number; readonly sha256: string }
 
@@ -26,7 +27,7 @@ export const damagedUpload = (reason: string): DroverError =>
 export const uploadOfFile = (path: string, { bytes, sha256 }: Checksum): Upload => {
   const spare: Buffer[] = []
   const unreadable = (error: NodeJS.ErrnoException): never => {
-    throw damagedUpload(`can't be read (${String(error.code)})`)
+    throw damagedUpload(`can't be read (${fileErrorText(error)})`)
   }
   const read = async function* (start: number, end: number): AsyncGenerator<Uint8Array> {
     const file = await open(path).catch(unreadable)

@@ -7,6 +7,8 @@ it.each([
   ['{n|failure}', '1 to 2', '1 to 2 failures'],
   ['{n/1000} ms', 24_124, '24 ms'],
   ['{n/1000} ms', '12600 to 24124', '13 to 24 ms'],
+  ['{n/duration}', 1_200, '20 min'],
+  ['{n/duration}', '40 to 600', '40 s to 10 min'],
   ['{ ports: [{n}] } {other/1000}', 443, '{ ports: [443] } ?'],
 ])('fillTemplate renders the template %s with the value %s as "%s"', (template, n, expected) =>
   expect(fillTemplate(template, { n })).toBe(expected),

@@ -1,6 +1,6 @@
 import type { Message, MessageCode } from '../message.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
-import { pluralize } from './format-text.ts'
+import { formatDuration, pluralize } from './format-text.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
@@ -8,18 +8,21 @@ const formatArgument = (value: string | number, modifier: string): string => {
   const operand = modifier.slice(1)
   if (modifier.startsWith('|'))
     return typeof value === 'number' ? pluralize(value, operand) : `${value} ${operand}s`
-  // Divide every number in the value, because a merged message can hold a range such as "12000 to 24000".
-  return modifier === ''
-    ? String(value)
-    : String(value).replaceAll(/\d+/g, (digits) => String(Math.round(Number(digits) / Number(operand))))
+  const convert = (digits: string): string =>
+    operand === 'duration'
+      ? formatDuration(Number(digits) * 1000)
+      : String(Math.round(Number(digits) / Number(operand)))
+  // Convert every number in the value, because a merged message can hold a range such as "12000 to 24000".
+  return modifier === '' ? String(value) : String(value).replaceAll(/\d+/g, convert)
 }
 
 /**
  * Fills in the placeholders of a template. `{name}` is the argument as it is, `{name|noun}` is a count with
- * its noun, and `{name/1000}` converts to a larger unit. A missing argument is shown as `?`.
+ * its noun, `{name/1000}` converts to a larger unit, and `{name/duration}` shows seconds in a unit that suits
+ * them. A missing argument is shown as `?`.
  */
 export const fillTemplate = (text: string, args: Message['args']): string =>
-  text.replaceAll(/\{(\w+)(\|[\w ]+|\/\d+|)\}/g, (_, key: string, modifier: string) =>
+  text.replaceAll(/\{(\w+)(\|[\w ]+|\/\d+|\/duration|)\}/g, (_, key: string, modifier: string) =>
     formatArgument(args[key] ?? '?', modifier),
   )
 

@@ -41,6 +41,20 @@ it('merging similar messages combines the host lists in their arguments', () => 
   ])
 })
 
+it('each host keeps a line with its own address, unless there are too many for that', () => {
+  const hosts = Array.from({ length: 11 }, (_, at) => {
+    const args = { host: `node-${String(at)}`, ip: `10.0.0.${String(at)}`, iface: 'eth0', had: '10.1.0.1' }
+    return host(args.host, createMessage('address.moved', args))
+  })
+  expect(texts(hosts.slice(0, 2))).toEqual([
+    'node-0 uses 10.0.0.0 on eth0, since it no longer has 10.1.0.1',
+    'node-1 uses 10.0.0.1 on eth0, since it no longer has 10.1.0.1',
+  ])
+  expect(texts(hosts)).toEqual([
+    expect.stringMatching(/^node-0 to node-10: each uses its own address on eth0,/),
+  ])
+})
+
 /** The message as a program without its template receives it. */
 const withUnknownCode = ({ said: message, on }: ReturnType<typeof host>): ReturnType<typeof host> => ({
   said: { ...message, code: `new.${message.code}` as Message['code'], text: formatMessage(message) },

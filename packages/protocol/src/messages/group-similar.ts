@@ -47,15 +47,14 @@ type Similar = readonly [Message, ...Message[]]
 const differingArgs = (all: Similar): readonly string[] =>
   Object.keys(all[0].args).filter((name) => all.some(({ args }) => args[name] !== all[0].args[name]))
 
-const mergeArgs = (all: Similar, template: string): Message['args'] => ({
-  ...all[0].args,
-  ...Object.fromEntries(
-    differingArgs(all).map((name) => [
-      name,
-      name === 'host' ? hostPlaceholder(template) : mergeValues(all.map(({ args }) => args[name] ?? '')),
-    ]),
-  ),
-})
+const mergeArgs = (all: Similar, template: string): Message['args'] => {
+  const merge = (name: string): string | number => {
+    if (name === 'host') return hostPlaceholder(template)
+    if (name === 'ip') return formatMessage(createMessage('hosts.own-address'))
+    return mergeValues(all.map(({ args }) => args[name] ?? ''))
+  }
+  return { ...all[0].args, ...Object.fromEntries(differingArgs(all).map((name) => [name, merge(name)])) }
+}
 
 /** Merges a text that the coordinator formatted, for a code whose template this program doesn't have. */
 const mergeFormatted = (all: Similar, field: 'text' | 'nextStep'): Partial<Message> => {
@@ -83,6 +82,9 @@ export const mergeMessages = (all: Similar): Message => {
 /** A group of items with similar messages, and their merged message. */
 export type MessageGroup<T> = MessageWithHosts & { readonly all: readonly [T, ...T[]] }
 
+/** Up to this many messages that differ in a host's address stay separate, so that each address is shown. */
+const MAX_SEPARATE_ADDRESSES = 10
+
 /** Groups items whose messages are similar, in order of first appearance. */
 export const groupSimilar = <T>(
   items: readonly T[],
@@ -96,7 +98,11 @@ export const groupSimilar = <T>(
     if (group === undefined) groups.set(key, [item])
     else group.push(item)
   }
-  return [...groups.values()].map((all) => {
+  const splitByAddress = (all: [T, ...T[]]): [T, ...T[]][] =>
+    all.length > MAX_SEPARATE_ADDRESSES
+      ? [all]
+      : ([...Map.groupBy(all, (item) => messageOf(item).said.args['ip']).values()] as [T, ...T[]][])
+  return [...groups.values()].flatMap(splitByAddress).map((all) => {
     const [first, ...rest] = all
     return {
       all,

@@ -10,6 +10,7 @@ import { parseRecoveryKey, type RecoveryKey } from '../../archives/recovery-key.
 import { refuseCommand } from '../arguments.ts'
 import type { Terminal } from '../prompt.ts'
 import type { LocalAgent } from './local-agent.ts'
+import { fileErrorText } from '../../system/file-error-text.ts'
 
 const readKeyText = async (file: string | undefined, terminal: Terminal): Promise<string> => {
   if (file === undefined)
@@ -20,8 +21,12 @@ const readKeyText = async (file: string | undefined, terminal: Terminal): Promis
   if (file === '-') return decodeText(await terminal.readInput())
   if (/AGE-SECRET-KEY-1/i.test(file))
     refuseCommand('--key takes a file, not the key itself. Leave it out to paste the key')
-  return readFile(file).then(decodeText, ({ code }: NodeJS.ErrnoException) =>
-    refuseCommand(code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${String(code)})`),
+  return readFile(file).then(decodeText, (error: NodeJS.ErrnoException) =>
+    refuseCommand(
+      error.code === 'ENOENT'
+        ? `there is no file ${file}`
+        : `${file} can't be read (${fileErrorText(error)})`,
+    ),
   )
 }
 

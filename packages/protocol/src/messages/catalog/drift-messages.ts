@@ -11,6 +11,10 @@ export const DRIFT_MESSAGES = {
   'why.drift.data': '{host} has lost its etcd data, so it joins again as a new member',
   'wait.recheck': 'k3s has just started, and {reason} is still reported',
   'wait.recheck.ends': 'that clears, or k3s has run for a minute',
+  'finding.server-stopped':
+    'k3s is stopped on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}',
+  'finding.server-down':
+    "etcd isn't working on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}",
   'finding.data-lost':
     "the datastore of {cluster} is gone from {hosts}, and the cluster can't recover from its other servers",
   'finding.ran-newer':
@@ -21,6 +25,9 @@ export const DRIFT_MESSAGES = {
 
 /** The remedy for each finding about drift. */
 export const DRIFT_FIXES = {
+  'finding.server-stopped': 'start it with drover apply {cluster}',
+  'finding.server-down':
+    'find the cause with drover doctor {cluster}; if {host} is permanently lost, run drover replace host {host}',
   'finding.data-lost':
     "if a disk isn't mounted, mount it; otherwise restore a snapshot with drover restore {cluster} --latest",
   'finding.ran-newer': 'set k3s.version to {have} or later in the spec, and apply it',

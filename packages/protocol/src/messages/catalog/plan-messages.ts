@@ -94,6 +94,7 @@ export const PLAN_MESSAGES = {
   'servers.no-other': '{found}, and there are no other hosts',
   'servers.nearest': '{found}; nearest: {near}',
   'hosts.each': 'each',
+  'hosts.own-address': 'its own address',
   'risk.restart': 'the API is unavailable while k3s restarts on {hosts}',
   'risk.restore':
     'the API is unavailable while the snapshot is restored on {hosts}, and later writes are kept only in a rollback copy',

@@ -17,7 +17,7 @@ export const RUN_MESSAGES = {
   'run.limit': 'that is the approved limit',
   'run.asks.again': '{kind} failed on {host} (attempts: {failed}): {message}',
   'run.asks.undone': "{kind} was done on {host} but didn't last (attempts: {done})",
-  'run.asks.wait': '{reason}; gave up waiting after {seconds} s',
+  'run.asks.wait': '{reason}; gave up waiting after {seconds/duration}',
   'run.asks.tolerance':
     'the cluster tolerates fewer server failures than planned: {now} instead of {forecast}',
   'run.asks.tolerance.silent':

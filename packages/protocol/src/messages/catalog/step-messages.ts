@@ -59,7 +59,7 @@ export const STEP_MESSAGES = {
   'step.k3s.uninstall.irreversible': 'the k3s data is deleted; only a snapshot can bring it back',
   'step.schedule.set': 'set the schedules of the host: {names} ({cron}, {zone})',
   'step.schedule.set.later':
-    "set the schedules of the host: {names} ({cron}, {zone}), {seconds} s later than planned so that the servers don't all start at once",
+    "set the schedules of the host: {names} ({cron}, {zone}), {seconds/duration} later than planned so that the servers don't all start at once",
   'step.schedule.set.each': 'set its schedules: {names} ({cron}, {zone})',
   'step.schedule.set.none': 'remove the schedules from the host',
   'step.manifests.set': 'write the manifests of add-on {names}: k3s applies them',

@@ -17,7 +17,7 @@ export const WAIT_MESSAGES = {
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
   'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',
-  'wait.stale': 'its last report is {seconds} s old',
+  'wait.stale': 'its last report is {seconds/duration} old',
   'wait.stale.ends': 'it reports again',
   'wait.claims': "it hasn't confirmed which cluster it belongs to",
   'wait.claims.ends': 'it reports that it belongs to cluster {cluster}',

@@ -23,7 +23,7 @@ describe('options', () => {
     [
       'owned by a prefix',
       'options: { etcd-s3-bucket: x }',
-      '8:12 options.etcd-s3-bucket: Drover sets this itself: use snapshots in the spec',
+      "8:12 options.etcd-s3-bucket: isn't supported, because Drover takes the snapshots itself: to copy them to S3, run drover backup target add NAME s3://BUCKET/PREFIX",
     ],
     [
       'a circular server',

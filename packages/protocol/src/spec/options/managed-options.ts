@@ -63,9 +63,12 @@ export const MANAGED_OPTIONS: Readonly<Record<string, string>> = {
 /** Returns what to use instead of an option that Drover sets, or undefined if Drover doesn't set it. */
 export const managedOptionAdvice = (name: string): string | undefined => {
   if (Object.hasOwn(MANAGED_OPTIONS, name)) return MANAGED_OPTIONS[name]
-  if (/^etcd-(?:snapshot|disable-snapshots|s3)/.test(name)) return snapshots
+  if (/^etcd-(?:snapshot|disable-snapshots)/.test(name)) return snapshots
   return name.startsWith('etcd-') ? etcd : undefined
 }
+
+const S3 =
+  "isn't supported, because Drover takes the snapshots itself: to copy them to S3, run drover backup target add NAME s3://BUCKET/PREFIX"
 
 const PROGRAM = "isn't allowed: it names a program or socket that the kubelet would trust"
 
@@ -80,6 +83,7 @@ const REFUSED_OPTIONS: Readonly<Record<string, string>> = {
 
 /** Returns why a spec may not use a k3s option, or undefined if it may. */
 export const forbiddenOptionReason = (name: string): string | undefined => {
+  if (name.startsWith('etcd-s3')) return S3
   if (Object.hasOwn(REFUSED_OPTIONS, name)) return REFUSED_OPTIONS[name]
   const owned = managedOptionAdvice(name)
   return owned === undefined ? undefined : `Drover sets this itself: ${owned}`
