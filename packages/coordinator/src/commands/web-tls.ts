@@ -1,4 +1,4 @@
-import { existsSync, realpathSync, rmSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { completeHttpsUrl } from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
@@ -21,6 +21,7 @@ import type { DatabaseCommandContext } from './init.ts'
 type Arguments = ReturnType<(typeof ARGUMENT_PARSERS)['web-tls']>
 
 const DEFAULT_PORT = 9_443
+const SERVICE_DATA_DIR = '/var/lib/drover-coordinator'
 
 /** Completes a bare name with the default port. A URL without a port means 443, as it does in a browser. */
 const parseUrl = (text: string): URL => {
@@ -55,27 +56,12 @@ const settingsFrom = (dataDir: DataDir, { url, cert, key, listen }: Arguments): 
 
 /** This command runs outside the service's sandbox, so it would read files that the service can't see. */
 const checkVisibleToService = (dataDir: DataDir, { cert, key }: WebTlsSettings): void => {
-  const isService = process.geteuid?.() === 0 && statSync(dataDir.root).uid !== 0
+  const isService = dataDir.root === SERVICE_DATA_DIR && existsSync('/run/systemd/system')
   const isHidden = (path: string): boolean =>
     existsSync(path) && [path, realpathSync(path)].some((one) => HIDDEN_FROM_SERVICE.test(one))
-  const hidden = isService && !HIDDEN_FROM_SERVICE.test(dataDir.root) ? [cert, key].find(isHidden) : undefined
+  const hidden = isService ? [cert, key].find(isHidden) : undefined
   if (hidden !== undefined)
     throw new WebTlsError(`the service's sandbox hides ${hidden} from it`, readableCopyFix(hidden))
-}
-
-/**
- * Takes the groups of the service's user in place of root's, because a group such as ssl-cert may own the
- * key.
- */
-const joinOwnersGroups = ({ root }: DataDir): void => {
-  const { uid, gid } = statSync(root)
-  if (process.geteuid?.() !== 0 || uid === 0) return
-  try {
-    ;(process as { initgroups?: (user: number, group: number) => void }).initgroups?.(uid, gid)
-  } catch {
-    // A container's user may have no entry in /etc/passwd.
-    process.setgroups?.([gid])
-  }
 }
 
 /** Checks the files as the coordinator's user, and returns the date on which the certificate expires. */
@@ -84,7 +70,6 @@ const checkFiles = async (
   settings: WebTlsSettings,
 ): Promise<string> => {
   checkVisibleToService(dataDir, settings)
-  joinOwnersGroups(dataDir)
   const { expiresAt } = await runAsOwnerOfAsync(dataDir.root, () => loadWebCertificate(settings, now))
   return formatUtcDate(expiresAt)
 }
