@@ -63,7 +63,7 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
       ),
     ),
     ...Object.fromEntries(
-      globSync('deploy/examples/*.yaml', { cwd: root }).map((file) => [
+      globSync('deploy/examples/*.{yaml,json}', { cwd: root }).map((file) => [
         `examples/${basename(file)}`,
         join(root, file),
       ]),

@@ -101,7 +101,10 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
 
   it('the new-cluster form suggests an unused name, picks hosts, and refuses a name that exists', async () => {
     await visit('/new', /and 0 agents/)
-    await waitForEditorText(page, /^cluster: home-2\n.*names: \[node-2, node-3, node-6\]/s)
+    await waitForEditorText(
+      page,
+      /^# yaml-language-server.*\ncluster: home-2\n.*names: \[node-2, node-3, node-6\]/s,
+    )
     await tabTo(page, /^server$/)
     await page.keyboard.press('ArrowRight')
     await waitForEditorText(page, /names: \[node-3, node-6\]\s+agents:\s+names: \[node-2\]/)

@@ -93,7 +93,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['install-line', '--role', 'king'],
     ...['0', '-1', '1000', 'all', ''].map((lines) => ['logs', 'node-1', '-n', lines]),
     ...[
-      '10.0.0.1:8443',
+      '10.0.0.1:port',
       'https://me:secret@10.0.0.1',
       'ftp://10.0.0.1',
       'https://fd00::1:8443',

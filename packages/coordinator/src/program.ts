@@ -18,6 +18,7 @@ import type { Terminal } from './commands/prompt.ts'
 import { restoreCoordinator } from './commands/restore-coordinator.ts'
 import { restoreDatabase } from './commands/restore.ts'
 import { runRotateKeyCommand } from './commands/rotate-key.ts'
+import { runWebTlsCommand } from './commands/web-tls.ts'
 import { machineNetwork } from './commands/recovery/choose-address.ts'
 import { readLocalAgent } from './commands/recovery/local-agent.ts'
 import { dataDirAt } from './system/data-dir.ts'
@@ -46,6 +47,8 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator rotate signing        replace the key that signs orders, once a backup of it has left the machine
                           [--without HOST] [--now]
   drover-coordinator promote               after restoring an older database: make hosts accept this coordinator's orders
+  drover-coordinator web-tls               serve your own certificate to browsers; without options, check it
+                          [--url https://NAME:9443 --cert FILE --key FILE [--listen 0.0.0.0:9443] | --off]
   drover-coordinator --version
 
 It keeps its data in /var/lib/drover-coordinator, or in $DROVER_HOME.
@@ -125,6 +128,7 @@ const commandsOf = ({
       print(await runPromoteCommand(target))
       chownToDataDirOwner(root)
     },
+    'web-tls': async (args) => print(await runWebTlsCommand(args, target)),
     '--version': async () => print(version),
     '--help': async () => print(HELP),
   }

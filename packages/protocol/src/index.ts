@@ -127,6 +127,7 @@ export {
   cidrsOverlap,
   cidrStringsOverlap,
 } from './net/cidr.ts'
+export { completeHttpsUrl } from './net/complete-url.ts'
 export { suggestNetworkRanges } from './net/default-ranges.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
 export {

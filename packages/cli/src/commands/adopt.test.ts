@@ -28,6 +28,7 @@ describe('adopt', () => {
     expect([code, sent]).toEqual([3, [READ, PLAN]])
     expect(bodies).toEqual([{ from: ['one', 'two'] }, { spec: SPEC }])
     expect(readFileSync(file, 'utf8')).toBe(SPEC)
+    expect(readFileSync(join(fixture.folder, 'drover-spec.schema.json'), 'utf8')).toContain('"$schema"')
     expect(message.out).toContain(`The spec of the cluster is now in ${file}.`)
   })
 

@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
@@ -26,6 +27,7 @@ const writeOrReadSpec = async (io: Io, file: string, spec: string): Promise<stri
     return (await readSpec(io, file)).text
   }
   writeFileSync(file, spec, { flag: 'wx' })
+  await writeSchemaBeside(io, file)
   io.out(`The spec of the cluster is now in ${file}. Keep it: to change the cluster, edit and apply it.\n\n`)
   return spec
 }

@@ -33,6 +33,7 @@ import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './run-control.ts'
 import { token } from './token.ts'
 import { version } from './version.ts'
+import { schema, validate } from './validate.ts'
 
 /** All commands. Each also needs a line in `help.ts`. */
 export const COMMANDS: readonly CliCommand[] = [
@@ -46,6 +47,8 @@ export const COMMANDS: readonly CliCommand[] = [
   get,
   describe,
   check,
+  validate,
+  schema,
   plan,
   apply,
   adopt,

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { type ApiTokenResponse, hasPermission } from '@drover/protocol'
+import { type ApiTokenResponse, completeHttpsUrl, hasPermission } from '@drover/protocol'
 import * as z from 'zod'
 import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
 import { CliError } from '../cli-error.ts'
@@ -32,7 +32,7 @@ type InitOptions = {
 }
 
 const collect = (text: string, before: readonly string[]): readonly string[] => {
-  const url = text.replace(/\/$/, '')
+  const url = completeHttpsUrl(text)
   const isGood =
     url.length <= 256 &&
     /^https:\/\/(?:\[[0-9a-fA-F:]+\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)(?::[0-9]{1,5})?$/.test(url) &&
@@ -42,7 +42,8 @@ const collect = (text: string, before: readonly string[]): readonly string[] => 
       2,
       `--advertise ${JSON.stringify(text.slice(0, 100))} isn't an address such as https://10.0.0.1:8443`,
     )
-  return [...before, url]
+  // The coordinator completes a bare address itself, with the port of --listen.
+  return [...before, text]
 }
 
 /**
@@ -55,7 +56,7 @@ export const init: CliCommand = (program, io) => {
     .description('set up the coordinator on this machine and create your profile; safe to run again')
     .option(
       '--advertise <url>',
-      'address at which hosts can reach this machine, https://ADDRESS:8443; can be repeated',
+      'address at which hosts can reach this machine: ADDRESS, or https://ADDRESS:8443; can be repeated',
       collect,
       [],
     )

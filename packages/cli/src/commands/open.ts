@@ -33,10 +33,11 @@ export const open: CliCommand = (program, io) => {
     .addHelpText('after', '\nExample: drover open --for 7d --qr')
     .action(async ({ wall = false, for: lifetime, qr }: Options) => {
       const link = await io.client().call('session.link', { body: { wall, ...lifetimeOf(lifetime) } })
-      const url = `${io.profile().url}/sign-in${new URL(link.url).hash}`
+      const url = link.trustedUrl ?? `${io.profile().url}/sign-in${new URL(link.url).hash}`
       printResult(io, { ...link, url }, `${url}\n`)
       if (io.json !== undefined) return
       if (qr === true) io.err(`\n${await renderQrCode(url)}\n`)
+      if (link.trustedUrl !== undefined) return io.err('\nThis link works once, and only for a short time.\n')
       io.err(
         `\nOpen this link within five minutes; it works once. Your browser will warn of the coordinator's certificate:\naccept it only if its SHA-256 fingerprint is\n${link.fingerprint}\n`,
       )

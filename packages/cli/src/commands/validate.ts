@@ -3,7 +3,7 @@ import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { outputOption } from '../input/arguments.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
+import { printFormatted, printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 
 /** Formats an error as `FILE:LINE:COLUMN: error: …`, which editors and CI systems turn into a link. */
@@ -51,7 +51,7 @@ const invalidSpecsError = (invalid: readonly SpecValidation[], total: number): C
   })
 }
 
-type Options = { readonly file: readonly string[]; readonly output: string }
+type Options = { readonly file: readonly string[] }
 
 /** `drover validate -f FILE…` */
 export const validate: CliCommand = (program, io) => {
@@ -62,7 +62,7 @@ export const validate: CliCommand = (program, io) => {
     .option('-f, --file <files...>', 'the spec files, or - for standard input', [])
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover validate -f home.yaml')
-    .action(async (named: readonly string[], { file, output }: Options) => {
+    .action(async (named: readonly string[], { file }: Options) => {
       const files = [...new Set([...named, ...file])]
       if (files.length === 0)
         throw new CliError(2, 'which spec? Name a file', { remedy: 'Run drover validate -f FILE' })
@@ -70,7 +70,7 @@ export const validate: CliCommand = (program, io) => {
       const invalid = results.filter(({ valid }) => !valid)
       const { PLAN_ONLY_CHECKS } = await import('@drover/protocol/spec')
       const report = { valid: invalid.length === 0, specs: results, notChecked: PLAN_ONLY_CHECKS }
-      io.out(output === 'json' ? jsonText(report) : renderResults(results, PLAN_ONLY_CHECKS))
+      printResult(io, report, renderResults(results, PLAN_ONLY_CHECKS))
       if (invalid.length > 0) throw invalidSpecsError(invalid, files.length)
     })
 }
@@ -84,6 +84,6 @@ export const schema: CliCommand = (program, io) => {
     .addHelpText('after', `\nExample: drover schema > ${SPEC_SCHEMA_FILE}`)
     .action(async () => {
       const { specJsonSchemaText } = await import('@drover/protocol/spec')
-      io.out(specJsonSchemaText())
+      printFormatted(io, specJsonSchemaText())
     })
 }

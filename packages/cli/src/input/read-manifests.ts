@@ -7,7 +7,7 @@ import { CliError, fileErrorText } from '../cli-error.ts'
 
 const FILE_NAME = /^[^\n]{1,300}\.(?:ya?ml|json)$/i
 
-const manifestPathsIn = (text: string): readonly string[] => {
+export const manifestPathsIn = (text: string): readonly string[] => {
   const addons = parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' }).get(
     'addons',
   )
@@ -24,7 +24,7 @@ const manifestPathsIn = (text: string): readonly string[] => {
  */
 const MAX_BYTES = 3 * MAX_MANIFEST_CHARS + 3
 
-const readManifest = (folder: string, name: string): string => {
+export const readManifest = (folder: string, name: string): string => {
   const path = resolve(folder, name)
   const subject = `${name}, which the spec names as a manifest`
   try {

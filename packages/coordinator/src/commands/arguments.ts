@@ -1,5 +1,5 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util'
-import { API_ROLES, DroverError } from '@drover/protocol'
+import { API_ROLES, completeHttpsUrl, DroverError } from '@drover/protocol'
 import { SettingsSchema } from '../system/data-dir.ts'
 
 type Options = NonNullable<ParseArgsConfig['options']>
@@ -60,8 +60,14 @@ const RESTORE_OPTIONS = {
   yes: FLAG,
 } as const
 
+/** Splits `ADDRESS:PORT` or `[ADDRESS]:PORT`. The port is 0 if the text has neither form. */
+export const parseListenAddress = (text: string): { readonly host: string; readonly port: number } => {
+  const [, ipv6, other = '', port = ''] = /^(?:\[(.*)\]|(.*)):(\d+)$/.exec(text) ?? []
+  return { host: ipv6 ?? other, port: Number(port) }
+}
+
 const advertisedUrl = (text: string): string => {
-  const url = text.replace(/\/$/, '')
+  const url = completeHttpsUrl(text)
   const isValid = SettingsSchema.shape.advertise.safeParse([url]).success && URL.canParse(url)
   return isValid ? url : refuseCommand("--advertise isn't an address such as https://10.0.0.1:8443")
 }
@@ -134,6 +140,12 @@ export const ARGUMENT_PARSERS = {
         'FILE is for a backup of the database alone. For encrypted backups, name their folder or bucket: drover-coordinator restore --key FILE --from FOLDER',
       )
     return { file, yes: values.yes === true }
+  },
+  'web-tls': (args: Args) => {
+    const options = { url: STRING, cert: STRING, key: STRING, listen: STRING, off: FLAG }
+    const { values } = parseCommandArguments(args, options)
+    if (values.off === true && Object.keys(values).length > 1) refuseCommand('--off takes no other option')
+    return values
   },
   rotate: (args: Args) => {
     const { values, positionals } = parseCommandArguments(

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import type { ApiRole } from '@drover/protocol'
+import { type ApiRole, completeHttpsUrl } from '@drover/protocol'
 import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../api/middleware/authenticate.ts'
@@ -26,7 +26,8 @@ import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
 import { readRecoveryKeys, recoveryKeysSetting } from '../store/recovery-keys.ts'
 import { writeSetting } from '../store/settings.ts'
-import { ADVERTISE_HINT, ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
+import { ADVERTISE_HINT, ARGUMENT_PARSERS, parseListenAddress, refuseCommand } from './arguments.ts'
+import { fileErrorText } from '../system/file-error-text.ts'
 
 const DAY_MS = 86_400_000
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
@@ -78,7 +79,7 @@ const writeKeyFile = (file: string, text: string): void => {
     writeFileSync(file, text, { flag: 'wx', mode: 0o600, flush: true })
   } catch (error) {
     refuseCommand(
-      `no recovery key was created: can't write ${file} (${String((error as NodeJS.ErrnoException).code)}). Run this again with a new file, in a folder that the coordinator's user can write to.`,
+      `no recovery key was created: can't write ${file} (${fileErrorText(error)}). Run this again with a new file, in a folder that the coordinator's user can write to.`,
     )
   }
 }
@@ -103,18 +104,16 @@ const ensureRecoveryKey = async (
 
 /** Listens on both IP families if any advertised address is IPv6. */
 const defaultListenAddress = (advertise: readonly string[]): string =>
-  advertise.some((url) => url.startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
+  advertise.some((url) => completeHttpsUrl(url).startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
 
 export const settingsFrom = (
   advertise: readonly string[],
   listen = defaultListenAddress(advertise),
 ): Settings => {
-  const [, ipv6, other = '', port = ''] = /^(?:\[(.*)\]|(.*)):(\d+)$/.exec(listen) ?? []
-  const host = ipv6 ?? other
   const parsed = SettingsSchema.safeParse({
     version: 1,
-    listen: { host, port: Number(port) },
-    advertise: advertise.map((url) => url.replace(/\/$/, '')),
+    listen: parseListenAddress(listen),
+    advertise: advertise.map((url) => completeHttpsUrl(url, parseListenAddress(listen).port)),
   })
   if (parsed.success) return parsed.data
   return refuseCommand(`${ADVERTISE_HINT} (${parsed.error.issues[0]?.message ?? ''})`)

@@ -8,6 +8,7 @@ import { readRecipients } from '../store/recovery-keys.ts'
 import { formatUtcDate } from '../system/format-date.ts'
 import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS, POLICY_TASKS } from '../state/tasks.ts'
 import type { FleetState } from '../state/fleet-state.ts'
+import { findWebCertificateProblems } from './web-certificate.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
 import { findJoinTokenProblems } from './join-tokens.ts'
 
@@ -93,6 +94,7 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...findUnusedSigningKey(context),
   ...findCoordinatorBackupProblems(context.state, context.now()),
   ...findFailingTasks(context.state, context.now()),
+  ...findWebCertificateProblems(context.state.webTls, context.wallTime()),
 ]
 
 /** The failures of these tasks have findings of their own. */

@@ -25,6 +25,7 @@ const RELEASE_FILES = [
   'assets/agent-bundles.json',
   'assets/page/*',
   'examples/*.yaml',
+  'examples/*.json',
   'grafana/drover.json',
   'prometheus/rules.yaml',
 ]

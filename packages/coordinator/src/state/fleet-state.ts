@@ -38,6 +38,7 @@ import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
+import type { WebTlsState } from './web-tls.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
 import { stepParamsOf } from './order-step-params.ts'
 import { hasCondition } from './host-conditions.ts'
@@ -138,6 +139,7 @@ export type FleetState = {
   readonly recovery: RecoveryState
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
+  readonly webTls: WebTlsState
   /** The planner's latest result for each cluster, shown in the status. */
   readonly plans: Map<string, Round>
   /** Callbacks that are called with the id of every host whose row is patched. */
@@ -221,6 +223,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   recovery: emptyRecoveryState(),
   drills: emptyDrillState(),
   disk: { isFull: false },
+  webTls: { served: null, problem: null },
   plans: new Map(),
   hostWatchers: new Set(),
   cache: {

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { compareNames } from '@drover/protocol/summary'
+import { compareNames, SPEC_SCHEMA_COMMENT } from '@drover/protocol/summary'
 import { clusterNameFromSpec, clusterNameConflictMessage, suggestClusterName } from '../cluster-names.ts'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
@@ -11,7 +11,8 @@ import { SpecEditor } from '../parts/spec-editor.tsx'
 const starterSpec = (name: string, free: readonly string[]): string => {
   const servers = free.length >= 3 ? 3 : 1
   const agents = free.slice(servers, servers + 9)
-  return `cluster: ${name}
+  return `${SPEC_SCHEMA_COMMENT}
+cluster: ${name}
 k3s:
   version: stable
 servers:

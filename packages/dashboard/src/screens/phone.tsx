@@ -51,7 +51,7 @@ export const PhoneScreen = () => {
         </p>
       </StatusHeadline>
     )
-  const url = reachableUrl(link.url)
+  const url = link.trustedUrl ?? reachableUrl(link.url)
   return (
     <StatusHeadline
       sentence="Scan this code with the phone's camera."
@@ -59,7 +59,7 @@ export const PhoneScreen = () => {
     >
       <QrCode text={url} />
       <CopyableCommand text={url} />
-      <p class="soft">
+      <p class="soft" hidden={link.trustedUrl !== undefined}>
         If the browser warns of the certificate, accept it only if its SHA-256 fingerprint is{' '}
         <code>{link.fingerprint}</code>
       </p>

@@ -19,6 +19,10 @@ export const SessionLinkSchema = z
     url: z.string(),
     expiresAt: TimeSchema,
     fingerprint: z.string().describe("SHA-256 of the coordinator's certificate, as browsers show it"),
+    trustedUrl: z
+      .string()
+      .optional()
+      .describe("the same link with the operator's own certificate, if one is being served"),
   })
   .meta({ id: 'SessionLink' })
 

@@ -17,6 +17,7 @@ import {
 } from '../middleware/web-session.ts'
 import type { Handlers } from '../types.ts'
 import type { FleetState } from '../../state/fleet-state.ts'
+import { trustedWebUrl } from '../../state/web-tls.ts'
 
 const LINK_LIFETIME_MS = 5 * 60_000
 const MAX_SESSION_MS = 12 * 3_600_000
@@ -88,10 +89,12 @@ export const webSessionHandlers: Handlers<'session'> = {
       hasIdleTimeout,
       until: now + LINK_LIFETIME_MS,
     })
+    const trusted = trustedWebUrl(context.state.webTls, wallNow)
     return {
       url: `${context.settings.advertise[0] ?? ''}/sign-in#${secret}`,
       expiresAt: wallNow + LINK_LIFETIME_MS,
       fingerprint: new X509Certificate(context.keys.tlsCertificate).fingerprint256,
+      ...(trusted === null ? {} : { trustedUrl: `${trusted}/sign-in#${secret}` }),
     }
   },
 

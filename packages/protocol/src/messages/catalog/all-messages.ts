@@ -26,6 +26,7 @@ import { SPEC_MESSAGES } from './spec-messages.ts'
 import { STEP_MESSAGES } from './step-messages.ts'
 import { VIP_MESSAGES } from './vip-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
+import { WEB_TLS_MESSAGES } from './web-tls-messages.ts'
 
 /**
  * The complete message catalog, from code to template. Each `{name}` is replaced with the argument of that
@@ -36,6 +37,7 @@ export const MESSAGES = {
   ...PLAN_MESSAGES,
   ...WAIT_MESSAGES,
   ...VIP_MESSAGES,
+  ...WEB_TLS_MESSAGES,
   ...ADDON_MESSAGES,
   ...BACKUP_MESSAGES,
   ...BACKUP_HEALTH_MESSAGES,
