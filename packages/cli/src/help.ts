@@ -19,6 +19,7 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     apply: 'show what a spec would change, ask, and apply it',
     plan: 'only show what a spec would change',
     validate: 'check a spec without a coordinator',
+    schema: 'print the JSON Schema of a spec, for editors',
     approve: 'approve a waiting plan or host',
     discard: 'discard a waiting plan',
     adopt: 'take over an existing k3s cluster',

@@ -1,13 +1,14 @@
 import { isMap, isSeq, parseDocument, Scalar } from 'yaml'
-import type { SpecText } from '@drover/protocol'
+import { SPEC_SCHEMA_COMMENT, type SpecText } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import type { OutputFormat } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 
-/** Puts the manifests into the spec in place of their file names, and keeps the comments. */
-const withManifestsInline = ({ text, files }: SpecText): string | null => {
+/** Puts the manifests in place of their file names, and keeps the comments. A generated spec names no files. */
+const withManifestsInline = ({ text, files, isOriginal }: SpecText): string | null => {
+  if (!isOriginal && !text.startsWith(SPEC_SCHEMA_COMMENT)) return `${SPEC_SCHEMA_COMMENT}\n${text}`
   if (Object.keys(files).length === 0) return text
   const document = parseDocument(text, { logLevel: 'silent' })
   const addons = document.get('addons')
