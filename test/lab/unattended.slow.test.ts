@@ -85,7 +85,6 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
     await untilFileHas(cloud, log, 'Cloud-init .* finished')
     expect(await describeHost(site, 'cloud')).toMatchObject({ state: 'active', labels: { role: 'worker' } })
     expect(await filesWithToken(cloud, line)).toEqual([
-      '/run/cloud-init/instance-data-sensitive.json',
       ...['cloud-config.txt', 'obj.pkl', 'user-data.txt', 'user-data.txt.i'].map(
         (name) => `/var/lib/cloud/instances/cloud/${name}`,
       ),
@@ -161,6 +160,7 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
         source       = "./drover"
         join_command = var.join_command
         spec_file    = "${site.spec('tofu', `${SPEC}agents: { names: [tofu] }\n`)}"
+        wait_seconds = 300
         hosts        = ["plain", terraform_data.machine.output]
       }
       resource "terraform_data" "machine" {
