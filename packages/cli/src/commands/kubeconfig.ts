@@ -31,10 +31,11 @@ type Options = {
   readonly role?: KubernetesRole
   readonly user?: string
   readonly for?: number
-  readonly list?: boolean
-  readonly revoke?: string
   readonly output: 'text' | 'json'
 }
+
+/** Either of these replaces getting a kubeconfig. */
+type ListOptions = { readonly list?: boolean; readonly revoke?: string }
 
 /** A kubeconfig, its fields for `-o json`, and the lines to print about it. */
 type Fetched = { readonly text: string; readonly details: object; readonly notes: readonly string[] }
@@ -136,7 +137,7 @@ const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise
   if (options.server === undefined) await warnIfServerOffline(io, cluster, options)
 }
 
-const run = async (io: Io, cluster: string, options: Options): Promise<void> => {
+const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {
   const { list, revoke, output } = options
   if (list !== true && revoke === undefined) return getKubeconfig(io, cluster, options)
   const kubeconfigs =
@@ -186,5 +187,5 @@ export const kubeconfig: CliCommand = (program, io) => {
     )
     .addOption(outputOption())
     .addHelpText('after', EXAMPLES)
-    .action((cluster: string, options: Options) => run(io, cluster, options))
+    .action((cluster: string, options: Options & ListOptions) => run(io, cluster, options))
 }

@@ -40,7 +40,7 @@ const WORK = kubeconfig({ name: 'work', ca: 'theirs', server: 'https://work:6443
 
 const folder = join(tmpdir(), `kubeconfig-${randomUUID()}`)
 const path = join(folder, 'config')
-beforeEach(() => void mkdirSync(folder))
+beforeEach(() => mkdirSync(folder))
 afterEach(() => {
   vi.unstubAllEnvs()
   rmSync(folder, { recursive: true })
