@@ -3,7 +3,6 @@ import type { PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
-import { until } from './until.ts'
 
 const SPEC = `cluster: home
 k3s: { version: VERSION }
@@ -69,14 +68,12 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
 
   test('after a restore, a revoked kubeconfig is revoked again, and a newer one is listed as revoked', async () => {
     await site.must(['restore', 'home', '--latest', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
-    await until(
-      'the revocations',
-      async () => (await list()).filter((one) => one.endsWith('revoked')).length === 2,
-      {
-        limitMs: 120_000,
-      },
-    )
-    expect((await list()).slice(-2)).toEqual(['cleo admin revoked', 'cleo view revoked'])
+    await expect
+      .poll(async () => (await list()).filter((one) => !one.endsWith('active')), {
+        timeout: 120_000,
+        interval: 1000,
+      })
+      .toEqual(['cleo admin revoked', 'cleo view revoked'])
     expect([await kubectl('admin', 'get nodes'), await kubectl('edit', 'get nodes')]).toEqual([
       'forbidden',
       'yes',

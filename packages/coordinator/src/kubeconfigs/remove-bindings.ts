@@ -79,7 +79,11 @@ export const KUBECONFIG_TASK: Task = {
   everyMs: 2000,
   isDue: (context, cluster) => {
     const { remove, find } = dueWorkOf(context, cluster)
-    return remove.length + find.length > 0 && !(findServers(context.state, cluster) instanceof DroverError)
+    const servers = remove.length + find.length === 0 ? [] : findServers(context.state, cluster)
+    // An attempt before the API is up would start a backoff, during which restored bindings still work.
+    return (
+      !(servers instanceof DroverError) && servers.some(({ facts }) => facts?.value.cluster?.ready === true)
+    )
   },
   perCluster: async (context, cluster, signal) => {
     const error = await removeBindings(context, cluster, { by: 'kubeconfigs', signal })
