@@ -1,0 +1,94 @@
+import type { Command } from 'commander'
+import { ClusterNameSchema } from '@drover/protocol'
+import { RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { bringUp } from '../up/bring-up.ts'
+import { readK3sFiles } from '../up/k3s-files.ts'
+import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
+import { reportCluster } from '../up/report.ts'
+import { withSession } from '../up/session.ts'
+import { checkKubeconfig, setUpKubectl } from '../up/set-up-kubectl.ts'
+
+const parseName = (text: string): string => {
+  const { error } = ClusterNameSchema.safeParse(text)
+  if (error === undefined) return text
+  throw new CliError(2, `--name ${JSON.stringify(text.slice(0, 100))}: ${error.issues[0]?.message ?? ''}`, {
+    remedy: 'Use a name such as home or prod-1.',
+  })
+}
+
+const parseServers = (text: string): number => {
+  if (/^[13579]$/.test(text)) return Number(text)
+  throw new CliError(2, `--servers ${JSON.stringify(text.slice(0, 20))} isn't an odd number from 1 to 9`, {
+    remedy:
+      'Use 1, or 3 to tolerate the failure of one. An even number tolerates no more than the odd one below it.',
+  })
+}
+
+const parseVersion = (text: string): string => {
+  if (/^(?:stable|latest|v?1\.\d{1,3}(?:\.\d{1,3}(?:-rc\d{1,2})?(?:\+k3s\d{1,2})?)?)$/.test(text))
+    return text.replace(/^(?=\d.*\+)/, 'v')
+  throw new CliError(2, `--k3s-version ${JSON.stringify(text.slice(0, 40))} isn't a k3s version`, {
+    remedy: 'Use stable, latest, a minor version such as 1.36, or a tag such as v1.36.2+k3s1',
+  })
+}
+
+const checkOptions = (names: readonly string[], { servers = 1, file }: UpOptions): void => {
+  if (servers > names.length)
+    throw new CliError(2, `--servers ${String(servers)} needs at least ${String(servers)} hosts`, {
+      remedy: 'Name more hosts, or leave out --servers.',
+    })
+  if (file === '-')
+    throw new CliError(2, 'drover up keeps the spec in a file, not on standard input', {
+      remedy: 'Name the file: --file home.yaml',
+    })
+}
+
+const run = async (io: Io, command: Command, names: readonly string[]): Promise<void> => {
+  const options = command.opts<UpOptions>()
+  const commandLineFor = (hosts: readonly string[]): string => commandLineOf(command, ['up', ...hosts])
+  const commandLine = commandLineFor(names)
+  checkOptions(names, options)
+  checkKubeconfig(commandLine)
+  await withSession(io, { options, commandLine }, async (session) => {
+    const files = await readK3sFiles(options)
+    const result = await bringUp(session, { names, options, files, commandLineFor })
+    const { coordinator, target, hosts } = result
+    const kubectl = await setUpKubectl(session, coordinator.io, { name: target.name, hosts })
+    const { lines, json } = await reportCluster(result, kubectl)
+    for (const line of lines) session.progress.print(line)
+    printResult(io, json)
+  })
+}
+
+/** `drover up HOST…` */
+export const up: CliCommand = (program, io) => {
+  const command = program
+    .command('up')
+    .description('create a cluster on machines that you can reach with ssh')
+    .option('--name <name>', "the cluster's name (default: home)", parseName)
+    .option('-f, --file <file>', 'the spec to write, or to use if it exists (default: NAME.yaml)')
+    .option(
+      '--servers <n>',
+      'how many of the first hosts become servers (default: 1, or 3 from three hosts on)',
+      parseServers,
+    )
+    .option('--k3s-version <version>', 'a release tag or channel (default: stable)', parseVersion)
+    .addOption(listOption('--k3s-binary <file>', "k3s binary, for hosts that can't download it"))
+    .addOption(listOption('--k3s-images <file>', "image archive, for hosts that can't pull images"))
+    .addOption(listOption('--advertise <address>', 'where hosts reach a new coordinator', parseAdvertise))
+    .option('--adopt', 'take over the k3s cluster that already runs on the hosts')
+    .option(...RECOVERY_KEY_FILE_OPTION)
+  addHostOptions(
+    command,
+    "host that runs, or gets, the coordinator (default: your profile's, else the first host)",
+  )
+    .addHelpText(
+      'after',
+      '\nIt installs the coordinator, enrols the hosts, writes a spec, applies it and merges the kubeconfig.\nRun it again to continue, or with more hosts to add them.\n\nExample: drover up root@10.0.0.11 root@10.0.0.12 root@10.0.0.13',
+    )
+    .action((names: readonly string[]) => run(io, command, names))
+}

@@ -1,0 +1,68 @@
+import type { PlanResponse } from '@drover/protocol'
+import { approvePlan } from '../actions/execute-plan.ts'
+import { printPlan } from '../actions/print-plan.ts'
+import { CliError } from '../cli-error.ts'
+import { followRun } from '../follow/follow-run.ts'
+import type { Io } from '../io.ts'
+import { isRunActive } from '../render/runs/run.ts'
+import type { Target } from './choose-cluster.ts'
+import { overrideIo } from './progress.ts'
+import type { Session } from './session.ts'
+
+/** Throws unless the user agrees. `outcome` says what state a refusal leaves. */
+export const confirm = async ({ progress, commandLine }: Session, question: string, outcome: string) => {
+  progress.pause()
+  const answer = await progress.io.ask(`${question} [y/N] `)
+  progress.resume()
+  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  throw new CliError(3, `not approved. ${outcome}`, {
+    remedy: `To go ahead without a question: ${commandLine} --yes`,
+  })
+}
+
+/** Prepares the output for following a run. The run's own last line is dropped: `drover up` isn't done yet. */
+const forRun = ({ progress, ifInterrupted }: Session, io: Io, cluster: string): Io => {
+  ifInterrupted(`The coordinator continues the run by itself. To watch it: drover status ${cluster}`)
+  progress.stage(`Applying the plan for ${cluster}`)
+  // A terminal has a live display.
+  if (io.isTerminal) progress.pause()
+  return overrideIo(io, { out: (text) => io.out(text.replace(/^Next: .*\n/m, '')) })
+}
+
+/** Follows the run that an interrupted command started, if it is still going and the spec is unchanged. */
+export const followOpenRun = async (session: Session, io: Io, { name, written, approved }: Target) => {
+  if (approved === null || (written ?? approved.text) !== approved.text) return
+  const [run] = await io.client().call('run.list', { query: { cluster: name, limit: '1' } })
+  if (run === undefined || !isRunActive(run)) return
+  const plan = await io.client().call('forecast.read', { params: { id: run.forecast } })
+  session.progress.print(`Run ${run.id} is still going.`)
+  await followRun(forRun(session, io, name), run.id, plan)
+}
+
+/** Shows the plan, asks for approval unless it was given, and follows the run. */
+export const applyPlan = async (
+  session: Session,
+  io: Io,
+  {
+    plan,
+    file,
+    isApproved,
+  }: { readonly plan: PlanResponse; readonly file: string; readonly isApproved: boolean },
+): Promise<void> => {
+  io.out('\n')
+  printPlan(io, plan)
+  io.out('\n')
+  if (plan.findings.some(({ level }) => level === 'fatal'))
+    throw new CliError(3, "the plan has errors. The hosts stay enrolled, and k3s wasn't changed", {
+      remedy: `Fix them, on the hosts or in ${file}. If k3s can't be downloaded, add --k3s-binary FILE. Then run: ${session.commandLine}`,
+    })
+  if (plan.quiet) return
+  if (!isApproved)
+    await confirm(session, 'Approve this plan?', "The hosts stay enrolled, and k3s wasn't changed.").catch(
+      async (error: unknown) => {
+        await io.client().call('forecast.discard', { params: { id: plan.id } })
+        throw error
+      },
+    )
+  await approvePlan(forRun(session, io, plan.cluster), plan, true)
+}

@@ -1,0 +1,148 @@
+import { formatNameList } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
+import { shellLine } from '../ssh/shell-quote.ts'
+import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
+import { checkHosts, type SshHost } from './check-hosts.ts'
+import { chooseCluster, type Target } from './choose-cluster.ts'
+import { type EnrolledHost, enrolHosts, type Enrolment, withEnrolment } from './enrol-hosts.ts'
+import { importK3sFiles, type K3sFile, missingBinaryProblems } from './k3s-files.ts'
+import { type Coordinator, findCoordinator } from './login.ts'
+import { checkNewCoordinator, startNewCoordinator } from './new-coordinator.ts'
+import type { UpOptions } from './options.ts'
+import { type Overview, renderOverview } from './overview.ts'
+import { planCluster } from './plan-cluster.ts'
+import { asProblem, type Session, throwProblems } from './session.ts'
+
+export type UpRequest = {
+  readonly names: readonly string[]
+  readonly options: UpOptions
+  readonly files: readonly K3sFile[]
+  /** The command line with other hosts. */
+  readonly commandLineFor: (names: readonly string[]) => string
+}
+
+export type UpResult = {
+  readonly coordinator: Coordinator
+  readonly target: Target
+  readonly hosts: readonly EnrolledHost[]
+}
+
+const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }: UpRequest): void => {
+  const running = hosts.filter(({ facts }) => facts.hasUnmanagedK3s).map(({ label }) => label)
+  if (running.length > 0 && options.adopt !== true)
+    throw new CliError(3, `k3s is already running on ${formatNameList(running)}`, {
+      remedy: [
+        'No host was changed. Drover can adopt that cluster without a restart. Name all its hosts:',
+        `  ${commandLineFor(running)} --adopt`,
+        'To start afresh instead, delete k3s and its data there, with k3s-uninstall.sh or k3s-agent-uninstall.sh.',
+      ].join('\n'),
+    })
+  const bare = hosts.filter(({ facts }) => !facts.hasUnmanagedK3s && facts.hostId === null)
+  if (options.adopt === true && bare.length > 0)
+    throw new CliError(
+      2,
+      `there is no running k3s to adopt on ${formatNameList(bare.map(({ label }) => label))}`,
+      {
+        remedy: `No host was changed. Adopt the cluster with only its own hosts. Then add the others, without --adopt: ${shellLine(['drover', 'up', ...hosts.map(({ label }) => label)])}`,
+      },
+    )
+}
+
+/**
+ * There is one question. It comes before the first change if the overview tells the whole story, and returns
+ * true then. An adoption, or an edited spec of a running cluster, needs the detailed plan first.
+ */
+const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
+  const { io } = session.progress
+  const { options, target } = overview
+  if (isInstalling) io.out(renderOverview(overview, io.columns))
+  if (options.yes === true) return true
+  const isEdited =
+    target.approved !== null && (target.written ?? target.approved.text) !== target.approved.text
+  if (!isInstalling || isEdited || options.adopt === true) return false
+  await confirm(session, 'Go ahead?', 'No host was changed.')
+  return true
+}
+
+const stoppedK3sProblems = (hosts: readonly SshHost[]): readonly CliError[] =>
+  hosts
+    .filter(({ facts }) => facts.hasK3sUnit && !facts.hasUnmanagedK3s && facts.hostId === null)
+    .map(
+      ({ label }) =>
+        new CliError(3, `${label} has a k3s that isn't running`, {
+          remedy:
+            'To keep its cluster, start it and add --adopt. To delete it and its data, run k3s-uninstall.sh or k3s-agent-uninstall.sh there.',
+        }),
+    )
+
+const explainVersion = ({ commandLine }: Session, error: unknown): never => {
+  const { message, faults, exitCode } = asProblem(error)
+  if (!faults.some(({ path }) => path === 'k3s.version')) throw error
+  throw new CliError(exitCode, message, {
+    faults,
+    remedy: `The hosts stay enrolled. Choose a release with --k3s-version TAG, and if they can't download it, add --k3s-binary FILE to: ${commandLine}`,
+  })
+}
+
+type Stage = { readonly coordinator: Coordinator; readonly target: Target; readonly isApproved: boolean }
+
+const enrolAndApply = async (
+  session: Session,
+  { files, options }: UpRequest,
+  { coordinator, target, isApproved, enrolment }: Stage & { readonly enrolment: Enrolment },
+): Promise<UpResult> => {
+  const { io } = coordinator
+  const upload = importK3sFiles(io, files).then(() => null, asProblem)
+  const hosts = await enrolHosts(session, io, enrolment)
+  if (files.length > 0) session.progress.stage('Uploading k3s to the coordinator')
+  throwProblems(session, [await upload], 'The hosts stay enrolled.')
+  await followOpenRun(session, io, target)
+  session.progress.stage('Planning')
+  const inputs = { target, hosts, files, options, coordinatorUrl: enrolment.url ?? coordinator.url }
+  const plan = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
+  await applyPlan(session, io, { plan, file: target.file, isApproved })
+  return { coordinator, target, hosts }
+}
+
+const withNewCoordinator = async (
+  session: Session,
+  request: UpRequest,
+  machines: { readonly host: SshHost; readonly hosts: readonly SshHost[] },
+): Promise<UpResult> => {
+  const { options } = request
+  const { hosts } = machines
+  const expected = await chooseCluster(session, { io: null, known: [] }, request)
+  const planned = await checkNewCoordinator(session, machines, options)
+  const overview = { hosts, coordinator: planned, known: new Map(), target: expected, options }
+  const wasApproved = await askUpFront(session, overview, true)
+  const coordinator = await startNewCoordinator(session, planned, options.recoveryKeyFile)
+  const { io } = coordinator
+  return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
+    const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
+    // Data that an earlier coordinator left may hold a cluster, of which the overview knew nothing.
+    const isApproved = options.yes === true || (wasApproved && target.approved === null)
+    return enrolAndApply(session, request, { coordinator, target, isApproved, enrolment })
+  })
+}
+
+/** Takes the hosts to a running cluster. Each stage finds out what is already done, so a rerun continues. */
+export const bringUp = async (session: Session, request: UpRequest): Promise<UpResult> => {
+  const { names, options, files } = request
+  const checked = await checkHosts(session, names, options.coordinator)
+  const { hosts } = checked
+  throwProblems(session, [...stoppedK3sProblems(hosts), ...missingBinaryProblems(files, hosts)])
+  checkRunningK3s(hosts, request)
+  const coordinator = await findCoordinator(session, checked, options.recoveryKeyFile)
+  if (coordinator === null) {
+    const host = checked.coordinator ?? hosts.find(({ facts }) => facts.hasCoordinator) ?? hosts[0]
+    return withNewCoordinator(session, request, { host: host as SshHost, hosts })
+  }
+  const { io, url } = coordinator
+  return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
+    const { known, joins } = enrolment
+    const target = await chooseCluster(session, { io, known: [...known.values()] }, request)
+    const overview = { hosts, coordinator: url, known, target, options }
+    const isApproved = await askUpFront(session, overview, joins.length > 0)
+    return enrolAndApply(session, request, { coordinator, target, isApproved, enrolment })
+  })
+}

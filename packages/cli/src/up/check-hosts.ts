@@ -1,0 +1,104 @@
+import { pluralize } from '@drover/protocol/summary'
+import { CliError } from '../cli-error.ts'
+import { type Destination, parseDestination } from '../ssh/destination.ts'
+import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
+import type { SshConnection } from '../ssh/ssh-client.ts'
+import { askHidden, createSudoPasswordSource } from '../ssh/sudo-password.ts'
+import { type HostFacts, readHostFacts } from './host-facts.ts'
+import { mapLimited } from './map-limited.ts'
+import { asProblem, type Session, throwProblems } from './session.ts'
+
+/** A host that is connected and can run Drover. */
+export type SshHost = SshConnection & { readonly root: RemoteShell; readonly facts: HostFacts }
+
+export type CheckedHosts = {
+  readonly hosts: readonly SshHost[]
+  /** The host that --coordinator names. It may be one of `hosts`. */
+  readonly coordinator: SshHost | null
+}
+
+/** Below the ten unauthenticated connections that a jump host's sshd allows by default. */
+const MAX_PARALLEL_LOGINS = 8
+const AGENT_MB = 200
+
+const systemProblem = ({ label, loginLine, facts }: SshHost): CliError | null => {
+  if (facts.unsupported.length > 0)
+    return new CliError(1, `${label} isn't supported: ${facts.unsupported.join(', and ')}`, {
+      remedy:
+        'Leave it out, or install a Linux with systemd and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12.',
+    })
+  if (facts.missingTools.length > 0) {
+    const packageOf: Record<string, string> = { ip: 'iproute2', flock: 'util-linux', sha256sum: 'coreutils' }
+    const packages = facts.missingTools.map((tool) => packageOf[tool] ?? tool).join(' ')
+    return new CliError(1, `${label} lacks ${facts.missingTools.join(', ')}`, {
+      remedy: `Install what is missing there, as root. On Debian and Ubuntu: apt-get install ${packages}`,
+    })
+  }
+  return facts.hostId === null && facts.freeMb.opt < AGENT_MB
+    ? new CliError(1, `${label} has ${String(facts.freeMb.opt)} MB free under /opt`, {
+        remedy: `The Drover agent needs ${String(AGENT_MB)} MB. To see what is full: ${loginLine()} df -h`,
+      })
+    : null
+}
+
+/** Logs in to each host. On a terminal they take turns, so that their prompts don't collide. */
+const connectAll = (session: Session, destinations: readonly Destination[]) => {
+  const { progress, ssh, canPrompt } = session
+  const passwords = createSudoPasswordSource(async (prompt) => {
+    progress.pause()
+    return askHidden(prompt).finally(progress.resume)
+  })
+  const connect = async (destination: Destination): Promise<SshConnection & { root: RemoteShell }> => {
+    if (canPrompt) progress.stage(`Connecting to ${destination.text}`)
+    const connection = await ssh.connect(destination, canPrompt ? progress.pause : () => undefined)
+    progress.resume()
+    return { ...connection, root: await openRootShell(connection, passwords) }
+  }
+  if (!canPrompt) progress.stage(`Connecting to ${pluralize(destinations.length, 'host')}`)
+  return mapLimited(destinations, canPrompt ? 1 : MAX_PARALLEL_LOGINS, (one) => connect(one).catch(asProblem))
+}
+
+const inspect = async (login: SshConnection & { root: RemoteShell }): Promise<SshHost | CliError> => {
+  const facts = await readHostFacts(login.root, createShell(login))
+  if (facts === null)
+    return new CliError(1, `${login.label}: the check of the host broke off`, {
+      remedy: `To test the connection: ${login.loginLine()} true`,
+    })
+  const host = { ...login, facts }
+  return systemProblem(host) ?? host
+}
+
+const isSameMachine = (a: SshHost, b: SshHost): boolean => a.facts.identity === b.facts.identity
+
+const duplicateProblems = (hosts: readonly SshHost[]): readonly CliError[] =>
+  hosts.flatMap((host, at) => {
+    const first = hosts.slice(0, at).find((other) => isSameMachine(other, host))
+    if (first === undefined) return []
+    const message = `${first.label} and ${host.label} are the same machine, ${host.facts.hostname}`
+    return [new CliError(2, message, { remedy: `Name each machine once: leave out ${host.label}.` })]
+  })
+
+/** Connects to all hosts and reads their facts, without changing any. Throws with the problems of all. */
+export const checkHosts = async (
+  session: Session,
+  names: readonly string[],
+  coordinator: string | undefined,
+): Promise<CheckedHosts> => {
+  const all = coordinator === undefined || names.includes(coordinator) ? names : [...names, coordinator]
+  const logins = await connectAll(session, all.map(parseDestination))
+  session.progress.stage('Checking the hosts')
+  const results = await Promise.all(
+    logins.map(async (login) => (login instanceof CliError ? login : inspect(login))),
+  )
+  const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
+  const checked = throwProblems<SshHost>(session, [...results, ...duplicateProblems(listed)])
+  const named = checked.find(({ label }) => label === coordinator)
+  return {
+    hosts: listed,
+    coordinator: named === undefined ? null : (listed.find((host) => isSameMachine(host, named)) ?? named),
+  }
+}
+
+/** A shell line for the user that runs a command as root on a host. */
+export const rootCommandLine = ({ loginLine, user }: SshHost, command: string): string =>
+  user === 'root' ? `${loginLine()} ${command}` : `${loginLine('-t')} sudo ${command}`

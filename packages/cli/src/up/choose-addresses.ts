@@ -1,0 +1,142 @@
+import { randomUUID } from 'node:crypto'
+import { BlockList, isIPv6 } from 'node:net'
+import { CliError } from '../cli-error.ts'
+import { shellQuote } from '../ssh/shell-quote.ts'
+import type { SshHost } from './check-hosts.ts'
+import { addressOf, COORDINATOR_PORT, urlOf } from './options.ts'
+import { outputExcerpt, type Session, throwProblems } from './session.ts'
+
+/** The URLs of a new coordinator. `fromHere` is null if this machine reaches none of them. */
+export type CoordinatorAddresses = { readonly advertise: readonly string[]; readonly fromHere: string | null }
+
+const MAX_CANDIDATES = 8
+
+export const ipOf = (cidr: string): string => cidr.split('/')[0] ?? ''
+
+/** Returns the first item that passes a test. The others are tried together, and only if the first fails. */
+export const firstPassing = async <T>(
+  [first, ...others]: readonly T[],
+  test: (item: T) => Promise<boolean>,
+): Promise<T | null> => {
+  if (first === undefined || (await test(first))) return first ?? null
+  const results = await Promise.all(others.map(test))
+  return others.find((_, at) => results[at]) ?? null
+}
+
+/**
+ * Answers on the coordinator's port with a random text, until standard input ends. A closed port can't tell
+ * the right machine from a firewall that rejects, or from another machine with the same private address.
+ */
+const listenerScript = (port: number, nonce: string): string => String.raw`
+if ! command -v systemd-socket-activate >/dev/null; then echo untested; exit; fi
+exec 3<&0
+answer='while read -r line && [ -n "${'$'}{line%?}" ]; do :; done; printf "HTTP/1.0 200 OK\r\n\r\n${nonce}"'
+systemd-socket-activate --listen ${String(port)} --accept --inetd sh -c "$answer" 2>&1 &
+listener=$!
+{ cat <&3; kill $listener; } >/dev/null 2>&1 &
+wait $listener`
+
+export const unreachableProblem = (host: SshHost, where: string, urls: readonly string[]): CliError => {
+  const port = String(addressOf(urls[0] ?? '').port)
+  return new CliError(1, `${host.label} can't reach ${where} at ${urls.join(' or ')}`, {
+    remedy: `Allow TCP port ${port} in the firewalls between them (with ufw: ufw allow ${port}/tcp). If the hosts know that machine by another address, name it with --advertise: for a coordinator that is already installed, in drover init --advertise ADDRESS on its machine.`,
+  })
+}
+
+const candidatesOf = ({ facts, hostname }: SshHost): readonly string[] => {
+  const own = facts.addresses.map(ipOf)
+  const addresses = [own[0], own.find((ip) => ip === facts.sshAddress), hostname, ...own]
+  return [...new Set(addresses.filter((address) => typeof address === 'string'))]
+    .map((address) => urlOf(address, COORDINATOR_PORT))
+    .filter((url) => URL.canParse(url))
+    .slice(0, MAX_CANDIDATES)
+}
+
+/** Runs `work` while the listener answers. `work` gets the test for one host and URL. */
+const withListener = async <T>(
+  { label, root, loginLine }: SshHost,
+  port: number,
+  work: (reaches: (host: SshHost, url: string) => Promise<boolean>) => Promise<T>,
+): Promise<T> => {
+  const nonce = randomUUID()
+  const listener = root.start(listenerScript(port, nonce))
+  if (!(await listener.printed('Listening on'))) {
+    const result = await listener.ended
+    if (result.stdout.includes('untested')) return work(() => Promise.resolve(true))
+    throw new CliError(
+      1,
+      `${label}: the coordinator can't use port ${String(port)}:${outputExcerpt(result)}`,
+      {
+        remedy: `Choose another port with --advertise ADDRESS:PORT, or see what uses this one: ${loginLine()} ss -ltnp`,
+      },
+    )
+  }
+  try {
+    return await work(async (host, url) => {
+      const plain = shellQuote(url.replace('https:', 'http:'))
+      const { stdout } = await host.root.run(`curl -sg --noproxy '*' --connect-timeout 3 -m 8 ${plain}`)
+      return stdout.includes(nonce)
+    })
+  } finally {
+    listener.child.stdin.end()
+    await listener.ended
+  }
+}
+
+/**
+ * Finds the addresses at which the hosts and this machine reach a coordinator that isn't installed yet. The
+ * name given to ssh is only one candidate: it may be an alias, or an address that only this machine can use.
+ */
+export const chooseAddresses = async (
+  session: Session,
+  { host, hosts }: { readonly host: SshHost; readonly hosts: readonly SshHost[] },
+  given: readonly string[],
+): Promise<CoordinatorAddresses> => {
+  const candidates = given.length > 0 ? given : candidatesOf(host)
+  if (candidates[0] === undefined)
+    throw new CliError(1, `${host.label} has no address that other hosts could use`, {
+      remedy: `Name one: ${session.commandLine} --advertise ADDRESS`,
+    })
+  const { port } = addressOf(candidates[0])
+  const viaSsh = host.hostname === null ? [] : [urlOf(host.hostname, port)].filter((url) => URL.canParse(url))
+  const isOpen = async (url: string): Promise<boolean> =>
+    (await session.progress.io.dial(addressOf(url))).outcome === 'open'
+  const others = hosts.filter((other) => other !== host)
+  const [fromHere, ...reached] = await withListener(host, port, (reaches) =>
+    Promise.all([
+      firstPassing([...given, ...viaSsh, ...candidates], isOpen),
+      ...[...others, host].map(
+        async (from) =>
+          (await firstPassing(candidates, (url) => reaches(from, url))) ??
+          unreachableProblem(from, host.label, candidates),
+      ),
+    ]),
+  )
+  // The coordinator's own host comes last: it also reaches addresses that are useless to the others.
+  const urls = throwProblems(session, reached)
+  const needed = others.length > 0 ? urls.slice(0, -1) : urls
+  return {
+    advertise: [...new Set([...given, ...needed, ...(fromHere === null ? [] : [fromHere])])],
+    fromHere,
+  }
+}
+
+/**
+ * Returns the network of the coordinator's first address if all hosts are on it, but some not with the
+ * interface of their default route, which the planner would choose.
+ */
+export const nodeNetworkOf = (hosts: readonly SshHost[], url: string): string | null => {
+  const { ip } = addressOf(url)
+  const cidr = hosts.flatMap(({ facts }) => facts.addresses).find((address) => ipOf(address) === ip)
+  if (cidr === undefined || isIPv6(ip)) return null
+  const network = new BlockList()
+  const prefix = Number(cidr.split('/')[1])
+  network.addSubnet(ip, prefix)
+  const positions = hosts.map(({ facts }) => facts.addresses.findIndex((one) => network.check(ipOf(one))))
+  if (positions.includes(-1) || hosts.every(({ facts }, at) => facts.hasDefaultRoute && positions[at] === 0))
+    return null
+  const octets = ip
+    .split('.')
+    .map((octet, at) => Number(octet) & (0xff_00 >> Math.min(8, Math.max(0, prefix - 8 * at))))
+  return `${octets.join('.')}/${String(prefix)}`
+}

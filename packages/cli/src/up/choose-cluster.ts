@@ -1,0 +1,123 @@
+import { accessSync, constants, existsSync } from 'node:fs'
+import { dirname } from 'node:path'
+import type { HostResponse, SpecText } from '@drover/protocol'
+import { isSeq, parseDocument } from 'yaml'
+import { CliError, fileErrorText } from '../cli-error.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
+import { readSpec } from '../input/read-spec.ts'
+import type { Io } from '../io.ts'
+import { shellQuote } from '../ssh/shell-quote.ts'
+import type { K3sFile } from './k3s-files.ts'
+import type { UpOptions } from './options.ts'
+import type { Session } from './session.ts'
+
+/** The cluster that `drover up` creates or continues. */
+export type Target = {
+  readonly name: string
+  readonly file: string
+  /** The text of the spec file, if it exists. */
+  readonly written: string | null
+  /** The approved spec, if the cluster exists. */
+  readonly approved: SpecText | null
+}
+
+const DEFAULT_NAME = 'home'
+
+const checkWritable = (file: string): void => {
+  try {
+    accessSync(dirname(file), constants.W_OK)
+  } catch (error) {
+    throw new CliError(2, `can't write the spec ${file}: ${fileErrorText(error)}`, {
+      remedy: 'No host was changed. Name a file in a folder that you can write to, with --file.',
+    })
+  }
+}
+
+const readValidSpec = async (io: Io, file: string): Promise<{ text: string; cluster: string }> => {
+  const { text, cluster, folder } = await readSpec(io, file)
+  const { checkSpecOffline } = await import('@drover/protocol/spec')
+  const { errors } = checkSpecOffline(text, readManifestFiles(text, folder))
+  if (errors.length === 0) return { text, cluster }
+  throw new CliError(2, `${file} isn't a valid spec`, {
+    faults: errors,
+    remedy: `No host was changed. Correct the file and check it with: drover validate -f ${shellQuote(file)}\nTo get a new spec, delete it, or name another file with --file.`,
+  })
+}
+
+/** Returns an option that asks for something else than an existing spec has. Ignoring it would mislead. */
+const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, files: readonly K3sFile[]) => {
+  const doc = parseDocument(text, { schema: 'failsafe' })
+  const [version, names] = [doc.getIn(['k3s', 'version']), doc.getIn(['servers', 'names'])]
+  const count = isSeq(names) ? names.items.length : Number(doc.getIn(['servers', 'count']) ?? 1)
+  const image = files.find(({ kind, sha256 }) => kind === 'images' && !text.includes(sha256))
+  if (k3sVersion !== undefined && String(version).replace(/^v/, '') !== k3sVersion.replace(/^v/, ''))
+    return { flag: '--k3s-version', spec: `has k3s.version ${String(version)}` }
+  if (servers !== undefined && servers !== count)
+    return { flag: '--servers', spec: `has ${String(count)} of the hosts as servers` }
+  return image && { flag: '--k3s-images', spec: `doesn't list ${image.name} (SHA-256 ${image.sha256})` }
+}
+
+const checkOptionsFit = (
+  { file, name, written, approved }: Target,
+  options: UpOptions,
+  files: readonly K3sFile[],
+) => {
+  const text = written ?? approved?.text
+  const found = text === undefined ? undefined : contradictedOption(text, options, files)
+  if (found === undefined) return
+  throw new CliError(
+    2,
+    `${written === null ? `the spec of ${name}` : file} ${found.spec}, unlike ${found.flag}`,
+    {
+      remedy: `No host was changed. An existing spec decides: leave out ${found.flag}, and edit ${file} to change the cluster.`,
+    },
+  )
+}
+
+const checkMembers = (name: string, members: readonly HostResponse[]): void => {
+  const other = members.find(({ cluster }) => cluster !== null && cluster !== name)
+  if (other === undefined) return
+  throw new CliError(3, `${other.name} belongs to cluster ${other.cluster ?? ''}, not ${name}`, {
+    remedy: `No host was changed. Leave ${other.name} out, or continue that cluster with --name ${other.cluster ?? ''}.`,
+  })
+}
+
+const approvedSpecOf = async (io: Io | null, name: string): Promise<SpecText | null> => {
+  const clusters = (await io?.client().call('cluster.list')) ?? []
+  const exists = clusters.some((cluster) => cluster.name === name && cluster.spec !== null)
+  return exists && io !== null ? io.client().call('cluster.spec', { params: { name } }) : null
+}
+
+const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) => {
+  const usual = options.name ?? memberOf ?? DEFAULT_NAME
+  const file = options.file ?? `${usual}.yaml`
+  if (!existsSync(file)) {
+    checkWritable(file)
+    return { name: usual, file, written: null }
+  }
+  const { text, cluster } = await readValidSpec(io, file)
+  if (cluster === usual || (options.name === undefined && options.file !== undefined))
+    return { name: cluster, file, written: text }
+  throw new CliError(2, `${file} is the spec of cluster ${cluster}, not ${usual}`, {
+    remedy: 'No host was changed. Name another file with --file, or another cluster with --name.',
+  })
+}
+
+/** Decides which cluster is meant, and checks its spec. `io` is null if there is no coordinator yet. */
+export const chooseCluster = async (
+  { progress, commandLine }: Session,
+  { io, known }: { readonly io: Io | null; readonly known: readonly HostResponse[] },
+  { options, files }: { readonly options: UpOptions; readonly files: readonly K3sFile[] },
+): Promise<Target> => {
+  const memberOf = known.map(({ cluster }) => cluster).find((cluster) => cluster !== null) ?? null
+  const located = await locateSpec(progress.io, options, memberOf)
+  const { name } = located
+  checkMembers(name, known)
+  const target = { ...located, approved: await approvedSpecOf(io, name) }
+  if (target.approved !== null && (memberOf ?? options.name ?? options.file) === undefined)
+    throw new CliError(2, `cluster ${name} exists, and none of these hosts is in it`, {
+      remedy: `No host was changed. To add them to it: ${commandLine} --name ${name}\nFor another cluster, use another name.`,
+    })
+  checkOptionsFit(target, options, files)
+  return target
+}

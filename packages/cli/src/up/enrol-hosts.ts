@@ -1,0 +1,179 @@
+import { formatNameList, type HostResponse, JoinTokenBodySchema } from '@drover/protocol'
+import { CliError, nullOnCliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { shellQuote } from '../ssh/shell-quote.ts'
+import { rootCommandLine, type SshHost } from './check-hosts.ts'
+import { firstPassing, unreachableProblem } from './choose-addresses.ts'
+import { HOST_LOCK } from './host-lock.ts'
+import { mapLimited } from './map-limited.ts'
+import { labelsOf } from './options.ts'
+import { outputExcerpt, type Session, throwProblems } from './session.ts'
+
+type Join = { readonly host: SshHost; readonly tokenId: string; readonly line: string }
+
+/** The hosts that the coordinator knows, and a join command for each that is new or isn't connected. */
+export type Enrolment = {
+  readonly hosts: readonly SshHost[]
+  readonly known: ReadonlyMap<SshHost, HostResponse>
+  readonly joins: readonly Join[]
+  /** The coordinator's first URL for hosts, if there is a join command. */
+  readonly url: string | undefined
+}
+
+export type EnrolledHost = { readonly ssh: SshHost; readonly host: HostResponse; readonly isNew: boolean }
+
+const MAX_PARALLEL_INSTALLS = 16
+const TOKEN_MINUTES = 60
+const POLL_INTERVAL_MS = 400
+const INVENTORY_TIMEOUT_MS = 120_000
+
+export const foreignHostProblem = (host: SshHost): CliError =>
+  new CliError(3, `${host.label} has a Drover agent of another coordinator, or was removed from this one`, {
+    remedy: `To use its coordinator, name that machine with --coordinator HOST. Or remove the Drover agent: ${rootCommandLine(host, 'sh /opt/drover/current/install.sh --uninstall')}`,
+  })
+
+const membershipProblem = (host: SshHost, known: HostResponse | undefined): CliError | null => {
+  if (host.facts.hostId === null || known?.state === 'active') return null
+  if (known === undefined || known.state === 'revoked') return foreignHostProblem(host)
+  return new CliError(3, `${host.label} is enrolled as ${known.name}, but is ${known.state}`, {
+    remedy: `Approve it: drover approve host ${known.name}`,
+  })
+}
+
+const urlsIn = (line: string): string[] =>
+  [...line.matchAll(/--url '?(https:[^' ]+)/g)].map(([, url = '']) => url)
+
+const reachProblem = async ({ host, line }: Join, pin: string): Promise<CliError | null> => {
+  const urls = urlsIn(line)
+  const curl = `curl -sgk -o /dev/null --connect-timeout 5 -m 15 --pinnedpubkey ${shellQuote(pin)}`
+  const reaches = async (url: string): Promise<boolean> =>
+    (await host.root.run(`${curl} ${shellQuote(`${url}/api/v1/health`)}`)).code === 0
+  return (await firstPassing(urls, reaches)) === null
+    ? unreachableProblem(host, 'the coordinator', urls)
+    : null
+}
+
+/**
+ * Creates one single-use token for each host that needs the join command, and checks that those hosts can
+ * reach the coordinator. Tokens that `work` leaves unused are revoked.
+ */
+export const withEnrolment = async <T>(
+  session: Session,
+  {
+    io,
+    hosts,
+    label,
+  }: { readonly io: Io; readonly hosts: readonly SshHost[]; readonly label: readonly string[] },
+  work: (enrolment: Enrolment) => Promise<T>,
+): Promise<T> => {
+  const client = io.client()
+  const listed = await client.call('host.list')
+  const known = new Map(
+    hosts.flatMap((host) =>
+      listed.filter(({ id }) => id === host.facts.hostId).map((one) => [host, one] as const),
+    ),
+  )
+  throwProblems(
+    session,
+    hosts.map((host) => membershipProblem(host, known.get(host))),
+  )
+  const body = JoinTokenBodySchema.parse({ count: 1, forMinutes: TOKEN_MINUTES, labels: labelsOf(label) })
+  const joins: Join[] = []
+  try {
+    for (const host of hosts.filter((one) => known.get(one)?.online !== true)) {
+      const { token, line } = await client.call('token.make', { body })
+      joins.push({ host, tokenId: token.id, line })
+    }
+    if (joins.length > 0) session.progress.stage('Checking that the hosts can reach the coordinator')
+    const { pin } = io.profile()
+    throwProblems(session, await Promise.all(joins.map((join) => reachProblem(join, pin))))
+    return await work({ hosts, known, joins, url: urlsIn(joins[0]?.line ?? '')[0] })
+  } finally {
+    await revokeUnused(io, joins).catch(nullOnCliError)
+  }
+}
+
+const revokeUnused = async (io: Io, joins: readonly Join[]): Promise<void> => {
+  if (joins.length === 0) return
+  for (const { id, usesLeft } of await io.client().call('token.list'))
+    if (usesLeft !== 0 && joins.some(({ tokenId }) => tokenId === id))
+      await io.client().call('token.revoke', { params: { id } })
+}
+
+/** Runs the join command. If it fails on a host that had no Drover agent, what it installed is removed. */
+const joinScript = (line: string): string => `${HOST_LOCK}
+had_agent=$(ls -d /opt/drover 2>/dev/null)
+TMPDIR=$(mktemp -d) && export TMPDIR || exit
+trap 'rm -rf "$TMPDIR"' EXIT
+if output=$({ ${line}
+} 2>&1 </dev/null 8>&-); then grep -o '"nodeId": *"h-[a-z2-7]*"' /var/lib/drover/enrolment.json; exit; fi
+if [ -z "$had_agent" ] && [ ! -e /var/lib/drover/enrolment.json ]; then
+  sh /opt/drover/current/install.sh --uninstall >/dev/null 2>&1 || rm -rf /opt/drover
+fi
+printf '%s\\n' "$output" >&2
+exit 1`
+
+const runJoin = async ({ host, line }: Join): Promise<string | CliError> => {
+  const result = await host.root.run(joinScript(line))
+  const id = /"(h-[a-z2-7]+)"/.exec(result.stdout)?.[1]
+  if (result.code === 0 && id !== undefined) return id
+  return new CliError(1, `${host.label}: the Drover agent couldn't be installed:${outputExcerpt(result)}`, {
+    remedy: `To see its log: ${rootCommandLine(host, 'journalctl -u drover-agent')}`,
+  })
+}
+
+const isReported = (host: HostResponse | undefined): boolean =>
+  host?.online === true && Object.keys(host.inventory).length >= 3 && host.stale.length === 0
+
+/** Waits until the coordinator knows enough about each host to plan with it. */
+const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHost, string>) => {
+  const began = io.now()
+  let missing: readonly SshHost[] = []
+  session.progress.stage('Waiting for the hosts to report', () =>
+    formatNameList(missing.map(({ label }) => label)),
+  )
+  for (; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const listed = await io.client().call('host.list')
+    const hostOf = (ssh: SshHost) => listed.find(({ id }) => id === ids.get(ssh))
+    missing = [...ids.keys()].filter((ssh) => !isReported(hostOf(ssh)))
+    if (missing.length === 0) return hostOf
+    if (io.now() - began < INVENTORY_TIMEOUT_MS) continue
+    const problems = missing.map(
+      (ssh) =>
+        new CliError(1, `${ssh.label} is enrolled, but hasn't sent its inventory within 2 min`, {
+          remedy: `To see why: ${rootCommandLine(ssh, 'journalctl -u drover-agent')}`,
+        }),
+    )
+    throwProblems(session, problems, 'The hosts stay enrolled.')
+  }
+}
+
+/** Installs the Drover agent on the hosts in parallel, and returns them in the order given. */
+export const enrolHosts = async (
+  session: Session,
+  io: Io,
+  { hosts, known, joins }: Enrolment,
+): Promise<readonly EnrolledHost[]> => {
+  const { progress, ifInterrupted } = session
+  const ids = new Map<SshHost, string>([...known].map(([host, { id }]) => [host, id]))
+  const open = new Set(joins.map(({ host }) => host.label))
+  if (joins.length > 0) {
+    const names = formatNameList([...open])
+    ifInterrupted(`The installation of the Drover agent finishes or rolls back by itself on ${names}.`)
+    progress.stage('Installing the Drover agent', () => formatNameList([...open]))
+  }
+  const results = await mapLimited(joins, MAX_PARALLEL_INSTALLS, async (join) => {
+    const result = await runJoin(join)
+    open.delete(join.host.label)
+    if (result instanceof CliError) return result
+    ids.set(join.host, result)
+    return progress.print(`  ${join.host.label} is enrolled`)
+  })
+  throwProblems(session, results, 'An installation that fails is rolled back. The other hosts stay enrolled.')
+  ifInterrupted(`${formatNameList(hosts.map(({ label }) => label))}: enrolled. k3s wasn't changed.`)
+  const hostOf = await awaitInventories(session, io, ids)
+  return hosts.flatMap((ssh) => {
+    const host = hostOf(ssh)
+    return host === undefined ? [] : [{ ssh, host, isNew: !known.has(ssh) }]
+  })
+}

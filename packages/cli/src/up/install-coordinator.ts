@@ -1,0 +1,158 @@
+import { spawn } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import * as z from 'zod'
+import { CliError } from '../cli-error.ts'
+import { formatSize } from '../render/text/units.ts'
+import { shellLine } from '../ssh/shell-quote.ts'
+import type { SshHost } from './check-hosts.ts'
+import { HOST_LOCK } from './host-lock.ts'
+import { addressOf, COORDINATOR_PORT } from './options.ts'
+import { outputExcerpt, type Session } from './session.ts'
+
+/** The release that this CLI belongs to. It has no Node: a host takes its own from an agent archive. */
+export type Release = {
+  readonly folder: string
+  readonly version: string
+  readonly entries: readonly string[]
+  readonly bytes: number
+  readonly arches: readonly string[]
+}
+
+const BundlesSchema = z.array(z.object({ arch: z.string() }))
+/** The staged and the installed copy, each with its Node, and the installer's reserve. */
+const optMbFor = ({ bytes }: Release): number => 2 * Math.ceil(bytes / 2 ** 20 + 125) + 100
+const VAR_LIB_MB = 500
+
+const sizeOf = (path: string): number =>
+  statSync(path).isDirectory()
+    ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0)
+    : statSync(path).size
+
+export const findRelease = (folder = dirname(fileURLToPath(import.meta.url))): Release => {
+  const bundles = join(folder, 'assets/agent-bundles.json')
+  if (![bundles, join(folder, 'install-coordinator.sh'), join(folder, 'VERSION')].every(existsSync))
+    throw new CliError(1, `${folder} has no release of Drover to install on the coordinator's host`, {
+      remedy: 'Run the drover command of a complete release archive or package.',
+    })
+  // VERSION comes last. The installer requires it, so it refuses an upload that was cut off between files.
+  const others = readdirSync(folder).filter((name) => !/^(?:\..*|node|VERSION)$/.test(name))
+  const entries = [...others, 'VERSION']
+  return {
+    folder,
+    version: readFileSync(join(folder, 'VERSION'), 'utf8').trim(),
+    entries,
+    bytes: entries.reduce((sum, name) => sum + sizeOf(join(folder, name)), 0),
+    arches: BundlesSchema.parse(JSON.parse(readFileSync(bundles, 'utf8'))).map(({ arch }) => arch),
+  }
+}
+
+/** Lists why the release can't be installed on the coordinator's host, or has no agent for a host. */
+export const releaseProblems = (release: Release, host: SshHost, hosts: readonly SshHost[]): CliError[] => {
+  const room = [
+    ['/opt', host.facts.freeMb.opt, optMbFor(release)],
+    ['/var/lib', host.facts.freeMb.varLib, VAR_LIB_MB],
+  ] as const
+  return [
+    ...[...new Set([host, ...hosts])]
+      .filter(({ facts }) => !release.arches.includes(facts.arch))
+      .map(
+        ({ label, facts }) =>
+          new CliError(
+            1,
+            `${label} is an ${facts.arch} machine, and this build of Drover has no agent for it`,
+            {
+              remedy: 'Use a release for both architectures: npm run package builds one, without --fast.',
+            },
+          ),
+      ),
+    ...room
+      .filter(([, free, needed]) => free < needed)
+      .map(
+        ([folder, free, needed]) =>
+          new CliError(1, `${host.label} has ${String(free)} MB free under ${folder}`, {
+            remedy: `The coordinator needs ${String(needed)} MB. Free some space, or choose another host with --coordinator HOST.`,
+          }),
+      ),
+  ]
+}
+
+const initCommand = (advertise: readonly string[]): string => {
+  const { port } = addressOf(advertise[0] ?? '')
+  const any = advertise.some((url) => url.startsWith('https://[')) ? '[::]' : '0.0.0.0'
+  return shellLine([
+    'drover-coordinator',
+    'init',
+    '--no-recovery-key',
+    ...advertise.flatMap((url) => ['--advertise', url]),
+    ...(port === COORDINATOR_PORT ? [] : ['--listen', `${any}:${String(port)}`]),
+  ])
+}
+
+const unpackScript = ({ facts }: SshHost): string => `
+mkdir -p /opt && work=$(mktemp -d /opt/.drover-release.XXXXXX) || exit
+trap 'rm -rf "$work"' EXIT
+tar -xof - -C "$work" && [ -s "$work/VERSION" ] || exit
+for archive in "$work"/assets/drover-agent-*-${facts.arch}.tar.*; do
+  if tar -xof "$archive" -C "$work" node; then break; else rm -f "$work/node"; fi
+done
+chmod 0755 "$work/node" "$work/install-coordinator.sh" || exit`
+
+/** The output is collected and printed at the end, so that a lost connection doesn't stop a command halfway. */
+const installScript = (host: SshHost, advertise: readonly string[]): string => {
+  const { hasCoordinator, coordinatorConfig } = host.facts
+  const steps = [
+    ...(hasCoordinator ? [] : ['sh "$work/install-coordinator.sh" >&2']),
+    coordinatorConfig === null ? initCommand(advertise) : 'drover-coordinator recover',
+    'systemctl start drover-coordinator',
+  ]
+  const rollBack = hasCoordinator
+    ? ':'
+    : '[ -n "$had_data" ] || purge=--purge; sh "$work/install-coordinator.sh" --uninstall $purge >/dev/null 2>&1'
+  return `${HOST_LOCK}
+${hasCoordinator ? '' : unpackScript(host)}
+had_data=$(ls -d /var/lib/drover-coordinator 2>/dev/null) purge=''
+if output=$({ ${steps.join(' && ')}; } 2>&1 </dev/null 8>&-); then printf '%s\\n' "$output"; exit; fi
+${rollBack}
+printf '%s\\n' "$output" | grep -v drvp1_ >&2
+exit 1`
+}
+
+/**
+ * Sends the release to a host, and installs, initialises and starts the coordinator, as far as each is
+ * missing. Returns the output, which has the login details.
+ */
+export const installCoordinator = async (
+  { progress, ifInterrupted, commandLine }: Session,
+  host: SshHost,
+  { release, advertise }: { readonly release: Release | null; readonly advertise: readonly string[] },
+): Promise<string> => {
+  let sent = 0
+  ifInterrupted(
+    `${host.label} finishes installing the coordinator if the upload was complete, and otherwise discards it.`,
+  )
+  progress.stage(`Installing the coordinator on ${host.label}`, () =>
+    release === null || sent >= release.bytes
+      ? ''
+      : `${formatSize(sent)} of ${formatSize(release.bytes)} sent`,
+  )
+  const { child, ended } = host.root.start(installScript(host, advertise))
+  if (release === null) child.stdin.end()
+  else {
+    // COPYFILE_DISABLE keeps macOS from adding a ._ file beside each file.
+    const tar = spawn('tar', ['-chf', '-', '-C', release.folder, ...release.entries], {
+      env: { ...process.env, COPYFILE_DISABLE: '1' },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    tar.once('error', (error) => progress.print(`can't run tar on this machine: ${error.message}`))
+    tar.stdout.on('data', (chunk: Buffer) => (sent += chunk.length)).pipe(child.stdin)
+    void ended.then(() => tar.kill())
+  }
+  const result = await ended
+  if (result.code === 0) return result.stdout
+  const excerpt = outputExcerpt({ ...result, stdout: '' })
+  throw new CliError(1, `${host.label}: the coordinator couldn't be installed:${excerpt}`, {
+    remedy: `An installation that fails is rolled back. When the cause is fixed, run: ${commandLine}`,
+  })
+}

@@ -1,0 +1,107 @@
+import { isIPv6 } from 'node:net'
+import { type Command, Option } from 'commander'
+import { JoinTokenBodySchema } from '@drover/protocol'
+import { YES_OPTION } from '../actions/execute-plan.ts'
+import { CliError } from '../cli-error.ts'
+import { CONTEXT_VARIABLE } from '../client/profile.ts'
+import { outputOption } from '../input/arguments.ts'
+import { parseDestination } from '../ssh/destination.ts'
+import { shellLine } from '../ssh/shell-quote.ts'
+
+/** The options of `drover add host`, which `drover up` has too. */
+export type HostOptions = {
+  readonly label: readonly string[]
+  readonly coordinator?: string
+  readonly identity?: string
+  readonly sshConfig?: string
+  readonly yes?: boolean
+}
+
+export type UpOptions = HostOptions & {
+  readonly name?: string
+  readonly file?: string
+  readonly servers?: number
+  readonly k3sVersion?: string
+  readonly k3sBinary: readonly string[]
+  readonly k3sImages: readonly string[]
+  readonly advertise: readonly string[]
+  readonly recoveryKeyFile?: string
+  readonly adopt?: boolean
+}
+
+export const COORDINATOR_PORT = 8443
+
+/** An option that can be repeated. `parse` checks each value. */
+export const listOption = (flags: string, description: string, parse = (text: string) => text): Option =>
+  new Option(flags, `${description}; can be repeated`)
+    .argParser((text, before: readonly string[]) => [...before, parse(text)])
+    .default([])
+
+export const labelsOf = (pairs: readonly string[]): Record<string, string> =>
+  Object.fromEntries(pairs.map((pair) => [pair.split('=')[0] ?? '', pair.slice(pair.indexOf('=') + 1)]))
+
+const checkLabel = (pair: string): string => {
+  if (/^[a-z0-9].*=/i.test(pair) && JoinTokenBodySchema.safeParse({ labels: labelsOf([pair]) }).success)
+    return pair
+  throw new CliError(2, `--label ${JSON.stringify(pair.slice(0, 100))} isn't a label`, {
+    remedy: 'Use key=value, each with at most 63 letters, digits, dots, dashes and underscores.',
+  })
+}
+
+/** Adds the hosts and the options that `drover up` and `drover add host` share. */
+export const addHostOptions = (command: Command, coordinatorHelp: string): Command =>
+  command
+    .argument(
+      '<host...>',
+      '[user@]host[:port], or an alias from your ssh config',
+      (text, before: readonly string[] | undefined) => [...(before ?? []), parseDestination(text).text],
+    )
+    .addOption(listOption('--label <key=value>', 'label to put on the new hosts', checkLabel))
+    .option('--coordinator <host>', coordinatorHelp, (text) => parseDestination(text).text)
+    .option('-i, --identity <file>', 'private key for ssh')
+    .option('-F, --ssh-config <file>', 'ssh config to use instead of ~/.ssh/config')
+    .option(...YES_OPTION)
+    .addOption(outputOption())
+
+export const sshOptionsOf = ({ identity, sshConfig }: HostOptions): readonly string[] => [
+  ...(sshConfig === undefined ? [] : ['-F', sshConfig]),
+  ...(identity === undefined ? [] : ['-i', identity]),
+]
+
+export const urlOf = (address: string, port: number): string =>
+  `https://${isIPv6(address) ? `[${address}]` : address}:${String(port)}`
+
+export const addressOf = (url: string): { readonly ip: string; readonly port: number } => {
+  const { hostname, port } = new URL(url)
+  return { ip: hostname.replaceAll(/[[\]]/g, ''), port: Number(port || '443') }
+}
+
+/** Completes an address or name to the coordinator's URL. */
+export const parseAdvertise = (text: string): string => {
+  const bare = text.replace(/^https:\/\//, '').replace(/\/$/, '')
+  const [, host, port = String(COORDINATOR_PORT)] =
+    /^(\[[\da-f:]+\]|[a-z\d](?:[a-z\d.-]{0,230}[a-z\d])?)(?::([1-9]\d{0,4}))?$/i.exec(
+      isIPv6(bare) ? `[${bare}]` : bare,
+    ) ?? []
+  const url = `https://${host ?? ''}:${port}`
+  if (URL.canParse(url)) return url
+  throw new CliError(2, `--advertise ${JSON.stringify(text.slice(0, 100))} isn't an address`, {
+    remedy: 'Use an address or a DNS name, such as 10.0.0.11 or https://drover.example.com:8443',
+  })
+}
+
+/** Rebuilds the command line from the hosts and the options that were given. */
+export const commandLineOf = (command: Command, words: readonly string[]): string =>
+  shellLine([
+    'drover',
+    ...words,
+    ...(process.env[CONTEXT_VARIABLE] ? ['--context', process.env[CONTEXT_VARIABLE]] : []),
+    ...command.options
+      .filter((option) => option.name() !== 'context')
+      .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+      .flatMap((option) =>
+        [command.getOptionValue(option.attributeName()) as string | number | true | readonly string[]]
+          .flat()
+          .flatMap((value) => [`--${option.name()}`, ...(value === true ? [] : [String(value)])]),
+      ),
+  ])

@@ -1,0 +1,66 @@
+import { formatNameList } from '@drover/protocol'
+import { alignColumns } from '../render/text/columns.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+import type { SshHost } from './check-hosts.ts'
+import type { Target } from './choose-cluster.ts'
+import type { Enrolment } from './enrol-hosts.ts'
+import type { NewCoordinator } from './new-coordinator.ts'
+import type { UpOptions } from './options.ts'
+import { defaultServerCount } from './spec-text.ts'
+
+export type Overview = {
+  readonly hosts: readonly SshHost[]
+  /** A coordinator to install, or the URL of one that runs. */
+  readonly coordinator: NewCoordinator | string
+  readonly known: Enrolment['known']
+  readonly target: Target
+  readonly options: UpOptions
+}
+
+const roleOf = ({ hosts, known, target, options }: Overview, host: SshHost): string => {
+  const role = known.get(host)?.role ?? null
+  if (role !== null) return `k3s ${role}, already in the cluster`
+  if (options.adopt === true) return 'adopt its k3s'
+  if ((target.written ?? target.approved) !== null) return 'k3s agent, unless the spec makes it a server'
+  return hosts.indexOf(host) < (options.servers ?? defaultServerCount(hosts.length))
+    ? 'k3s server'
+    : 'k3s agent'
+}
+
+const coordinatorLines = (coordinator: Overview['coordinator']): readonly string[] => {
+  if (typeof coordinator === 'string') return [`use the coordinator at ${coordinator}`]
+  const { host, release, advertise, urls } = coordinator
+  const verb = release === null ? 'start the coordinator' : `install the coordinator ${release.version}`
+  return [
+    `${verb} on ${host.label}, which the hosts reach at ${advertise[0] ?? ''}`,
+    ...(host.facts.coordinatorConfig === null ? [] : ['use the data that an earlier coordinator left there']),
+    ...(urls.length === 0
+      ? ["work through ssh, because this machine can't reach the coordinator's port"]
+      : []),
+  ]
+}
+
+const clusterLine = ({ target: { name, file, written, approved }, options }: Overview): string => {
+  if (approved !== null) return `update cluster ${name}, and add the new hosts to ${file}`
+  if (options.adopt === true) return `adopt the running k3s as cluster ${name}, with its spec in ${file}`
+  return written === null
+    ? `create cluster ${name} with k3s ${options.k3sVersion ?? 'stable'}, and write its spec to ${file}`
+    : `create cluster ${name} from ${file}`
+}
+
+/** What `drover up` is going to do. The detailed plan can only be made once the hosts are enrolled. */
+export const renderOverview = (overview: Overview, columns: number): string => {
+  const { hosts, known, coordinator } = overview
+  const rows = hosts.map((host) => [host.label, host.facts.hostname, host.facts.arch, roleOf(overview, host)])
+  const fresh = hosts.filter((host) => known.get(host)?.online !== true).map(({ label }) => label)
+  const steps = [
+    ...coordinatorLines(coordinator),
+    ...(fresh.length === 0 ? [] : [`install the Drover agent on ${formatNameList(fresh)}`]),
+    clusterLine(overview),
+    "add the cluster to your kubeconfig, as kubectl's current context",
+  ]
+  const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)
+  return sanitizeText(
+    ['', ...table, '', 'Drover will:', ...steps.map((step) => `  - ${step}`), '', ''].join('\n'),
+  )
+}

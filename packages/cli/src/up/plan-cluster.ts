@@ -1,0 +1,105 @@
+import { writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { formatNameList, type PlanResponse } from '@drover/protocol'
+import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
+import type { Io } from '../io.ts'
+import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
+import type { Target } from './choose-cluster.ts'
+import type { EnrolledHost } from './enrol-hosts.ts'
+import type { K3sFile } from './k3s-files.ts'
+import type { UpOptions } from './options.ts'
+import { defaultServerCount, renderSpec, withAgents } from './spec-text.ts'
+
+export type ClusterInputs = {
+  readonly target: Target
+  readonly hosts: readonly EnrolledHost[]
+  readonly files: readonly K3sFile[]
+  readonly options: UpOptions
+  /** The URL at which the hosts reach the coordinator. */
+  readonly coordinatorUrl: string
+}
+
+const newSpec = ({ target, hosts, files, options, coordinatorUrl }: ClusterInputs): string => {
+  const count = options.servers ?? defaultServerCount(hosts.length)
+  const names = hosts.map(({ host }) => host.name)
+  // The name that ssh uses may be the only one by which this machine reaches a server, as behind NAT.
+  const tlsSans = hosts
+    .slice(0, count)
+    .flatMap(({ ssh: { hostname, facts } }) =>
+      hostname === null || hostname === ipOf(facts.addresses[0] ?? '') ? [] : [hostname],
+    )
+    .filter((name) => /^[a-z\d.:-]+$/.test(name))
+  return renderSpec({
+    cluster: target.name,
+    version: options.k3sVersion ?? 'stable',
+    servers: names.slice(0, count),
+    agents: names.slice(count),
+    files,
+    nodeNetwork: nodeNetworkOf(
+      hosts.map(({ ssh }) => ssh),
+      coordinatorUrl,
+    ),
+    tlsSans: [...new Set(tlsSans)],
+  })
+}
+
+const adoptionSpec = async (io: Io, { target: { name }, hosts }: ClusterInputs): Promise<string> => {
+  const from = hosts.map(({ host }) => host.name)
+  return (await io.client().call('cluster.adopt', { params: { name }, body: { from } })).spec
+}
+
+const writeSpec = async (io: Io, { file, written }: Target, text: string): Promise<void> => {
+  if (text === written) return
+  try {
+    writeFileSync(file, text, { flag: written === null ? 'wx' : 'w' })
+  } catch (error) {
+    throw new CliError(1, `can't write the spec ${file}: ${fileErrorText(error)}`, {
+      remedy:
+        'The hosts stay enrolled. Make the file writable, or name another with --file, and run the command again.',
+    })
+  }
+  if (written === null) await writeSchemaBeside(io, file)
+  io.out(written === null ? `Wrote the spec to ${file}.\n` : `Added the new hosts to ${file}.\n`)
+}
+
+const requestPlan = (
+  io: Io,
+  { target, options }: ClusterInputs,
+  draft: { text: string; isDryRun: boolean },
+) => {
+  const { name, file, written, approved } = target
+  const files = written === null ? (approved?.files ?? {}) : readManifestFiles(draft.text, dirname(file))
+  const isAdoption = options.adopt === true && approved === null
+  return io.client().call('cluster.forecast', {
+    params: { name },
+    query: { ...(isAdoption ? { adopt: 'yes' } : {}), ...(draft.isDryRun ? { dryRun: 'yes' } : {}) },
+    body: { spec: draft.text, ...(Object.keys(files).length === 0 ? {} : { files }) },
+  })
+}
+
+/** Adds the free hosts that an existing spec doesn't select, as agents. The planner knows which those are. */
+const withAllHosts = async (io: Io, inputs: ClusterInputs, text: string): Promise<string> => {
+  const free = inputs.hosts.filter(({ host }) => host.cluster === null).map(({ host }) => host.name)
+  if (free.length === 0) return text
+  const { roles, findings } = await requestPlan(io, inputs, { text, isDryRun: true })
+  const missing = free.filter((name) => !roles.some(({ host }) => host === name))
+  if (missing.length === 0 || findings.some(({ level }) => level === 'fatal')) return text
+  const edited = withAgents(text, missing)
+  if (edited !== null) return edited
+  throw new CliError(1, `${inputs.target.file} doesn't include ${formatNameList(missing)}`, {
+    remedy: 'The hosts stay enrolled. List them under agents.names in that file, and run the command again.',
+  })
+}
+
+/** Writes or extends the spec, and plans it. A spec that the coordinator rejects isn't written. */
+export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
+  const { target, options } = inputs
+  const existing = target.written ?? target.approved?.text
+  const created = options.adopt === true ? () => adoptionSpec(io, inputs) : () => newSpec(inputs)
+  const text = await (existing === undefined ? created() : withAllHosts(io, inputs, existing))
+  const plan = await requestPlan(io, inputs, { text, isDryRun: false })
+  await writeSpec(io, target, text)
+  return plan
+}

@@ -1,0 +1,62 @@
+import { formatDuration } from '@drover/protocol/summary'
+import type { Io } from '../io.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+/** Prints the stages of a long command, and repeats the current one whenever the output has been silent. */
+export type Progress = {
+  /** Output through this counts as progress. */
+  readonly io: Io
+  readonly print: (line: string) => void
+  /** Begins a stage. `detail` is added when the stage is repeated. */
+  readonly stage: (text: string, detail?: () => string) => void
+  /** Stops repeating until the next stage or `resume`, because something else uses the terminal. */
+  readonly pause: () => void
+  readonly resume: () => void
+  readonly stop: () => void
+}
+
+const MAX_SILENCE_MS = 3500
+const CHECK_INTERVAL_MS = 250
+
+/** Replaces parts of an `Io`. Spreading it would freeze the terminal's size. */
+export const overrideIo = (io: Io, parts: Partial<Io>): Io =>
+  Object.create(io, Object.getOwnPropertyDescriptors(parts)) as Io
+
+export const createProgress = (base: Io): Progress => {
+  let printedAt = base.now()
+  let current = { text: '', detail: (): string => '', since: printedAt }
+  let isPaused = true
+  const tracked = (write: Io['out']) => (text: string) => {
+    printedAt = base.now()
+    write(text)
+  }
+  const io = overrideIo(base, {
+    out: tracked(base.out),
+    err: tracked(base.err),
+    // The stages print text, also with -o json: the recovery key must be seen at once.
+    json: undefined,
+    isTerminal: base.isTerminal && base.json === undefined,
+  })
+  const print = (line: string): void => io.out(`${sanitizeLine(line)}\n`)
+  const timer = setInterval(() => {
+    if (isPaused || base.now() - printedAt < MAX_SILENCE_MS) return
+    const parts = [formatDuration(base.now() - current.since), current.detail()]
+    print(`  ${current.text}: ${parts.filter((part) => part !== '').join(', ')} …`)
+  }, CHECK_INTERVAL_MS)
+  const resume = (): void => {
+    isPaused = false
+    printedAt = base.now()
+  }
+  return {
+    io,
+    print,
+    stage: (text, detail = () => '') => {
+      current = { text, detail, since: base.now() }
+      isPaused = false
+      print(`${text} …`)
+    },
+    pause: () => void (isPaused = true),
+    resume,
+    stop: () => clearInterval(timer),
+  }
+}

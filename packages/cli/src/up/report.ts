@@ -1,0 +1,67 @@
+import type { ClusterResponse } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
+import type { UpResult } from './bring-up.ts'
+import type { EnrolledHost } from './enrol-hosts.ts'
+import type { Coordinator } from './login.ts'
+import type { KubectlAccess } from './set-up-kubectl.ts'
+
+type Tunnels = { readonly coordinator: Coordinator; readonly kubectl?: KubectlAccess }
+
+/** The ssh commands that have to run for `drover` and `kubectl` to work from this machine. */
+export const tunnelCommands = ({ coordinator, kubectl }: Tunnels): readonly string[] => {
+  const tunnels = [coordinator.tunnel, kubectl?.tunnel ?? null].filter((tunnel) => tunnel !== null)
+  return [...Map.groupBy(tunnels, ({ host }) => host)].map(([host, all]) =>
+    host.loginLine('-N', ...all.flatMap(({ forward }) => ['-L', forward])),
+  )
+}
+
+export const tunnelLines = (tunnels: Tunnels): readonly string[] => {
+  const needs = [
+    ...(tunnels.coordinator.tunnel === null ? [] : [["the coordinator's port", 'drover']]),
+    ...(tunnels.kubectl?.tunnel ? [['the Kubernetes API', 'kubectl']] : []),
+  ]
+  if (needs.length === 0) return []
+  const [ports, tools] = [0, 1].map((at) => needs.map((need) => need[at]))
+  return [
+    `This machine can't reach ${ports?.join(' or ') ?? ''} directly. The hosts don't depend on that, but`,
+    `${tools?.join(' and ') ?? ''} commands here work only while this runs in another terminal:`,
+    ...tunnelCommands(tunnels).map((command) => `  ${command}`),
+    'If you open the ports to this machine later, run the same command again to use them.',
+  ]
+}
+
+export const hostsJson = (hosts: readonly EnrolledHost[]) =>
+  hosts.map(({ ssh, host: { name, id, labels }, isNew }) => ({ ssh: ssh.label, name, id, labels, isNew }))
+
+const readyLine = ({ name, members }: ClusterResponse): string => {
+  const ready = members.filter(({ node }) => node === 'ready').length
+  const servers = members.filter(({ role }) => role === 'server').length
+  const counts = `${String(ready)}/${String(members.length)} nodes Ready, ${pluralize(servers, 'server')}`
+  return `${name} is up: ${counts}${servers < 3 ? ' (no redundancy)' : ''}.`
+}
+
+/** The result of `drover up`, as text and as JSON. */
+export const reportCluster = async ({ coordinator, target, hosts }: UpResult, kubectl: KubectlAccess) => {
+  const { name, file } = target
+  const cluster = await coordinator.io.client().call('cluster.read', { params: { name } })
+  const { path, context, server } = kubectl
+  const roleOf = (host: string) => cluster.members.find((member) => member.host === host)?.role ?? null
+  return {
+    lines: [
+      '',
+      readyLine(cluster),
+      `Its spec is ${file}, and kubectl now uses the context ${context} in ${path}.`,
+      ...(coordinator.isRecoveryKeyNew === true ? ['Remember to save the recovery key (see above).'] : []),
+      ...tunnelLines({ coordinator, kubectl }),
+      'Next: kubectl get nodes',
+    ],
+    json: {
+      cluster: name,
+      spec: file,
+      coordinator: coordinator.url,
+      hosts: hostsJson(hosts).map((host) => ({ ...host, role: roleOf(host.name) })),
+      kubeconfig: { path, context, server },
+      tunnels: tunnelCommands({ coordinator, kubectl }),
+    },
+  }
+}

@@ -1,0 +1,80 @@
+import { constants } from 'node:os'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import { createSshClient, type SshClient } from '../ssh/ssh-client.ts'
+import { hasControllingTerminal } from '../ssh/sudo-password.ts'
+import { type HostOptions, sshOptionsOf } from './options.ts'
+import { createProgress, type Progress } from './progress.ts'
+
+/** What the stages of `drover up` and `drover add host` share. */
+export type Session = {
+  readonly progress: Progress
+  readonly ssh: SshClient
+  readonly canPrompt: boolean
+  /** The command line that the user typed, for the next step of an error. */
+  readonly commandLine: string
+  /** Sets what the user is told about the hosts after Ctrl-C. */
+  readonly ifInterrupted: (state: string) => void
+}
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
+/**
+ * Runs `work`, and closes the ssh connections afterwards. A signal ends the process at once. That is safe,
+ * because each script on a host either finishes or rolls back without its connection.
+ */
+export const withSession = async (
+  io: Io,
+  { options, commandLine }: { readonly options: HostOptions; readonly commandLine: string },
+  work: (session: Session) => Promise<void>,
+): Promise<void> => {
+  const canPrompt = hasControllingTerminal()
+  const ssh = createSshClient(sshOptionsOf(options), canPrompt)
+  const progress = createProgress(io)
+  let state = 'Nothing was changed.'
+  const handlers = SIGNALS.map((signal) => {
+    const handler = (): void => {
+      ssh.close()
+      io.err(sanitizeText(`\ndrover: interrupted. ${state}\nTo continue: ${commandLine}\n`))
+      process.exit(128 + constants.signals[signal])
+    }
+    process.on(signal, handler)
+    return { signal, handler }
+  })
+  try {
+    await work({ progress, ssh, canPrompt, commandLine, ifInterrupted: (text) => void (state = text) })
+  } finally {
+    for (const { signal, handler } of handlers) process.off(signal, handler)
+    progress.stop()
+    ssh.close()
+  }
+}
+
+/** A rejection handler that turns a host's problem into a value, so that all problems can be listed. */
+export const asProblem = (error: unknown): CliError => {
+  if (error instanceof CliError) return error
+  throw error
+}
+
+/** Throws one error that lists every problem among the results, each with its next step. */
+export const throwProblems = <T>(
+  { commandLine }: Pick<Session, 'commandLine'>,
+  results: readonly (T | CliError)[],
+  outcome = 'No host was changed.',
+): readonly T[] => {
+  const problems = results.filter((result) => result instanceof CliError)
+  if (problems.length === 0) return results as readonly T[]
+  const list = [...new Set(problems.map(({ message, remedy }) => `${message}\n  ${sanitizeLine(remedy)}`))]
+  throw new CliError(problems[0]?.exitCode ?? 1, list.join('\ndrover: '), {
+    remedy: `${outcome} When that is fixed, run: ${commandLine}`,
+  })
+}
+
+/** The end of a failed script's output, indented below an error message. */
+export const outputExcerpt = ({ stdout, stderr }: { stdout: string; stderr: string }): string =>
+  (stderr.trim() || stdout.trim() || 'the ssh connection was lost')
+    .split('\n')
+    .slice(-12)
+    .map((line) => `\n    ${line.replace(/^drover: /, '')}`)
+    .join('')

@@ -1,0 +1,52 @@
+import { checkSpecOffline } from '@drover/protocol/spec'
+import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import type { SshHost } from './check-hosts.ts'
+import { nodeNetworkOf } from './choose-addresses.ts'
+import { renderSpec, withAgents } from './spec-text.ts'
+
+describe('the spec of drover up', () => {
+  it('is valid, and keeps names and versions that look like other YAML values as text', () => {
+    const file = { arch: 'amd64', path: '', version: '', sha256: '1'.repeat(64) } as const
+    const text = renderSpec({
+      cluster: '007',
+      version: 'v1.36.2+k3s1',
+      servers: ['true'],
+      agents: ['1e3', 'null'],
+      files: [
+        { ...file, kind: 'k3s', name: 'k3s' },
+        { ...file, kind: 'images', name: 'images.tar' },
+      ],
+      nodeNetwork: '10.10.0.0/24',
+      tlsSans: ['2001:db8::1'],
+    })
+    expect(checkSpecOffline(text).errors).toEqual([])
+    expect(parse(text)).toMatchObject({
+      cluster: '007',
+      servers: { names: ['true'] },
+      agents: { names: ['1e3', 'null'] },
+    })
+  })
+
+  it.each([
+    ['cluster: a # mine\n', 'cluster: a # mine\nagents:\n  names: [new]\n'],
+    ['agents:\r\n  names:\r\n    - b\r\n', 'agents:\r\n  names:\r\n    - b\r\n    - new\r\n'],
+    ['agents:\n  select: { role: worker }\n', 'agents:\n  select: {role: worker}\n  names: [new]\n'],
+    [
+      'cluster: 007\nk3s:\n  version: 1.40\n',
+      'cluster: 007\nk3s:\n  version: 1.40\nagents:\n  names: [new]\n',
+    ],
+    ['agents: b\n', null],
+  ])('a host is added to the agents of %j', (text, edited) => {
+    expect(withAgents(text, ['new'])).toBe(edited)
+  })
+
+  it.each([
+    [['10.0.2.15/24', '192.168.57.11/22'], ['10.0.2.15/24', '192.168.56.12/22'], '192.168.56.0/22'],
+    [['192.168.57.11/22'], ['192.168.56.12/22'], null],
+    [['10.0.2.15/24', '192.168.57.11/22'], ['10.0.2.16/24'], null],
+  ])('hosts with the addresses %j and %j get the node network %s', (first, second, network) => {
+    const hosts = [first, second].map((addresses) => ({ facts: { addresses, hasDefaultRoute: true } }))
+    expect(nodeNetworkOf(hosts as unknown as SshHost[], 'https://192.168.57.11:8443')).toBe(network)
+  })
+})

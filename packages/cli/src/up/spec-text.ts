@@ -1,0 +1,84 @@
+import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
+import { isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
+import type { K3sFile } from './k3s-files.ts'
+
+export type NewSpec = {
+  readonly cluster: string
+  readonly version: string
+  readonly servers: readonly string[]
+  readonly agents: readonly string[]
+  readonly files: readonly K3sFile[]
+  readonly nodeNetwork: string | null
+  readonly tlsSans: readonly string[]
+}
+
+/** Two servers would tolerate no more failures than one, and more than three are rarely needed. */
+export const defaultServerCount = (hosts: number): number => (hosts < 3 ? 1 : 3)
+
+const FLOW = { flowCollectionPadding: false, lineWidth: 0 } as const
+/** Quotes what YAML would read as something else, such as a host called `true` or `007`. */
+const flow = (value: unknown): string => stringify(value, { ...FLOW, collectionStyle: 'flow' }).trim()
+const commented = (line: string, comment: string): string => `${line} # ${comment}`
+
+const imageLines = (files: readonly K3sFile[]): readonly string[] => {
+  const byArch = Map.groupBy(
+    files.filter(({ kind }) => kind === 'images'),
+    ({ arch }) => arch,
+  )
+  const lines = [...byArch].flatMap(([arch, images]) => [
+    `    ${arch}:`,
+    ...images.flatMap(({ name, sha256 }) => [`      - name: ${flow(name)}`, `        sha256: '${sha256}'`]),
+  ])
+  return lines.length === 0 ? [] : ['  images:', ...lines]
+}
+
+export const renderSpec = ({
+  cluster,
+  version,
+  servers,
+  agents,
+  files,
+  nodeNetwork,
+  tlsSans,
+}: NewSpec): string =>
+  [
+    SPEC_SCHEMA_COMMENT,
+    '# To change the cluster, edit this file and run: drover apply -f FILE',
+    `cluster: ${flow(cluster)}`,
+    'k3s:',
+    commented(`  version: ${flow(version)}`, 'a release tag, or a channel such as stable or 1.36'),
+    ...(files.some(({ kind }) => kind === 'k3s')
+      ? [commented('  origin: cache', 'hosts get k3s from the coordinator')]
+      : []),
+    ...imageLines(files),
+    '# Servers run the control plane, and workloads too. Three tolerate the failure of one.',
+    'servers:',
+    `  names: ${flow(servers)}`,
+    ...(agents.length === 0 ? [] : ['# Agents only run workloads.', 'agents:', `  names: ${flow(agents)}`]),
+    ...(nodeNetwork === null
+      ? []
+      : ['network:', commented(`  node: ${nodeNetwork}`, 'the network on which the hosts reach each other')]),
+    ...(tlsSans.length === 0
+      ? []
+      : [commented(`tlsSans: ${flow(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
+    '',
+  ].join('\n')
+
+const quotedIfNeeded = (name: string): Scalar =>
+  Object.assign(new Scalar(name), flow(name) === name ? {} : { type: Scalar.QUOTE_DOUBLE })
+
+/** Adds hosts to `agents.names`, and keeps the comments. Returns null if `agents` has another form. */
+export const withAgents = (text: string, names: readonly string[]): string | null => {
+  // The failsafe schema leaves each value as it is written: 007 would become 7.
+  const doc = parseDocument(text, { schema: 'failsafe' })
+  if (doc.errors.length > 0 || !isMap(doc.contents)) return null
+  if (!doc.get('agents')) doc.set('agents', doc.createNode({}))
+  const agents = doc.get('agents')
+  if (!isMap(agents)) return null
+  if (!agents.get('names')) agents.set('names', doc.createNode([], { flow: true }))
+  const listed = agents.get('names')
+  if (!isSeq(listed)) return null
+  listed.items.push(...names.map(quotedIfNeeded))
+  const edited = doc.toString(FLOW)
+  return text.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+}
