@@ -9,7 +9,9 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { parsePastedJson } from '../client/parse-pasted-json.ts'
 import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
-import { type Profile, profilePath, writeProfile } from '../client/profile.ts'
+import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
+import { outputOption } from '../input/arguments.ts'
+import { printResult } from '../output.ts'
 
 const COORDINATOR_BINARY = '/usr/local/bin/drover-coordinator'
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
@@ -65,6 +67,8 @@ export const init: CliCommand = (program, io) => {
       'address and port to listen on (default 0.0.0.0:8443; [::]:8443 where --advertise has an IPv6 address)',
     )
     .option(...RECOVERY_KEY_FILE_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: sudo drover init --advertise 10.0.0.11')
     .hook('preAction', (command) => {
       if (command.opts<InitOptions>().advertise.length === 0)
         throw new CliError(
@@ -95,7 +99,8 @@ export const init: CliCommand = (program, io) => {
       await saveProfile(io, credentials, async (client) => {
         const hasKey = (await client.call('recovery-key.list')).length > 0
         if (hasKey) io.out('Your recovery key stays the same. To create another: drover backup key create\n')
-        else await createRecoveryKey(io, client, options.recoveryKeyFile)
+        // Also with -o json the key is printed as text, because the result has no secrets.
+        else await createRecoveryKey({ ...io, json: undefined }, client, options.recoveryKeyFile)
         io.out('\n')
       })
     })
@@ -109,6 +114,7 @@ export const login: CliCommand = (program, io) => {
   program
     .command('login')
     .description('log in with a token from standard input; on a terminal, first show who you are')
+    .addOption(outputOption())
     .addHelpText('after', '\nExample: ssh root@coordinator drover-coordinator recover | drover login')
     .action(async () => {
       const isLoggedIn = io.isTerminal && (await printWhoAmI(io))
@@ -158,8 +164,14 @@ const saveProfile = async (
   const access = await fetchCurrentTokenInfo(client)
   writeProfile(profile)
   io.out(
-    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n\n`,
+    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n${contextNotice()}\n`,
   )
+  printResult(io, {
+    url: credentials.url,
+    fingerprint: credentials.fingerprint,
+    profile: profilePath(),
+    access,
+  })
   await beforeNextStep?.(client)
   io.out(`${nextStepHint(access)}\n`)
 }

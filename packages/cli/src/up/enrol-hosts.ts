@@ -24,6 +24,8 @@ export type EnrolledHost = { readonly ssh: SshHost; readonly host: HostResponse;
 
 const MAX_PARALLEL_INSTALLS = 16
 const TOKEN_MINUTES = 60
+/** The join command itself waits for the coordinator without a limit. */
+const JOIN_TIMEOUT_S = 600
 const POLL_INTERVAL_MS = 400
 const INVENTORY_TIMEOUT_MS = 120_000
 
@@ -105,8 +107,7 @@ const joinScript = (line: string): string => `${HOST_LOCK}
 had_agent=$(ls -d /opt/drover 2>/dev/null)
 TMPDIR=$(mktemp -d) && export TMPDIR || exit
 trap 'rm -rf "$TMPDIR"' EXIT
-if output=$({ ${line}
-} 2>&1 </dev/null 8>&-); then grep -o '"nodeId": *"h-[a-z2-7]*"' /var/lib/drover/enrolment.json; exit; fi
+if output=$(printf '%s\\n' ${shellQuote(line)} | timeout ${String(JOIN_TIMEOUT_S)} sh 2>&1 8>&-); then grep -o '"nodeId": *"h-[a-z2-7]*"' /var/lib/drover/enrolment.json; exit; fi
 if [ -z "$had_agent" ] && [ ! -e /var/lib/drover/enrolment.json ]; then
   sh /opt/drover/current/install.sh --uninstall >/dev/null 2>&1 || rm -rf /opt/drover
 fi
