@@ -45,6 +45,8 @@ describe.skipIf(skipOrFail())(
       await Promise.all(lab.hosts().map((host) => laptop.trust(host)))
       laptop.configureSsh('Host 10.0.0.13\n  ProxyJump root@10.0.0.12')
       await laptop.block('ip daddr 10.0.0.13')
+      // The first login creates /run/motd.dynamic.
+      await Promise.all(lab.hosts().map(({ address }) => laptop.must(`ssh root@${address} true`)))
       bare = await Promise.all(lab.hosts().map(fingerprintOf))
     })
     afterAll(async () => {
