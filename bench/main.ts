@@ -25,6 +25,7 @@ import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
 import { measureTwoHostInstall } from './two-hosts.ts'
+import { measureUp } from './up.ts'
 import { measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
 
@@ -51,6 +52,7 @@ const BENCHES = [
   { name: 'sessions', takes: '4 min', measure: measureAgentSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
+  { name: 'up', takes: '3 min', measure: measureUp },
   { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
 ] as const satisfies readonly {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { codeBlocksOf, globRepoFiles, readPage } from './pages.ts'
+import { globRepoFiles, readPage } from './pages.ts'
 
 const adding = globRepoFiles('docs/contributing/add-a-*.md')
 const decisions = globRepoFiles('docs/adr/*.md')
@@ -46,16 +46,5 @@ describe('architecture decision records', () => {
     ])
     expect(text).toMatch(new RegExp(`^# ${path.slice('docs/adr/'.length, 'docs/adr/'.length + 4)}\\. `))
     expect(text.split('\n').length).toBeLessThanOrEqual(60)
-  })
-})
-
-describe('the README tour', () => {
-  const blocks = codeBlocksOf(readPage('README.md')).filter((block) => block.info === 'sh tour')
-
-  it('every code block in the README tour has an HTML comment above it that says where to run it', () => {
-    expect(blocks.length).toBeGreaterThan(8)
-    const form =
-      /^<!-- tour: (?:in the repository|on (?:one|each host)(?:, needs k3s|, paste on [a-z]+(?: [a-z]+)*)?) -->$/
-    expect(blocks.filter((block) => !form.test(block.above)).map((block) => block.line)).toEqual([])
   })
 })

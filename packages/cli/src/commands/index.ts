@@ -1,4 +1,5 @@
 import type { CliCommand } from '../command.ts'
+import { add } from './add-host.ts'
 import { adopt } from './adopt.ts'
 import { apiLevel } from './api-level.ts'
 import { apply, plan } from './apply.ts'
@@ -32,11 +33,14 @@ import { snapshot } from './snapshot.ts'
 import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './run-control.ts'
 import { token } from './token.ts'
+import { up } from './up.ts'
 import { version } from './version.ts'
 import { schema, validate } from './validate.ts'
 
 /** All commands. Each also needs a line in `help.ts`. */
 export const COMMANDS: readonly CliCommand[] = [
+  up,
+  add,
   init,
   login,
   context,
