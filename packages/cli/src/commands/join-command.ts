@@ -4,8 +4,8 @@ import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
 
@@ -133,7 +133,7 @@ export const joinCommand: CliCommand = (program, io) => {
       })
       if (!body.success) throw new CliError(2, flagErrorText(body.error.issues[0], options))
       const created = await io.client().call('token.make', { body: body.data })
-      if (options.output === 'json') return io.out(jsonText(created))
+      if (options.output === 'json') return printResult(io, created)
       io.out(`${created.line}\n`)
       if (options.quiet !== true) io.err(`\n${validityText(created, io.now())}\n`)
     })

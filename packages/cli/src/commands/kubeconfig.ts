@@ -20,9 +20,9 @@ import {
 } from '../kubeconfig/personal-kubeconfig.ts'
 import { checkSaveTarget, saveKubeconfig } from '../kubeconfig/save-kubeconfig.ts'
 import { formatUtcDate } from '../render/resources/certificates.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 type Options = {
   readonly merge?: boolean
@@ -131,20 +131,23 @@ const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise
     options,
   )
   const stored = store(text, options)
-  if (options.output === 'json') io.out(jsonText({ ...details, ...(stored ?? { kubeconfig: text }) }))
-  else io.out(stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`))
+  printResult(
+    io,
+    { ...details, ...(stored ?? { kubeconfig: text }) },
+    stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`),
+  )
   for (const note of notes) io.err(sanitizeText(`${note}\n`))
   if (options.server === undefined) await warnIfServerOffline(io, cluster, options)
 }
 
 const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {
-  const { list, revoke, output } = options
+  const { list, revoke } = options
   if (list !== true && revoke === undefined) return getKubeconfig(io, cluster, options)
   const kubeconfigs =
     revoke === undefined
       ? await io.client().call('kubeconfig.list', { params: { name: cluster } })
       : await revokePersonalKubeconfigs(io, cluster, revoke)
-  io.out(renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), output === 'json' ? 'json' : 'table'))
+  printResult(io, kubeconfigs, renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), 'table'))
 }
 
 const FOR_GETTING = ['merge', 'to', 'server', 'role', 'user', 'for']

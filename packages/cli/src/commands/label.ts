@@ -9,8 +9,8 @@ import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
 
 const EXAMPLE = 'drover label host node-1 role=worker'
 
@@ -124,7 +124,7 @@ export const label: CliCommand = (program, io) => {
     .option('--overwrite', 'replace the value of a label that a host already has')
     .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (_what: string, words: string[], options: { overwrite?: true; output: string }) => {
+    .action(async (_what: string, words: string[], options: { overwrite?: true }) => {
       const names = [...new Set(words.filter((word) => !isLabelWord(word)).map(nameArgument))]
       if (names.length === 0) throw usageError('which host?')
       if (!words.some(isLabelWord))
@@ -135,8 +135,8 @@ export const label: CliCommand = (program, io) => {
       for (const name of names) {
         const result = await updateLabels(io, name, body)
         results.push(result)
-        if (options.output !== 'json') io.out(sanitizeText(hostLine(result)))
+        io.out(sanitizeText(hostLine(result)))
       }
-      io.out(options.output === 'json' ? jsonText(results) : sanitizeText(clustersText(results)))
+      printResult(io, results, sanitizeText(clustersText(results)))
     })
 }

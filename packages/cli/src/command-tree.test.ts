@@ -1,0 +1,85 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import type { Command } from 'commander'
+import { describe, expect, it } from 'vitest'
+import { HELP_GROUPS } from './help.ts'
+import { buildProgram, subcommandsOf } from './program.ts'
+
+const io = createFakeIo({ columns: 200 })
+const program = buildProgram(io)
+const pathOf = (command: Command): string =>
+  command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`
+const commands = subcommandsOf(program).filter((command) => !command.name().startsWith('__'))
+
+/** Returns the arguments of each `drover` command among a help page's examples. */
+const examplesOf = (command: Command): readonly (readonly string[])[] => {
+  const printed = io.said.out.length
+  command.outputHelp()
+  const [, examples = ''] = /^Examples?:([^]*)/m.exec(io.said.out.slice(printed)) ?? []
+  return [...examples.matchAll(/(?:^|\||&&)\s*(?:sudo )?drover ([^|&>#\n]*)/gm)].map(([, line = '']) =>
+    (line.replace('PUBLIC-KEY', `age1${'q'.repeat(58)}`).match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map((word) =>
+      word.replaceAll(/^["']|["']$/g, ''),
+    ),
+  )
+}
+
+/** Parses a command line without running it, and returns the command that it selects or the error. */
+const parse = async (args: readonly string[]): Promise<string> => {
+  const parser = buildProgram(createFakeIo())
+  let selected = ''
+  for (const command of subcommandsOf(parser)) command.action(() => void (selected = pathOf(command)))
+  return parser.parseAsync([...args], { from: 'user' }).then(
+    () => selected,
+    (error: Error) => `error in ${args.join(' ')}: ${error.message}`,
+  )
+}
+
+describe('every command', () => {
+  it('takes -o json, except bundle, where -o is a folder', () => {
+    const lacking = commands
+      .filter((command) => command.commands.length === 0 || command.registeredArguments.length > 0)
+      .filter(
+        ({ options }) =>
+          !options.some(({ short, argChoices }) => short === '-o' && argChoices?.includes('json')),
+      )
+    expect(lacking.map(pathOf)).toEqual(['drover bundle'])
+  })
+
+  it('prints JSON through output.ts, because io.out is standard error with -o json', () => {
+    const files = globSync('**/*.ts', { cwd: import.meta.dirname, exclude: ['**/*.test.ts'] })
+    const offenders = files.filter((file) =>
+      /\bio\.out\((?:[^\n]*|\n[^\n]*)(?:\bjsonText\(|\bjsonLine\(|'json')/.test(
+        readFileSync(join(import.meta.dirname, file), 'utf8'),
+      ),
+    )
+    expect(offenders).toEqual([])
+  })
+
+  it('is in a help group, and the groups name no other command', () => {
+    expect(commands.filter(({ parent }) => parent === program).map((command) => command.name())).toEqual(
+      Object.values(HELP_GROUPS).flatMap((group) => Object.keys(group)),
+    )
+  })
+
+  it('has an example of itself, and all its examples parse', async () => {
+    const faults: string[] = []
+    for (const command of commands) {
+      const selected = await Promise.all(examplesOf(command).map(parse))
+      faults.push(...selected.filter((one) => one.startsWith('error')))
+      if (!selected.some((one) => `${one} `.startsWith(`${pathOf(command)} `)))
+        faults.push(`${pathOf(command)} has none`)
+    }
+    expect(faults).toEqual([])
+  })
+
+  it('has one line in the main help on 80 columns, after a quick start that begins with drover up', async () => {
+    const { out } = (await runCliCommand(['--help'], { columns: 80 })).said
+    const groups = out.slice(out.indexOf('Get started:'), out.indexOf("For a command's options"))
+    expect(out).toMatch(/Quick start:\n {2}drover up /)
+    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(
+      program.commands.length - 1,
+    )
+  })
+})
