@@ -9,7 +9,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'scripts/release/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended}',
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,up}',
   ],
   ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
