@@ -17,7 +17,7 @@ export class KubectlError extends Error {
 const decoded = (value: unknown): string =>
   typeof value === 'string' ? Buffer.from(value, 'base64').toString() : ''
 
-/** Reads an administrator's kubeconfig of k3s's shape: one cluster, one user with a client certificate. */
+/** Reads the current context of a kubeconfig, whose user must have an embedded client certificate. */
 export function readKubeconfigAccess(file: string): ServerAccess {
   const text = readText(file)
   if (text === undefined)
@@ -27,10 +27,14 @@ export function readKubeconfigAccess(file: string): ServerAccess {
   const document: unknown = parse(text)
   if (!isJsonObject(document))
     throw new KubectlError(`error: error loading config file "${file}": not a kubeconfig`)
-  const [cluster] = objectListAt(document, 'clusters')
-  const [user] = objectListAt(document, 'users')
-  const at = objectAt(cluster, 'cluster')
-  const who = objectAt(user, 'user')
+  const entry = (kind: string, name: unknown) =>
+    objectAt(
+      objectListAt(document, `${kind}s`).find((one) => one['name'] === name),
+      kind,
+    )
+  const context = entry('context', document['current-context'])
+  const at = entry('cluster', context['cluster'])
+  const who = entry('user', context['user'])
   return {
     url: String(at['server']),
     ca: decoded(at['certificate-authority-data']),
