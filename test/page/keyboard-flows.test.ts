@@ -251,7 +251,10 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await visit('/', /Hosts/)
     const failures = new Map([[null, { message: 'no room', since: 0, count: 9, retryAt: Infinity }]])
     const options = { summary: 'An example', everyMs: 1, nextRunAt: Infinity, lastRun: null, lastError: null }
-    await page.waitForNetworkIdle({ concurrency: 1 })
+    // The task fails only after the first findings have arrived, so the page has to ask again.
+    await page.waitForFunction(
+      "performance.getEntriesByType('resource').some(({ name }) => name.includes('/api/v1/findings'))",
+    )
     site.coordinator.context.state.tasks.set('example', { ...options, state: 'idle', failures })
     await site.advanceSeconds(60)
     await expect

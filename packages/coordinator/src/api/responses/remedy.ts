@@ -26,6 +26,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['get members', 'cluster.members'],
   ['get snapshots', 'snapshot.list'],
   ['join-command', 'token.make'],
+  ['kubeconfig CLUSTER --list', 'kubeconfig.list'],
   ['logs', 'host.logs'],
   ['open', 'session.link'],
   ['pause', 'run.pause'],
