@@ -83,13 +83,14 @@ describe('drover get with names', () => {
     ['get snapshot nightly', 1, 'there is no snapshot called nightly'],
     ['get hsots', 2, 'Did you mean hosts?'],
     ['get clusters -l a=b', 2, '--selector is only for hosts and tokens'],
-    ['get spec', 2, 'which cluster?'],
+    ['get members', 2, 'which cluster?'],
   ])('`drover %s` exits with %i and says %j', async (line, code, text) => {
     const result = await run(line)
     expect([result.code, result.said.err]).toEqual([code, expect.stringContaining(text)])
   })
 
   it.each([
+    ['get spec', 'get spec home'],
     ['snapshot list home', 'get snapshots home'],
     ['token list -o json', 'get tokens -o json'],
   ])('`drover %s` prints the same as `drover %s`', async (...lines) => {

@@ -35,7 +35,7 @@ import { ADDON_LISTING } from '../render/resources/addons.ts'
 import { eventListing } from '../render/resources/events.ts'
 import { planListing } from '../render/resources/plans.ts'
 import { itemList, type ListDefinition, type ListQuery } from './list-definition.ts'
-import { renderSpec } from './render-spec.ts'
+import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
 
 const inCluster = <T extends { readonly cluster: string | null }>(
   all: readonly T[],
@@ -82,7 +82,11 @@ export const LISTS = {
     fetch: (io) => io.client().call('cluster.list'),
     listing: clusterListing,
   }),
-  spec: { cluster: 'required', render: (io, { cluster = '', output }) => renderSpec(io, cluster, output) },
+  spec: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) =>
+      renderSpec(io, cluster ?? (await fetchOnlyClusterName(io)), output),
+  },
   conditions: {
     cluster: 'optional',
     render: async (io, { cluster, output }) =>

@@ -28,6 +28,17 @@ const fetchStoredSpec = async (io: Io, name: string): Promise<object> => {
   })
 }
 
+/** `drover get spec` needs a name only if there are several clusters. */
+export const fetchOnlyClusterName = async (io: Io): Promise<string> => {
+  const [first, ...others] = await io.client().call('cluster.list')
+  if (first === undefined)
+    throw new CliError(1, 'there are no clusters yet', { remedy: 'Create one: drover apply -f FILE' })
+  if (others.length === 0) return first.name
+  throw new CliError(2, `which cluster? There are ${String(others.length + 1)}`, {
+    remedy: `Name one, as in: drover get spec ${first.name}`,
+  })
+}
+
 /** Renders a cluster's approved spec so that `drover apply -f` accepts it, in any folder. */
 export const renderSpec = async (io: Io, name: string, output: OutputFormat): Promise<string> => {
   if (output === 'name') throw new CliError(2, `a spec is YAML or JSON: drover get spec ${name} -o yaml`)
