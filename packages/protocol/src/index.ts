@@ -128,6 +128,7 @@ export {
   cidrStringsOverlap,
 } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'
+export { shellLine, shellQuote } from './shell-quote.ts'
 export { suggestNetworkRanges } from './net/default-ranges.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
 export {

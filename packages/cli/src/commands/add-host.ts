@@ -1,7 +1,7 @@
+import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { printResult } from '../output.ts'
-import { shellLine } from '../ssh/shell-quote.ts'
 import { checkHosts } from '../up/check-hosts.ts'
 import { type EnrolledHost, enrolHosts, withEnrolment } from '../up/enrol-hosts.ts'
 import { findCoordinator } from '../up/login.ts'

@@ -1,4 +1,4 @@
-import { type FieldError, SPEC_SCHEMA_FILE } from '@drover/protocol'
+import { type FieldError, SPEC_SCHEMA_FILE, shellQuote } from '@drover/protocol'
 import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -26,16 +26,13 @@ const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation):
   ]
 }
 
-const quoteForShell = (word: string): string =>
-  /^[\w./+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
-
 const renderResults = (results: readonly SpecValidation[], planOnly: readonly string[]): string => {
   const file = results.length === 1 && results[0]?.file !== '-' ? results[0]?.file : undefined
   const next = [
     '',
     'Only a plan can check:',
     ...planOnly.map((text) => `  - ${text}`),
-    `Next: drover plan -f ${quoteForShell(file ?? 'FILE')}`,
+    `Next: drover plan -f ${shellQuote(file ?? 'FILE')}`,
   ]
   return [...results.flatMap(resultLines), ...(results.every(({ valid }) => valid) ? next : [])]
     .map((line) => `${sanitizeLine(line)}\n`)

@@ -1,5 +1,5 @@
+import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { shellLine } from './shell-quote.ts'
 
 const NOISE = /^(?:debug\d:|OpenSSH_|Authenticated |Transferred: |Bytes per |Warning: Permanently added|\s*$)/
 /** What ssh adds after the line that has the cause. */

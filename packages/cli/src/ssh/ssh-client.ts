@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { connectError } from './connect-error.ts'
 import type { Destination } from './destination.ts'
-import { shellLine } from './shell-quote.ts'
 import { type RunningProcess, runProcess, spawnProcess } from './spawn-process.ts'
 
 /** One authenticated connection, which all commands on the host share. */

@@ -1,7 +1,7 @@
+import { shellLine } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseDestination } from './destination.ts'
 import { createShell } from './remote-shell.ts'
-import { shellLine } from './shell-quote.ts'
 import { spawnProcess } from './spawn-process.ts'
 
 describe('parseDestination', () => {

@@ -1,6 +1,5 @@
-import { formatNameList } from '@drover/protocol'
+import { formatNameList, shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { shellLine } from '../ssh/shell-quote.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'

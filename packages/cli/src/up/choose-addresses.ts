@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { BlockList, isIPv6 } from 'node:net'
+import { shellQuote } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { shellQuote } from '../ssh/shell-quote.ts'
 import type { SshHost } from './check-hosts.ts'
 import { addressOf, COORDINATOR_PORT, urlOf } from './options.ts'
 import { outputExcerpt, type Session, throwProblems } from './session.ts'

@@ -1,7 +1,6 @@
-import { formatNameList, type HostResponse, JoinTokenBodySchema } from '@drover/protocol'
+import { formatNameList, type HostResponse, JoinTokenBodySchema, shellQuote } from '@drover/protocol'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { shellQuote } from '../ssh/shell-quote.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { firstPassing, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK } from './host-lock.ts'

@@ -1,12 +1,11 @@
 import { isIPv6 } from 'node:net'
 import { type Command, Option } from 'commander'
-import { JoinTokenBodySchema } from '@drover/protocol'
+import { JoinTokenBodySchema, shellLine } from '@drover/protocol'
 import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
 import { outputOption } from '../input/arguments.ts'
 import { parseDestination } from '../ssh/destination.ts'
-import { shellLine } from '../ssh/shell-quote.ts'
 
 /** The options of `drover add host`, which `drover up` has too. */
 export type HostOptions = {

@@ -1,4 +1,4 @@
-import type { ClusterSpec, K3sConfig, Snapshot } from '@drover/protocol'
+import { type ClusterSpec, type K3sConfig, type Snapshot, shellQuote } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
 
@@ -20,15 +20,13 @@ const settingsOf = (spec: ClusterSpec): K3sConfig => ({
   ),
 })
 
-const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
-
 const restoreCommands = ({ datastore }: Snapshot, spec: ClusterSpec | null): readonly string[] => {
   const config = {
     'token-file': TOKEN_FILE,
     ...(datastore === 'etcd' ? { 'cluster-init': true } : {}),
     ...(spec === null ? {} : settingsOf(spec)),
   }
-  const lines = Object.entries(config).map(([key, value]) => quote(`${key}: ${JSON.stringify(value)}`))
+  const lines = Object.entries(config).map(([key, value]) => shellQuote(`${key}: ${JSON.stringify(value)}`))
   return [
     `mkdir -p ${SERVER} ${DROP_INS}`,
     `mkdir -m 700 ${SERVER}/db`,

@@ -1,4 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
+import { shellQuote } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { errorCodeOf, WebTlsError } from './web-tls-error.ts'
 import { fileErrorText } from '../system/file-error-text.ts'
@@ -10,7 +11,7 @@ export const HIDDEN_FROM_SERVICE = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//
 
 /** The advice for a file that the coordinator can't open. */
 export const readableCopyFix = (path: string): string =>
-  `copy it to where the service's user can read it, and use the copy: sudo install -D -o drover -m 600 -t /etc/drover-coordinator/tls '${path.replaceAll("'", "'\\''")}'. In a container, mount its folder and make it readable for the container's user`
+  `copy it to where the service's user can read it, and use the copy: sudo install -D -o drover -m 600 -t /etc/drover-coordinator/tls ${shellQuote(path)}. In a container, mount its folder and make it readable for the container's user`
 
 const unreadable = (path: string, error: unknown): WebTlsError => {
   const reason = `can't read ${path}: ${fileErrorText(error)}`

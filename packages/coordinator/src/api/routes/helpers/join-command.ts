@@ -1,8 +1,6 @@
+import { shellQuote } from '@drover/protocol'
 import { formatPublicKey } from '@drover/protocol/node'
 import type { Context } from '../../../context/context.ts'
-
-/** Quotes IPv6 URLs, because some shells treat their brackets as a glob. */
-const shellQuote = (url: string): string => (url.includes('[') ? `'${url}'` : url)
 
 // These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
 // same ones.
