@@ -148,6 +148,16 @@ describe.skipIf(skipOrFail())('drover up and drover add host', () => {
     await expectBare()
   })
 
+  test('a first host whose glibc is too old for the coordinator is named before anything is installed', async () => {
+    await during(
+      'one',
+      `printf '#!/bin/sh\\necho glibc 2.31\\n' >/usr/local/bin/getconf; chmod +x /usr/local/bin/getconf`,
+      'rm /usr/local/bin/getconf',
+    )
+    expect(await refusal(`${up(THREE)} -y`)).toMatch(/10\.0\.0\.11 has glibc 2\.31[^]*--coordinator HOST/)
+    await expectBare()
+  })
+
   test('the same machine under two names is refused', async () => {
     laptop.configureSsh('Host first\n  HostName 10.0.0.11\n  User root')
     expect(await refusal(`${up(`${THREE} first`)} -y`, 2)).toContain(
@@ -235,6 +245,20 @@ describe.skipIf(skipOrFail())('drover up and drover add host', () => {
       expect(log).toContain('read -r')
       expect(log).not.toMatch(/drv[jp]1_|secret/)
     }
+  })
+
+  test('a Drover agent whose installation fails is removed again', async () => {
+    const script =
+      '#!/bin/sh\\ncase $1 in *start|enable) echo no start today >&2; exit 1; esac\\nexec /usr/bin/systemctl "$@"\\n'
+    await during(
+      'four',
+      `printf '${script}' >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl`,
+      'rm /usr/local/bin/systemctl',
+    )
+    expect(await refusal('drover add host root@10.0.0.14 -y')).toMatch(
+      /root@10\.0\.0\.14: the Drover agent couldn't be installed:[^]*no start today/,
+    )
+    expect(await installedOn(lab.host('four'))).toBe('')
   })
 
   test('a fourth host with a hostile hostname joins as an agent, and the comments in the spec stay', async () => {

@@ -16,6 +16,8 @@ export type HostFacts = {
   readonly arch: 'amd64' | 'arm64'
   /** Why Drover can't run on this system. */
   readonly unsupported: readonly string[]
+  /** 36 for glibc 2.36. Null if the host can't tell. */
+  readonly glibcMinor: number | null
   readonly missingTools: readonly string[]
   readonly freeMb: { readonly opt: number; readonly varLib: number }
   /** Addresses with their prefix length. Those of the default route's interface come first. */
@@ -63,10 +65,12 @@ fact end yes`
 
 const MIN_GLIBC_MINOR = 28
 
+const glibcMinorOf = (libc: string): number | null => Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) || null
+
 const unsupportedReasons = (fact: (name: string) => string): readonly string[] => {
   if (fact('os') !== 'Linux') return [`it runs ${fact('os')}`]
   const libc = fact('libc')
-  const isLibcGood = libc === '' || Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) >= MIN_GLIBC_MINOR
+  const isLibcGood = libc === '' || (glibcMinorOf(libc) ?? 0) >= MIN_GLIBC_MINOR
   return [
     ...(['x86_64', 'aarch64'].includes(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
     ...(fact('systemd') === 'yes' ? [] : ["it doesn't run systemd"]),
@@ -84,6 +88,7 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
     identity: fact('identity'),
     arch: fact('machine') === 'aarch64' ? 'arm64' : 'amd64',
     unsupported: unsupportedReasons(fact),
+    glibcMinor: glibcMinorOf(fact('libc')),
     missingTools: words('missing'),
     freeMb: { opt: Number(fact('opt')), varLib: Number(fact('varLib')) },
     addresses: words('addresses').filter((address) => /^[\da-f.:]+\/\d+$/.test(address)),

@@ -24,6 +24,8 @@ const BundlesSchema = z.array(z.object({ arch: z.string() }))
 /** The staged and the installed copy, each with its Node, and the installer's reserve. */
 const optMbFor = ({ bytes }: Release): number => 2 * Math.ceil(bytes / 2 ** 20 + 125) + 100
 const VAR_LIB_MB = 500
+/** What the coordinator's SQLite binding needs. The Drover agent runs on older systems. */
+const MIN_GLIBC_MINOR = 34
 
 const sizeOf = (path: string): number =>
   statSync(path).isDirectory()
@@ -48,6 +50,15 @@ export const findRelease = (folder = dirname(fileURLToPath(import.meta.url))): R
   }
 }
 
+const glibcProblems = ({ label, facts: { glibcMinor } }: SshHost): CliError[] =>
+  glibcMinor === null || glibcMinor >= MIN_GLIBC_MINOR
+    ? []
+    : [
+        new CliError(1, `${label} has glibc 2.${String(glibcMinor)}, which is too old for the coordinator`, {
+          remedy: `Choose a host with glibc 2.${String(MIN_GLIBC_MINOR)} or newer, such as Debian 12, Ubuntu 22.04 or RHEL 9: --coordinator HOST`,
+        }),
+      ]
+
 /** Lists why the release can't be installed on the coordinator's host, or has no agent for a host. */
 export const releaseProblems = (release: Release, host: SshHost, hosts: readonly SshHost[]): CliError[] => {
   const room = [
@@ -55,6 +66,7 @@ export const releaseProblems = (release: Release, host: SshHost, hosts: readonly
     ['/var/lib', host.facts.freeMb.varLib, VAR_LIB_MB],
   ] as const
   return [
+    ...glibcProblems(host),
     ...[...new Set([host, ...hosts])]
       .filter(({ facts }) => !release.arches.includes(facts.arch))
       .map(
