@@ -281,9 +281,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       })
       expect(await site.drover(['install-line', '--replace', 'ghost'])).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining(
-          'Run `drover get clusters` or a similar list to see what exists.',
-        ) as string,
+        stderr: expect.stringMatching(/there is no host called ghost.*\nHosts: .*\btwo\b/) as string,
       })
     })
 
