@@ -166,7 +166,6 @@ export { EXAMPLE_RULESET } from './firewall/example.ts'
 export { rulesetAllows } from './firewall/admits.ts'
 export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
-export type { RestartReason } from './facts/health.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
 export {
   type FirewallFact,
@@ -397,7 +396,7 @@ export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
 export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './seal-context.ts'
 export type { CauseFix } from './health/cause.ts'
-export { HEALTH_CHECKS, type HealthCheck, type HealthResult } from './facts/health.ts'
+export { HEALTH_CHECKS, type HealthCheck, type HealthResult, type RestartReason } from './facts/health.ts'
 export {
   CLUSTER_CONDITIONS,
   type ClusterConditions,
