@@ -592,16 +592,18 @@ uninstall() {
     say 'There is no Drover agent on this host.'
     return
   fi
-  may_go
+  k3s_may_stay
   say "Removing the Drover agent: its service, /opt/drover, $CONFIG_DIR/agent.json, and its state and keys in $STATE_DIR."
   if [ -d "$STATE_DIR/backups" ]; then say "The copies of backups in $STATE_DIR/backups are removed too."; fi
   if [ "$KEEP_K3S" = yes ]; then say 'k3s keeps running.'; fi
-  # Stopped, it takes no order over; what it took over since the first look still counts.
+  # Once stopped, the agent starts no further step. A running one may still claim the host for a cluster.
+  trap 'systemctl start drover-agent.service || true; exit 1' HUP INT TERM PIPE
   systemctl --quiet stop drover-agent.service 2>/dev/null || true
-  if ! (may_go); then
+  if ! (no_step_runs && k3s_may_stay); then
     systemctl start drover-agent.service || true
     exit 3
   fi
+  trap 'exit 1' HUP INT TERM PIPE
   systemctl --quiet disable --now drover-agent.service 2>/dev/null || true
   rm -f "$UNIT"
   systemctl daemon-reload
@@ -618,21 +620,23 @@ uninstall() {
   say 'Done. If the coordinator still lists this host, run there: drover remove host NAME'
 }
 
-may_go() {
+k3s_may_stay() {
   if [ -e "$STATE_DIR/claim.json" ] && [ "$KEEP_K3S" = no ]; then
     die 3 "Drover manages k3s on this host. On the coordinator, run drover delete cluster NAME or drover remove host NAME first; or add --keep-k3s to leave k3s running without Drover."
   fi
-  no_step_runs
 }
 
 # A step is a unit of its own and goes on without the agent; its journal must not be taken away under it.
-# Copies of backups arrive at any time, so a step gets a few seconds to end.
+# Copies of backups arrive at any time, so a step gets 90 seconds to end.
 no_step_runs() {
-  for pause in 1 2 2 0; do
+  waited=0 deadline=$(($(date +%s) + 90))
+  while [ "$(date +%s)" -le "$deadline" ]; do
     units=$(systemctl list-units --plain --no-legend --state=active,activating,deactivating 'drover-step-*') || die 1 'systemd does not report whether a step is running'
     steps=$(printf %s "$units" | awk '{ print $1 }' | tr '\n' ' ')
     if [ -z "$steps" ]; then return; fi
-    sleep "$pause"
+    if [ $((waited % 5)) -eq 1 ]; then say "Waiting for a running step to end ($steps)."; fi
+    sleep 1
+    waited=$((waited + 1))
   done
   die 3 "a step is running ($steps); try again when it has ended"
 }

@@ -261,7 +261,9 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
         stderr: expect.stringContaining('a step is running (drover-step-ord-a-1.service )') as string,
       })
       await host.must('systemctl is-active drover-agent && systemctl stop drover-step-ord-a-1')
-      // Uninstall without the coordinator, using the script that was installed with the agent.
+      // Uninstall without the coordinator, using the script that was installed with the agent. It waits for
+      // a step that takes a while, as the copy of a backup does.
+      await host.must('systemd-run --quiet --unit=drover-step-ord-b-1 sleep 10')
       const { code, stdout } = await host.sh('sh /opt/drover/current/install.sh --uninstall --keep-k3s')
       expect([code, stdout]).toEqual([
         0,
