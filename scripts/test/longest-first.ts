@@ -5,7 +5,7 @@ export const SLOWEST_TEST_FILES = [
   'test/kit/sim/every-crash-point.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
-  'test/lab/ha.test.ts',
+  'test/lab/ha-lifecycle.slow.test.ts',
   'test/lab/snapshots.test.ts',
   'test/lab/tour.test.ts',
   'test/lab/k3s-etcd-contract.test.ts',

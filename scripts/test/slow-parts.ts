@@ -11,7 +11,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   install: [
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,up}',
   ],
-  ha: ['test/lab/{ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
+  ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain}'],
