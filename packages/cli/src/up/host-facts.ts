@@ -63,14 +63,14 @@ fact coordinator "$(systemctl cat drover-coordinator.service >/dev/null && echo 
 fact config "$(cat /var/lib/drover-coordinator/config.json)"
 fact end yes`
 
-const MIN_GLIBC_MINOR = 28
+const AGENT_MIN_GLIBC_MINOR = 28
 
 const glibcMinorOf = (libc: string): number | null => Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) || null
 
 const unsupportedReasons = (fact: (name: string) => string): readonly string[] => {
   if (fact('os') !== 'Linux') return [`it runs ${fact('os')}`]
   const libc = fact('libc')
-  const isLibcGood = libc === '' || (glibcMinorOf(libc) ?? 0) >= MIN_GLIBC_MINOR
+  const isLibcGood = libc === '' || (glibcMinorOf(libc) ?? 0) >= AGENT_MIN_GLIBC_MINOR
   return [
     ...(['x86_64', 'aarch64'].includes(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
     ...(fact('systemd') === 'yes' ? [] : ["it doesn't run systemd"]),

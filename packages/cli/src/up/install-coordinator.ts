@@ -25,7 +25,7 @@ const BundlesSchema = z.array(z.object({ arch: z.string() }))
 const optMbFor = ({ bytes }: Release): number => 2 * Math.ceil(bytes / 2 ** 20 + 125) + 100
 const VAR_LIB_MB = 500
 /** What the coordinator's SQLite binding needs. The Drover agent runs on older systems. */
-const MIN_GLIBC_MINOR = 34
+const COORDINATOR_MIN_GLIBC_MINOR = 34
 
 const sizeOf = (path: string): number =>
   statSync(path).isDirectory()
@@ -51,11 +51,11 @@ export const findRelease = (folder = dirname(fileURLToPath(import.meta.url))): R
 }
 
 const glibcProblems = ({ label, facts: { glibcMinor } }: SshHost): CliError[] =>
-  glibcMinor === null || glibcMinor >= MIN_GLIBC_MINOR
+  glibcMinor === null || glibcMinor >= COORDINATOR_MIN_GLIBC_MINOR
     ? []
     : [
         new CliError(1, `${label} has glibc 2.${String(glibcMinor)}, which is too old for the coordinator`, {
-          remedy: `Choose a host with glibc 2.${String(MIN_GLIBC_MINOR)} or newer, such as Debian 12, Ubuntu 22.04 or RHEL 9: --coordinator HOST`,
+          remedy: `Choose a host with glibc 2.${String(COORDINATOR_MIN_GLIBC_MINOR)} or newer, such as Debian 12, Ubuntu 22.04 or RHEL 9: --coordinator HOST`,
         }),
       ]
 

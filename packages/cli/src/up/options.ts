@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net'
 import { type Command, Option } from 'commander'
-import { JoinTokenBodySchema, shellLine } from '@drover/protocol'
+import { completeHttpsUrl, JoinTokenBodySchema, shellLine } from '@drover/protocol'
 import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
@@ -75,15 +75,12 @@ export const addressOf = (url: string): { readonly ip: string; readonly port: nu
   return { ip: hostname.replaceAll(/[[\]]/g, ''), port: Number(port || '443') }
 }
 
+const ADVERTISE_URL = /^https:\/\/(?:\[[\da-f:]+\]|[a-z\d](?:[a-z\d.-]{0,230}[a-z\d])?):[1-9]\d{0,4}$/i
+
 /** Completes an address or name to the coordinator's URL. */
 export const parseAdvertise = (text: string): string => {
-  const bare = text.replace(/^https:\/\//, '').replace(/\/$/, '')
-  const [, host, port = String(COORDINATOR_PORT)] =
-    /^(\[[\da-f:]+\]|[a-z\d](?:[a-z\d.-]{0,230}[a-z\d])?)(?::([1-9]\d{0,4}))?$/i.exec(
-      isIPv6(bare) ? `[${bare}]` : bare,
-    ) ?? []
-  const url = `https://${host ?? ''}:${port}`
-  if (URL.canParse(url)) return url
+  const url = completeHttpsUrl(text.replace(/^https:\/\//, ''), COORDINATOR_PORT)
+  if (ADVERTISE_URL.test(url) && URL.canParse(url)) return url
   throw new CliError(2, `--advertise ${JSON.stringify(text.slice(0, 100))} isn't an address`, {
     remedy: 'Use an address or a DNS name, such as 10.0.0.11 or https://drover.example.com:8443',
   })
