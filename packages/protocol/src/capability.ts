@@ -77,6 +77,23 @@ export const Capability = {
 
   /** From level 6 (0.6.0), the Drover agent issues and revokes personal kubeconfigs. */
   personalKubeconfigs: 6,
+
+  /** From level 7 (0.7.0), the Drover agent accepts every k3s option that its host's policy allows. */
+  anyOption: 7,
+  /** From level 7, the Drover agent writes the spec's files and `registries.yaml`. */
+  specFiles: 7,
+  /** From level 7, the Drover agent puts named secrets into files and manifests. */
+  namedSecrets: 7,
+  /** From level 7, the Drover agent supports dual stack, and Nodes that aren't named after their hosts. */
+  cloudNetworks: 7,
+  /** From level 7, the Drover agent supports clusters whose CNI isn't flannel. */
+  otherCni: 7,
+  /** From level 7, the Drover agent supports another data folder and a read-only `/usr`. */
+  otherLayouts: 7,
+  /** From level 7, the Drover agent reports the files of a k3s that is to be adopted. */
+  completeAdoption: 7,
+  /** From level 7, the Drover agent follows any Helm chart, and restarts its failed job. */
+  anyChart: 7,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -6,9 +6,10 @@ import { ConfigValueSchema } from '../k3s/config.ts'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { DEFAULT_NETWORK_RANGES } from '../net/default-ranges.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
+import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
+import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
 
 const labelValue = z
   .string()
@@ -35,11 +36,6 @@ export const TaintSchema = z.strictObject({
     .describe("what happens to pods that don't tolerate the taint"),
 })
 
-/** Any interface name that Linux accepts, unless it starts like an IP address or a command-line option. */
-const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~]{1,15}$/u)
-
-const cidr = z.union([z.cidrv4(), z.cidrv6()])
-
 /** Selects hosts by name, or by their labels. */
 const selector = {
   names: z
@@ -57,6 +53,15 @@ const labelsAndTaints = {
 }
 
 const hostGroup = z.strictObject({ ...selector, ...labelsAndTaints })
+
+const NodeSpecSchema = z.strictObject({
+  ...labelsAndTaints,
+  ...nodeNetworkFields,
+  options: z
+    .record(z.string(), ConfigValueSchema)
+    .optional()
+    .describe('k3s options for this host, which override those of its role'),
+})
 
 const binaryHash = (arch: string) =>
   Sha256Schema.optional().describe(`the SHA-256 of the k3s binary for ${arch}`)
@@ -203,38 +208,10 @@ export const ClusterSpecSchema = z
     upgrade: UpgradeSchema.optional().describe('how the hosts are upgraded to another k3s version'),
     agents: hostGroup.optional().describe('the hosts that only run workloads; needs names or select'),
     nodes: z
-      .record(NameSchema, z.strictObject(labelsAndTaints))
+      .record(NameSchema, NodeSpecSchema)
       .optional()
-      .describe(
-        'labels and taints for single hosts, by name, in addition to those for all servers or agents',
-      ),
-    network: z
-      .strictObject({
-        node: z
-          .union([cidr, interfaceName])
-          .describe('CIDR with the node addresses, or the name of an interface')
-          .optional(),
-        external: z
-          .union([cidr, interfaceName])
-          .describe(
-            'CIDR or interface by which clients reach the hosts, if it differs from the node network; node-only ports are closed there',
-          )
-          .optional(),
-        flannel: z
-          .enum(['vxlan', 'wireguard-native', 'host-gw', 'none'])
-          .describe(
-            'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
-          )
-          .optional(),
-        pods: cidr
-          .default(DEFAULT_NETWORK_RANGES[4].pods)
-          .describe("CIDR of pods, which can't be changed later"),
-        services: cidr
-          .default(DEFAULT_NETWORK_RANGES[4].services)
-          .describe("CIDR of Services, which can't be changed later"),
-      })
-      .prefault({})
-      .describe('the addresses of nodes, pods and Services'),
+      .describe('settings of single hosts, by name, in addition to those for all servers or agents'),
+    network: NetworkSpecSchema.prefault({}).describe('the addresses of nodes, pods and Services'),
     firewall: FirewallSpecSchema.optional().describe(
       "blocks inbound traffic that the cluster and this section don't need; default: no firewall",
     ),
@@ -271,6 +248,14 @@ export const ClusterSpecSchema = z
       .record(z.string(), ConfigValueSchema)
       .default({})
       .describe('k3s options for agents only, which override options'),
+    files: z
+      .array(FileSpecSchema)
+      .max(32)
+      .optional()
+      .describe('files that k3s reads, such as an audit policy; a change restarts k3s'),
+    registries: RegistriesSpecSchema.optional().describe(
+      "mirrors and logins of image registries, as in k3s's registries.yaml",
+    ),
   })
   .meta({ id: 'ClusterSpec' })
 export type ClusterSpec = z.infer<typeof ClusterSpecSchema>
