@@ -60,7 +60,8 @@ const testChannels = async (io: Io, only: string | undefined): Promise<void> => 
   const failed = results.filter(({ failure }) => failure !== null).map(({ name }) => name)
   if (failed.length > 0)
     throw new CliError(1, `the test didn't arrive at ${failed.join(', ')}`, {
-      remedy: "Check its address, and that the coordinator's machine can reach it.",
+      remedy:
+        "Check its address and login, and that the coordinator's machine can reach it. A login goes into the URL: https://USER:PASSWORD@HOST/PATH, or https://:TOKEN@HOST/TOPIC for ntfy.",
     })
 }
 

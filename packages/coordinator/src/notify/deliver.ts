@@ -1,10 +1,12 @@
 import { spawn } from 'node:child_process'
 import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
+import type { IncomingMessage } from 'node:http'
 import { proxySettingsFromEnv } from '@drover/protocol'
 import { sendHttpRequest } from '@drover/protocol/node'
 import type { Context } from '../context/context.ts'
 import { type FormattedAlert, ALERT_FORMATTERS, type AlertPayload } from '../core/notify/alert-formats.ts'
+import { type DeliveryFailure, explainRefusal, type RefusedResponse } from '../core/notify/refusal.ts'
 import {
   type ChannelAddress,
   decryptChannelAddress,
@@ -27,26 +29,39 @@ const signatureHeaders = (
   return { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,${signature}` }
 }
 
+/** Returns the first chunk of a response's body, which has a service's reason for a refusal. */
+const startOfBody = async (response: IncomingMessage): Promise<string> => {
+  const first = await response[Symbol.asyncIterator]()
+    .next()
+    .catch(() => null)
+  return first?.value instanceof Buffer ? first.value.toString('utf8', 0, 4096) : ''
+}
+
+/** Returns the response if the alert was refused, and otherwise null. */
 const post = async (
   { proxies = proxySettingsFromEnv({}), version }: Deps,
-  to: string,
+  url: URL,
   { headers, body }: FormattedAlert,
-): Promise<void> => {
+): Promise<RefusedResponse | null> => {
   const all = {
     ...headers,
     'user-agent': `Drover/${version}`,
     'content-length': String(Buffer.byteLength(body)),
   }
-  const response = await sendHttpRequest(new URL(to), {
+  const response = await sendHttpRequest(url, {
     proxies,
     headers: all,
     body,
     timeoutMs: TIMEOUT_MS,
     signal: AbortSignal.timeout(TIMEOUT_MS),
   })
+  const { statusCode: status = 0 } = response
+  const refused =
+    status >= 200 && status <= 299
+      ? null
+      : { status, body: await startOfBody(response), retryAfter: response.headers['retry-after'] }
   response.destroy()
-  const { statusCode = 0 } = response
-  if (statusCode < 200 || statusCode > 299) throw new Error(`it answered ${String(statusCode)}`)
+  return refused
 }
 
 const mail = async (to: string, { headers, body }: FormattedAlert): Promise<void> => {
@@ -64,33 +79,41 @@ const mail = async (to: string, { headers, body }: FormattedAlert): Promise<void
       .join('')}\n${body}`,
   )
   const [code] = (await once(child, 'close').catch(() => {
-    throw new Error("there is no sendmail on the coordinator's machine: install msmtp-mta")
+    throw new Error(
+      "there is no sendmail on the coordinator's machine: install msmtp-mta, and give it an account in /etc/msmtprc",
+    )
   })) as [number | null]
   if (code !== 0) throw new Error(`sendmail failed: ${stderr.trim() || 'it timed out or printed no error'}`)
 }
 
-/** Makes one attempt to send an alert. Returns the channel's row, updated with the result. */
+const send = async (
+  context: Deps,
+  row: NotificationChannelRow,
+  message: AlertPayload,
+): Promise<DeliveryFailure | null> => {
+  const { form: format } = row.shown
+  const address = await decryptChannelAddress(row, context.keys.kek)
+  const payload = ALERT_FORMATTERS[format](message)
+  if (format === 'email') return mail(address.to, payload).then(() => null)
+  const url = new URL(address.to)
+  // Without this, Discord answers before it has saved the message, and reports no error.
+  if (format === 'discord') url.searchParams.set('wait', 'true')
+  const headers = { ...payload.headers, ...signatureHeaders(address, message, payload.body) }
+  const refused = await post(context, url, { ...payload, headers })
+  return refused === null ? null : explainRefusal(refused, { format, url: address.to, now: message.at })
+}
+
+/** Makes one attempt to send an alert. Returns the channel, updated with the result. */
 export const deliverAlert = async (
   context: Deps,
   row: NotificationChannelRow,
   message: AlertPayload,
-): Promise<NotificationChannelRow> => {
-  const { shown } = row
-  try {
-    const [address, payload] = [
-      await decryptChannelAddress(row, context.keys.kek),
-      ALERT_FORMATTERS[shown.form](message),
-    ]
-    const headers = { ...payload.headers, ...signatureHeaders(address, message, payload.body) }
-    await (shown.form === 'email'
-      ? mail(address.to, payload)
-      : post(context, address.to, { ...payload, headers }))
-    return { ...row, shown: { ...shown, sentAt: message.at, failure: null } }
-  } catch (error) {
-    const { name, message: why, code } = error as NodeJS.ErrnoException
-    return {
-      ...row,
-      shown: { ...shown, failure: name === 'AbortError' ? 'no answer within 10 s' : why || String(code) },
-    }
-  }
+): Promise<NotificationChannelRow & { readonly failure: DeliveryFailure | null }> => {
+  const failure = await send(context, row, message).catch(
+    ({ name, message: why, code }: NodeJS.ErrnoException): DeliveryFailure => ({
+      text: name === 'AbortError' ? 'no answer within 10 s' : why || String(code),
+    }),
+  )
+  const result = failure === null ? { sentAt: message.at, failure: null } : { failure: failure.text }
+  return { ...row, shown: { ...row.shown, ...result }, failure }
 }

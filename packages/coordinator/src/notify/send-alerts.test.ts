@@ -17,13 +17,16 @@ const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
   callApi(fixture.coordinator, line, { token: fixture.admin, body })
 
 /** Starts a webhook server that responds with these statuses, then with 200. */
-const listen = async (statuses: number[]) => {
-  const got: { headers: IncomingHttpHeaders; body: string }[] = []
+const listen = async (
+  statuses: number[],
+  answer: { headers?: Record<string, string>; body?: string } = {},
+) => {
+  const got: { headers: IncomingHttpHeaders; body: string; url: string | undefined }[] = []
   const server = createServer((request, response) => {
     void text(request).then(
       (body) => (
-        got.push({ headers: request.headers, body }),
-        response.writeHead(statuses.shift() ?? 200).end()
+        got.push({ headers: request.headers, body, url: request.url }),
+        response.writeHead(statuses.shift() ?? 200, answer.headers).end(answer.body)
       ),
     )
   })
@@ -116,6 +119,26 @@ it("a failed test alert reports why, and the webhook URL's path is never shown o
   ]
   expect(seen.join()).toMatch(/^(?!.*secret-path).*it answered 404/s)
   expect((await request('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
+})
+
+it("Discord's refusals: a 429 is retried after Retry-After, a 404 never, and the reason is shown", async () => {
+  const busy = await listen([429], { headers: { 'retry-after': '200' } })
+  const gone = await listen([404, 404], { body: 'Unknown Webhook\n/the-secret-path' })
+  await fixture.startRun()
+  await fixture.until('done')
+  await request('POST /api/v1/receivers', { name: 'busy', form: 'discord', to: busy.to })
+  await request('POST /api/v1/receivers', { name: 'gone', form: 'discord', to: gone.to })
+  for (const host of fixture.site.hosts.slice(1)) await disconnectHost(fixture.coordinator, host)
+  await pass(200)
+  expect([busy.got.length, gone.got.length]).toEqual([1, 1])
+  await pass(120)
+  expect([busy.got.map(({ url }) => url), gone.got.length]).toEqual([
+    ['/the-secret-path?wait=true', '/the-secret-path?wait=true'],
+    1,
+  ])
+  expect((await request('GET /api/v1/receivers')).text).toContain(
+    'it answered 404: Unknown Webhook /[secret]',
+  )
 })
 
 it('an e-mail alert is sent through sendmail, or fails with a message that sendmail is missing', async () => {

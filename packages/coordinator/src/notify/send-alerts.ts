@@ -20,6 +20,7 @@ import {
   afterDeliveryAttempt,
   needsAlert,
   isAlertDue,
+  postponeAlerts,
   type TrackedAlert,
   updateAlerts,
 } from '../core/notify/alerts.ts'
@@ -104,10 +105,12 @@ const sendDueAlertsTo = async (
   if (row.notices.length === 0) return
   const quiet = isInQuietHours(row.shown, context.wallTime())
   for (const notice of row.notices.filter((one) => isAlertDue(one, now, quiet)).slice(0, BATCH_SIZE)) {
-    const { shown } = await deliverAlert(context, row, alertOf(context, notice))
-    const notices = row.notices.flatMap((one) =>
-      one === notice ? afterDeliveryAttempt(one, shown.failure === null, now) : [one],
+    const { shown, failure } = await deliverAlert(context, row, alertOf(context, notice))
+    const { waitMs = 0, isPermanent = false } = failure ?? {}
+    const updated = row.notices.flatMap((one) =>
+      one === notice ? afterDeliveryAttempt(one, failure === null || isPermanent, now) : [one],
     )
+    const notices = waitMs > 0 ? postponeAlerts(updated, { now, waitMs }) : updated
     row = { ...row, shown, notices }
     await updateNotificationChannel(context.db, row, notices)
     if (shown.failure !== null)

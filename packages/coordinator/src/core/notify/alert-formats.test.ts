@@ -31,3 +31,8 @@ it('ntfy alerts have high priority for an outage, and default priority for its r
     'Resolved: x\nhttps://d/',
   ])
 })
+
+it('ntfy alerts have high priority when all hosts are unreachable', () => {
+  const { headers } = ALERT_FORMATTERS.ntfy({ ...MESSAGE, mark: 'silent', kind: 'all-silent' })
+  expect(headers['priority']).toBe('high')
+})

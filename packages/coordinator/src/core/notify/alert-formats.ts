@@ -1,5 +1,6 @@
 import type { NotificationFormat } from '@drover/protocol'
 import type { Summary } from '@drover/protocol/summary'
+import { isUrgent } from './alerts.ts'
 
 /**
  * An alert sent to a notification channel. `cause` is the same in the alert that opens a problem and the one
@@ -49,7 +50,7 @@ export const ALERT_FORMATTERS: Readonly<
     headers: {
       ...TEXT_HEADERS,
       title: `Drover${message.cluster === null ? '' : `: ${message.cluster}`}`,
-      priority: message.type === 'begun' && message.mark === 'lost' ? 'high' : 'default',
+      priority: message.type === 'begun' && isUrgent(message) ? 'high' : 'default',
       click: message.url,
     },
     body: textOf(message),

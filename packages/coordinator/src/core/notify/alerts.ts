@@ -42,7 +42,8 @@ export const needsAlert = ({ mark }: Summary): boolean =>
   mark === 'lost' || mark === 'silent' || mark === 'ask'
 
 /** A cluster whose hosts are all unreachable may be lost entirely, so it counts as urgent. */
-const isUrgent = ({ mark, kind }: Summary): boolean => mark === 'lost' || kind === 'all-silent'
+export const isUrgent = ({ mark, kind }: Pick<Summary, 'mark' | 'kind'>): boolean =>
+  mark === 'lost' || kind === 'all-silent'
 
 const createAlert = (cause: Summary, now: number, id: string): TrackedAlert => ({
   id,
@@ -99,16 +100,16 @@ export const isAlertDue = (
 }
 
 /**
- * Returns the alert, updated after a delivery attempt. Empty once the message that resolves it has been
- * delivered.
+ * Returns the alert, updated after a delivery attempt. `isFinished` means that the message needs no retry.
+ * Empty once the message that resolves the alert is finished.
  */
 export const afterDeliveryAttempt = (
   alert: TrackedAlert,
-  wasDelivered: boolean,
+  isFinished: boolean,
   now: number,
 ): readonly TrackedAlert[] => {
   const { tries, isTold } = alert
-  if (wasDelivered) return isTold ? [] : [{ ...alert, isTold: true, tries: 0, retryAt: 0 }]
+  if (isFinished) return isTold ? [] : [{ ...alert, isTold: true, tries: 0, retryAt: 0 }]
   return [
     {
       ...alert,
@@ -117,3 +118,13 @@ export const afterDeliveryAttempt = (
     },
   ]
 }
+
+/** Holds back all of a channel's alerts for as long as its service has asked, up to the longest retry delay. */
+export const postponeAlerts = (
+  alerts: readonly TrackedAlert[],
+  { now, waitMs }: { readonly now: number; readonly waitMs: number },
+): readonly TrackedAlert[] =>
+  alerts.map((alert) => ({
+    ...alert,
+    retryAt: Math.max(alert.retryAt, now + Math.min(waitMs, RETRY_DELAY_MS.longest)),
+  }))
