@@ -116,6 +116,8 @@ describe.skipIf(skipOrFail()).each(PROVIDERS)(
         (await host(lost).sh(takesPart)).code === 0 ? true : null,
       )
       expect(await holder()).toBe(other)
+      // flannel skips a deprecated address when it chooses the end of its tunnel.
+      expect(await host(other).must(`ip -4 -o address show to ${ADDRESS}/32`)).toContain('deprecated')
     })
 
     test('the virtual IP moves to a server with a working API when k3s is stopped on its holder', async () => {

@@ -31,7 +31,8 @@ const priorityOf = ({ self, peers }: VipConfig): number =>
 /**
  * Renders the keepalived config. A server keeps the virtual IP while its API responds, even if a server with
  * a higher priority returns. The health check has no `weight`, so a failure always releases the IP. Peers
- * detect a dead server after 3 to 4 s.
+ * detect a dead server after 3 to 4 s. The address is marked as deprecated, or else flannel would prefer it
+ * to an address from DHCP as the end of its tunnel.
  */
 export const renderKeepalivedConfig = (vip: VipConfig): string => `${DROVER_FILE_HEADER}
 global_defs {
@@ -62,6 +63,7 @@ ${vip.peers.length === 0 ? '' : `    unicast_peer {\n${vip.peers.map((ip) => `  
         own_api
     }
     garp_master_refresh 60
+    notify_master "/sbin/ip address change ${vip.address}/32 dev ${vip.iface} preferred_lft 0"
 }
 `
 
