@@ -23,5 +23,5 @@ addons:                        # installed in this order; remove what you don't 
   - name: longhorn
   - name: traefik
   - name: cert-manager
-    email: you@example.com     # yours, for Let's Encrypt
+    # email: you@example.com   # yours; it creates the Let's Encrypt issuers
   - name: monitoring

@@ -26,7 +26,7 @@ firewall:
 addons:                        # each in a namespace of its own
   - name: traefik              # answers on ports 80 and 443 of the worker
   - name: cert-manager
-    email: you@example.com     # yours, for Let's Encrypt
+    # email: you@example.com   # yours; it creates the Let's Encrypt issuers
   - name: monitoring
   - name: apps                 # your own workloads; manifest can also name a file beside this one
     manifest: "{ apiVersion: v1, kind: Namespace, metadata: { name: apps } }"

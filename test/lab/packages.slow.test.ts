@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
       { timeoutMs: 300_000 },
     )
     expect(`${stdout}${stderr}`.replaceAll(/\s+/g, ' ')).toContain(
-      "couldn't install open-iscsi and nfs-common",
+      "couldn't install open-iscsi, nfs-common, cryptsetup-bin, dmsetup",
     )
     expect(await has(manifestPath('longhorn'))).toBe(false)
   })
@@ -88,9 +88,10 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
     })
     expect(
       await one.must(`dpkg-query -W -f '\${db:Status-Abbrev}' ${PACKAGES.join(' ')}; dpkg --audit`),
-    ).toMatch(/^ii ii\s*$/)
+    ).toMatch(/^ii ii ii ii\s*$/)
     expect(
       await one.must(`systemctl is-enabled iscsid; tail -n 1 ${packagesMarkerPath('longhorn')}`),
     ).toMatch(/^enabled\niscsi_tcp\s*$/)
+    expect(await one.must('cat /etc/iscsi/initiatorname.iscsi')).toMatch(/^InitiatorName=iqn\./m)
   })
 })

@@ -1,8 +1,10 @@
+import { randomBytes } from 'node:crypto'
 import { DroverError, ADDON_OS_PACKAGES, type PackageManager, packagesMarkerPath } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import { packageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
+import { hasIscsiSessions, INITIATOR_FILE, readInitiatorName } from '../host/read/iscsi.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
 import { isUnitStopped } from '../host/units.ts'
@@ -43,28 +45,44 @@ const install = async (host: HostWriter, context: Context, manager: PackageManag
 }
 
 /**
+ * Gives the host an iSCSI initiator name if it has none, or one that came with a cloned image. Returns true
+ * if it did.
+ */
+const renameInitiator = async (host: HostWriter, { params }: Context): Promise<boolean> => {
+  const name = await readInitiatorName(host)
+  if (name !== null && (name !== params.clonedInitiator || (await hasIscsiSessions(host)))) return false
+  const fresh = `iqn.2016-04.com.open-iscsi:${randomBytes(6).toString('hex')}`
+  await host.files.write(INITIATOR_FILE, `InitiatorName=${fresh}\n`, 0o644)
+  return true
+}
+
+/**
  * Installs the packages and starts the add-on's service. A package manager failure is ignored if the needed
  * programs are present, so that a host without package repositories can be prepared by hand.
  */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params
-  const { programs, unit, module } = ADDON_OS_PACKAGES[addon]
+  const { programs, unit, modules } = ADDON_OS_PACKAGES[addon]
   const manager = await readPackageManager(host)
   if (manager !== null) await install(host, context, manager)
   if (!(await hasAddonPrograms(host, addon))) {
     const wanted = manager === null ? programs : ADDON_OS_PACKAGES[addon].packages[manager]
     const evidence = (await host.units.log(UNIT, '')).lines.slice(-20).join('\n')
-    throw new DroverError('packages.failed', `couldn't install ${wanted.join(' and ')}`, { evidence })
+    throw new DroverError('packages.failed', `couldn't install ${wanted.join(', ')}`, { evidence })
   }
   await runAsUnit(host.tools, {
     unit: `${UNIT}-module`,
     options: ['--wait', '--collect'],
     properties: ['SuccessExitStatus=1'],
-    command: ['/sbin/modprobe', module],
+    command: ['/sbin/modprobe', '--all', ...modules],
   })
   await host.units.enable(unit)
-  await host.units.start(unit)
-  await host.files.write(absolutePath(packagesMarkerPath(addon)), `${DROVER_FILE_HEADER}\n${module}\n`, 0o644)
+  await ((await renameInitiator(host, context)) ? host.units.restart(unit) : host.units.start(unit))
+  await host.files.write(
+    absolutePath(packagesMarkerPath(addon)),
+    `${DROVER_FILE_HEADER}\n${modules.join('\n')}\n`,
+    0o644,
+  )
   return null
 }
 

@@ -9,7 +9,7 @@ type PortsByProtocol = { readonly tcp?: readonly PortOrRange[]; readonly udp?: r
 export const NAMED_PORTS = {
   ingress: { tcp: [80, 443] },
   'kafka-external': { tcp: [9_095] },
-  longhorn: { tcp: [2_049, 3_260, '8500-8504', '9500-9503', '10000-30000'] },
+  longhorn: { tcp: [2_049, 3_260, 8_000, 8_002, '8500-8504', '9500-9503', '10000-31000'] },
   metallb: { tcp: [7_946], udp: [7_946] },
   'node-exporter': { tcp: [9_100] },
   redis: { tcp: [6_379] },

@@ -71,6 +71,10 @@ export const HostTraitsSchema = z.strictObject({
     .max(16)
     .describe('charts that k3s tries to install in vain, as a server of the cluster sees it')
     .optional(),
+  foreignIngressClass: z
+    .boolean()
+    .describe("the IngressClass traefik exists, and neither k3s's nor Drover's chart made it")
+    .optional(),
   editedManifests: z
     .array(shortText)
     .max(16)
@@ -82,6 +86,14 @@ export const HostTraitsSchema = z.strictObject({
       nfs: z.boolean().describe('NFS can be mounted'),
       multipathd: z.boolean().describe('it runs, and may take disks that appear'),
       freeMb: z.int().min(0).describe('on the disk of /var/lib/longhorn').optional(),
+      sizeMb: z.int().min(0).describe('of that disk').optional(),
+      encryption: z.boolean().describe('cryptsetup and dmsetup are installed').optional(),
+      initiator: z
+        .string()
+        .max(223)
+        .nullable()
+        .describe('the iSCSI initiator name; null: it has none')
+        .optional(),
     })
     .describe('what volumes over the network need of the host')
     .optional(),

@@ -4,10 +4,10 @@ export type PackageManager = 'apt-get' | 'dnf' | 'zypper'
 
 type PackageRequirements = {
   readonly packages: Readonly<Record<PackageManager, readonly string[]>>
-  /** Programs whose presence shows that the packages are installed. */
+  /** The programs without which the add-on can't work at all. */
   readonly programs: readonly string[]
   readonly unit: string
-  readonly module: string
+  readonly modules: readonly string[]
 }
 
 /**
@@ -17,13 +17,13 @@ type PackageRequirements = {
 export const ADDON_OS_PACKAGES = {
   longhorn: {
     packages: {
-      'apt-get': ['open-iscsi', 'nfs-common'],
-      dnf: ['iscsi-initiator-utils', 'nfs-utils'],
-      zypper: ['open-iscsi', 'nfs-client'],
+      'apt-get': ['open-iscsi', 'nfs-common', 'cryptsetup-bin', 'dmsetup'],
+      dnf: ['iscsi-initiator-utils', 'nfs-utils', 'cryptsetup', 'device-mapper'],
+      zypper: ['open-iscsi', 'nfs-client', 'cryptsetup', 'device-mapper'],
     },
     programs: ['iscsid', 'mount.nfs'],
     unit: 'iscsid',
-    module: 'iscsi_tcp',
+    modules: ['dm_crypt', 'iscsi_tcp'],
   },
 } as const satisfies Readonly<Record<string, PackageRequirements>>
 
@@ -34,7 +34,7 @@ export const AddonWithPackagesSchema = z.lazy(() =>
 )
 
 /**
- * The file that loads the add-on's kernel module at boot. It is written last, so it also marks the
+ * The file that loads the add-on's kernel modules at boot. It is written last, so it also marks the
  * installation as complete.
  */
 export const packagesMarkerPath = (set: AddonWithPackages): string => `/etc/modules-load.d/drover-${set}.conf`

@@ -4,6 +4,7 @@ import { INFORMATIONAL_REMEDIES } from './informational-findings.ts'
 import { suggestNetworkRanges } from '../net/default-ranges.ts'
 import { BACKUP_HEALTH_FIXES } from './catalog/backup-health-messages.ts'
 import { BACKUP_FIXES } from './catalog/backup-messages.ts'
+import { BUILT_IN_ADDON_FIXES } from './catalog/built-in-addon-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
@@ -25,6 +26,7 @@ const REPORT_A_BUG = 'nothing is sent; this is a bug in Drover, so please report
  */
 export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
+  ...BUILT_IN_ADDON_FIXES,
   ...BACKUP_HEALTH_FIXES,
   ...ADOPTION_FIXES,
   ...HOST_CHECK_FIXES,

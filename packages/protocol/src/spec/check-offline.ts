@@ -4,7 +4,8 @@ import type { Finding } from '../plan.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { FieldError } from '../resources/problem.ts'
 import { normalizePastedYaml } from '../text/normalize-pasted-text.ts'
-import { checkEvenCount, checkPoolIsFree, hostPortConflictsIn } from './checks/spec-findings.ts'
+import { addonFindingsIn } from './checks/addon-findings.ts'
+import { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 import { locateIssue, MAX_SPEC_ERRORS, type SpecPath } from './errors/spec-error.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from './options/options.ts'
 import type { SpecFiles } from './parse/inline-files.ts'
@@ -58,7 +59,7 @@ const findingsIn = (spec: ClusterSpec): readonly (readonly [SpecPath, Finding])[
   const endpoint = spec.vip?.address ?? spec.apiEndpoint ?? ''
   return [
     ...at(['servers', spec.servers.names === undefined ? 'count' : 'names'], checkEvenCount(spec)),
-    ...at(['addons'], hostPortConflictsIn(spec).slice(0, MAX_SPEC_ERRORS)),
+    ...at(['addons'], addonFindingsIn(spec).slice(0, MAX_SPEC_ERRORS)),
     ...(spec.addons ?? []).flatMap(({ pool = [] }, addon) =>
       pool.flatMap((text, index) =>
         at(['addons', addon, 'pool', index], checkPoolIsFree(text, [[endpoint, 'the API endpoint']])),

@@ -17,7 +17,8 @@ export {
 export { checkLabels } from './checks/labels.ts'
 export { isUsableSan } from './checks/names.ts'
 export { checkOptions } from './checks/options.ts'
-export { checkEvenCount, checkPoolIsFree, hostPortConflictsIn } from './checks/spec-findings.ts'
+export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
+export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { knownAddon } from './known-addons.ts'
 export {

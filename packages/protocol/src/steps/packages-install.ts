@@ -7,14 +7,23 @@ import { defineStep } from '../step.ts'
 export const packagesInstallStep = defineStep({
   kind: 'packages.install',
   summary:
-    "Installs the packages that an add-on needs with apt, dnf or zypper, from the host's own sources; enables their service and loads their kernel module.",
+    "Installs the packages that an add-on needs with apt, dnf or zypper, from the host's own sources; enables their service and loads their kernel modules.",
   params: () =>
     z.strictObject({
       addon: AddonWithPackagesSchema.describe('whose packages; the Drover agent has the list'),
+      clonedInitiator: z
+        .string()
+        .max(223)
+        .optional()
+        .describe(
+          'an iSCSI initiator name that another host has too; the host replaces it unless it is in use',
+        ),
     }),
   result: () => z.strictObject({ programs: z.array(z.string()).describe('what the host has now') }),
   class: () => 'prepare',
   consent: 'allow',
+  // The inventory may show a cloned name only after the approval.
+  approvalIdentity: ({ addon }, host) => [host, { addon }],
   describe: ({ addon }) =>
     createMessage('step.packages.install', {
       programs: ADDON_OS_PACKAGES[addon].programs.join(' and '),

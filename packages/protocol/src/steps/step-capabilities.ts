@@ -73,7 +73,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'schedule.set': BASE,
   'manifests.set': { min: Capability.addons },
   'vip.set': { min: Capability.addons },
-  'packages.install': { min: Capability.addons },
+  'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
   'firewall.stage': {
     ...BASE,
     required: { 'ruleset.outside': Capability.firewallInterfaces, 'ruleset.vrrp': Capability.addons },

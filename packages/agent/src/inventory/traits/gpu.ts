@@ -18,10 +18,14 @@ export const readGpus = async (): Promise<NonNullable<HostTraits['gpus']>> => {
   return gpuVendors(devices, (await readText('/sys/firmware/devicetree/base/compatible', 1_024)) ?? '')
 }
 
-/** The NVIDIA runtime's possible paths, on the PATH that systemd gives k3s. */
-const RUNTIMES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'].map(
-  (folder) => `${folder}/nvidia-container-runtime`,
-)
+/** The NVIDIA runtime's possible paths, on the PATH that systemd gives k3s, and in the folder that k3s adds. */
+const RUNTIMES = [
+  '/usr/local/sbin',
+  '/usr/local/bin',
+  '/usr/sbin',
+  '/usr/bin',
+  '/usr/local/nvidia/toolkit',
+].map((folder) => `${folder}/nvidia-container-runtime`)
 
 /**
  * Reads whether the NVIDIA container runtime is installed and whether k3s detected it. The containerd config

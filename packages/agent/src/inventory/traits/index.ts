@@ -6,6 +6,7 @@ import { readStuckCharts } from './charts.ts'
 import { detectCloudProvider } from './cloud.ts'
 import { readDhcpRanges } from './dhcp.ts'
 import { readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
+import { readForeignIngressClass } from './ingress-class.ts'
 import { findKernelCmdlineFile, readCgroupControllers, readInotifyLimits, readSwapMb } from './kernel.ts'
 import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
@@ -40,6 +41,7 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   managers: readOtherK3sManagers,
   pinnedTemplates: findReleasePinnedTemplates,
   stuckCharts: readStuckCharts,
+  foreignIngressClass: readForeignIngressClass,
   run: readRunTmpfsUsage,
   oldData: readOldK3sData,
   editedManifests: readEditedManifests,

@@ -1,5 +1,6 @@
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { BACKUP_HEALTH_MESSAGES } from './backup-health-messages.ts'
+import { BUILT_IN_ADDON_MESSAGES } from './built-in-addon-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
@@ -40,6 +41,7 @@ export const MESSAGES = {
   ...WEB_TLS_MESSAGES,
   ...ADDON_MESSAGES,
   ...BACKUP_MESSAGES,
+  ...BUILT_IN_ADDON_MESSAGES,
   ...BACKUP_HEALTH_MESSAGES,
   ...ADOPTION_MESSAGES,
   ...DRIFT_MESSAGES,

@@ -68,5 +68,7 @@ const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
 export const checkAddonRequirements = (input: PlannerInput): readonly Finding[] =>
   (input.spec.addons ?? []).flatMap(({ name, pool = [] }) => [
     ...pool.flatMap((text) => checkPool(input, text)),
-    ...(name === 'longhorn' ? remainingMembersOf(input).flatMap(checkLonghorn) : []),
+    ...(name === 'longhorn'
+      ? remainingMembersOf(input).flatMap((member) => checkLonghorn(input, member))
+      : []),
   ])

@@ -2,6 +2,7 @@ import { type AddonWithPackages, type PlannerInput, type Rule, createMessage } f
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
+import { clonedInitiatorOf } from './iscsi-initiator.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
@@ -33,7 +34,9 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const [addon] = missingPackageSets(input, member)
   if (addon === undefined || !hasDesiredBinary(input, member)) return null
   const why = createMessage('why.packages', { name: addon, host: member.name })
-  return { action: makeAction(['packages.install', member.id], { addon }, why) }
+  const clonedInitiator = clonedInitiatorOf(input, member)
+  const params = clonedInitiator === undefined ? { addon } : { addon, clonedInitiator }
+  return { action: makeAction(['packages.install', member.id], params, why) }
 }
 
 /**

@@ -21,7 +21,8 @@ export const renderMetallb: AddonRenderer = (addon, { settled: resolved }) => [
             apiVersion: 'metallb.io/v1beta1',
             kind: 'IPAddressPool',
             metadata: { name: 'drover', namespace: NAMESPACE },
-            spec: { addresses: addon.pool },
+            // Some clients drop packets for addresses that end in .0 or .255, and in a /24 those aren't hosts.
+            spec: { addresses: addon.pool, avoidBuggyIPs: true },
           },
           {
             apiVersion: 'metallb.io/v1beta1',

@@ -1,9 +1,25 @@
 import { k3sAddonName, ADDON_CHARTS } from '@drover/protocol'
+import { isLonghornBefore } from '@drover/protocol/spec'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
 import { grafanaDashboardOf, prometheusRulesOf } from './grafana-dashboard.ts'
 import type { AddonRenderer } from './addon-file.ts'
 
-const VOLUME = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } } }
+const VOLUME = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
+
+/** local-path doesn't enforce a volume's size, so Prometheus has to. The rest is for its compactions. */
+const RETENTION_SIZE = '8GiB'
+
+/**
+ * k3s is one process, so a server's kubelet repeats the series of the API server and etcd. This list replaces
+ * the chart's, which only thins out two storage histograms.
+ */
+const KUBELET_RELABELINGS = [
+  {
+    action: 'drop',
+    sourceLabels: ['__name__'],
+    regex: '(apiserver|etcd)_.+|(csi_operations|storage_operation_duration)_seconds_bucket',
+  },
+]
 
 const metadataWith = (labels: object): object => ({
   name: 'drover',
@@ -12,9 +28,19 @@ const metadataWith = (labels: object): object => ({
 })
 
 /** Renders Prometheus and Grafana, with k3s-specific alerts and a dashboard that they discover by label. */
-export const renderMonitoring: AddonRenderer = (addon, { spec: { cluster } }) => [
+export const renderMonitoring: AddonRenderer = (addon, { spec }) => [
   helmChartFile(addon, ADDON_CHARTS.monitoring, {
-    prometheus: { prometheusSpec: { storageSpec: { volumeClaimTemplate: VOLUME } } },
+    prometheus: {
+      prometheusSpec: {
+        retentionSize: RETENTION_SIZE,
+        storageSpec: {
+          volumeClaimTemplate: {
+            spec: isLonghornBefore(spec, addon.name) ? { ...VOLUME, storageClassName: 'longhorn' } : VOLUME,
+          },
+        },
+      },
+    },
+    kubelet: { serviceMonitor: { metricRelabelings: KUBELET_RELABELINGS } },
   }),
   dependentObjectsFile(
     addon,
@@ -23,13 +49,13 @@ export const renderMonitoring: AddonRenderer = (addon, { spec: { cluster } }) =>
       apiVersion: 'monitoring.coreos.com/v1',
       kind: 'PrometheusRule',
       metadata: metadataWith({ release: k3sAddonName(addon.name) }),
-      spec: prometheusRulesOf(cluster),
+      spec: prometheusRulesOf(spec.cluster),
     },
     {
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: metadataWith({ grafana_dashboard: '1' }),
-      data: { 'drover.json': JSON.stringify(grafanaDashboardOf(cluster)) },
+      data: { 'drover.json': JSON.stringify(grafanaDashboardOf(spec.cluster)) },
     },
   ),
 ]

@@ -3,6 +3,7 @@ import { disabledComponentsOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from '../firewall/openings.ts'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer } from './addon-file.ts'
+import { blockingTaintsOf } from './taints.ts'
 
 /** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */
 const hasLoadBalancer = (spec: ClusterSpec): boolean => {
@@ -25,10 +26,19 @@ const isOpenOn = (spec: ClusterSpec, role: Role): boolean =>
     ({ proto, ports }) => proto === 'tcp' && subtractPorts([80, 443], ports).length < 2,
   )
 
-/** If the firewall opens Traefik's ports for only one role, Traefik runs on the hosts with that role. */
-const affinityOf = (spec: ClusterSpec): ChartValues => {
+/** True if the firewall opens Traefik's ports for only one role. */
+export const isTraefikBoundToRole = (spec: ClusterSpec): boolean =>
+  isOpenOn(spec, 'server') !== isOpenOn(spec, 'agent')
+
+/** Runs Traefik on the only role for which its ports are open, despite that role's taints. */
+const placementOf = (spec: ClusterSpec): ChartValues => {
+  if (!isTraefikBoundToRole(spec)) return {}
   const isOnServers = isOpenOn(spec, 'server')
-  if (isOnServers === isOpenOn(spec, 'agent')) return {}
+  const tolerations = blockingTaintsOf(isOnServers ? spec.servers : spec.agents).map(({ key, effect }) => ({
+    key,
+    operator: 'Exists',
+    effect,
+  }))
   const isServer = {
     key: 'node-role.kubernetes.io/control-plane',
     operator: isOnServers ? 'Exists' : 'DoesNotExist',
@@ -36,6 +46,7 @@ const affinityOf = (spec: ClusterSpec): ChartValues => {
   const nodeSelectorTerms = [{ matchExpressions: [isServer] }]
   return {
     affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+    ...(tolerations.length > 0 ? { tolerations } : {}),
   }
 }
 
@@ -43,6 +54,6 @@ const affinityOf = (spec: ClusterSpec): ChartValues => {
 export const renderTraefik: AddonRenderer = (addon, { spec }) => [
   helmChartFile(addon, ADDON_CHARTS.traefik, {
     ...(hasLoadBalancer(spec) ? LOAD_BALANCER_VALUES : HOST_PORT_VALUES),
-    ...affinityOf(spec),
+    ...placementOf(spec),
   }),
 ]

@@ -1,5 +1,6 @@
 import type { Finding, PlannerInput } from '@drover/protocol'
 import { checkAddonRequirements } from '../addons/check-addons.ts'
+import { checkAddonPlacement } from '../addons/check-placement.ts'
 import { checkAdoption } from '../adoption/check-adoption.ts'
 import { checkClonedHost } from './cloned-host.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
@@ -52,6 +53,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkUpgrade(input),
     ...checkFirewallRequirements(input),
     ...checkAddonRequirements(input),
+    ...checkAddonPlacement(input),
     ...(restore === undefined
       ? []
       : [...checkRestore(input, restore), ...checkAgentCanServe(input, firstServerOf(input))]),

@@ -20,7 +20,7 @@ import type { ResolveInput } from './resolve-input.ts'
 import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
 import { checkAnnouncedAddresses } from '../vip/check-announced-addresses.ts'
 import { checkFirewallPortChanges } from '../firewall/check-port-changes.ts'
-import { checkHostPortConflicts } from '../addons/check-port-conflicts.ts'
+import { checkAddonChanges } from '../addons/check-addon-changes.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
 import { withoutVipAddress } from '../vip/without-vip-address.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
@@ -248,7 +248,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkVpnConflicts(input, resolved),
     ...checkVipUsable(input, withTargetRoles(resolved)),
     ...checkAnnouncedAddresses(input, resolved),
-    ...checkHostPortConflicts(input),
+    ...checkAddonChanges(input),
     ...checkFirewallPortChanges(input, resolved),
     ...checkLeavingHosts(input, resolved),
     ...checkRemovedAddons(input),

@@ -1,16 +1,16 @@
 import { type AddonSpec, formatMessage } from '@drover/protocol'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { checkHostPortConflicts } from './check-port-conflicts.ts'
+import { checkAddonChanges } from './check-addon-changes.ts'
 
 const own = (kind: string, spec: object): AddonSpec => ({
   name: 'apps',
   manifest: JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'web' }, spec }),
 })
 const found = (...addons: AddonSpec[]): readonly string[] =>
-  checkHostPortConflicts({ spec: buildSpec({ addons, options: {} }) }).map(
-    ({ level, said: message }) => `${level}: ${formatMessage(message)}`,
-  )
+  checkAddonChanges({ spec: buildSpec({ addons, options: {} }) })
+    .filter(({ said }) => said.code.startsWith('finding.port-'))
+    .map(({ level, said: message }) => `${level}: ${formatMessage(message)}`)
 const SERVICE = own('Service', {
   type: 'LoadBalancer',
   ports: [{ port: 80 }, { port: 443, protocol: 'UDP' }],
@@ -40,8 +40,8 @@ it('makes a host port conflict fatal only when both workloads run on every host'
 
 it('ignores a port conflict that the approved spec already has', () => {
   const spec = buildSpec({ addons: [{ name: 'traefik' }, SERVICE], options: {} })
-  expect(checkHostPortConflicts({ spec, approved: spec })).toEqual([])
-  expect(checkHostPortConflicts({ spec, approved: buildSpec({}) })).toHaveLength(1)
+  expect(checkAddonChanges({ spec, approved: spec })).toEqual([])
+  expect(checkAddonChanges({ spec, approved: buildSpec({}) })).toHaveLength(1)
 })
 
 it('reports only the first 20 of a thousand port conflicts', () => {

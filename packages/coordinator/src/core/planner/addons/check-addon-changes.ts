@@ -1,20 +1,20 @@
 import { type Finding, formatMessage } from '@drover/protocol'
-import { hostPortConflictsIn } from '@drover/protocol/spec'
+import { addonFindingsIn } from '@drover/protocol/spec'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
 /** More findings than this would only clutter a plan. */
 const MAX_FINDINGS = 20
 
 /**
- * Reports the host port conflicts that a spec change introduces. The pods of one of the two workloads would
- * never start.
+ * Reports the add-on problems that a spec change introduces, such as two workloads on one host port. Those
+ * that the cluster already has don't block other changes.
  */
-export const checkHostPortConflicts = ({
+export const checkAddonChanges = ({
   spec,
   approved,
 }: Pick<ResolveInput, 'spec' | 'approved'>): readonly Finding[] => {
-  const now = hostPortConflictsIn(spec)
-  const earlier = now.length === 0 || approved === undefined ? [] : hostPortConflictsIn(approved)
+  const now = addonFindingsIn(spec)
+  const earlier = now.length === 0 || approved === undefined ? [] : addonFindingsIn(approved)
   const before = new Set(earlier.map(({ said: message }) => formatMessage(message)))
   return now
     .filter(({ said: message }) => !before.has(formatMessage(message)))
