@@ -79,6 +79,8 @@ describe("the spec's JSON Schema", () => {
     'network: { pods: "fd42::/48", services: "fd43::/112" }',
     'firewall: { admins: [203.0.113.7], ssh: 22, expose: [{ ports: [80, 8000-8100, ingress], to: anyone }] }',
     'options: { disable: traefik, debug: yes, write-kubeconfig-mode: 0600 }',
+    'options: { new-option: 1, disable: [my-addon], kubelet-arg: [root-dir=/srv/kubelet] }',
+    'nodes: { one: { options: { kubelet-arg+: [max-pods=50], node-external-ip: 203.0.113.7 } } }',
     'options: { kubelet-arg: [--max-pods=200], kube-proxy-arg: { proxy-mode: ipvs } }',
   ])('accepts the short form %s, as Drover does', (lines) => {
     const spec = specWith(lines)
@@ -106,9 +108,9 @@ describe("the spec's JSON Schema", () => {
     ['firewall: { expose: [] }', '/firewall'],
     ['firewall: { admins: [10.0.0.0/24], ssh: [70000] }', '/firewall/ssh/0'],
     ['addons: [metalb]', '/addons/0'],
-    ['options: { disable: [treafik] }', '/options/disable/0'],
+    ['options: { flannel-backend: calico }', '/options/flannel-backend'],
     ['options: { cluster-cidr: 10.42.0.0/16 }', '/options'],
-    ['options: { kubelet-arg: [maxpods=200] }', '/options/kubelet-arg/0'],
+    ['nodes: { one: { options: { token-file: /x } } }', '/nodes/one/options'],
     ['agentOptions: { disable: [traefik] }', '/agentOptions'],
   ])('refuses the mistake %s, as Drover does', (lines, path) => {
     const spec = specWith(lines)

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { expect, describe, it } from 'vitest'
-import { findOption, optionTable, forbiddenOptionReason } from '@drover/protocol/spec'
+import { findOption, optionTable, ownedOptionReason } from '@drover/protocol/spec'
 
 const VERSION = 'v1.36.2+k3s1'
 type Flag = { readonly on: string; readonly kind: string }
@@ -47,7 +47,15 @@ const flagsOf = (binary: string): Flags => {
 }
 
 const kindOf = (type: string): string => (type === 'int' || type === 'string' ? 'value' : type)
-const specOptions = Object.entries(optionTable(VERSION))
+/** Flags that k3s accepts but leaves out of its help. */
+const HIDDEN = [
+  'airgap-extra-registry',
+  'apiserver-bind-address',
+  'apiserver-port',
+  'disable-controller-manager',
+  'supervisor-port',
+]
+const specOptions = Object.entries(optionTable(VERSION)).filter(([name]) => !HIDDEN.includes(name))
 
 describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
   it.each(specOptions)('option %s has the same roles and type as the k3s flag', (name, option) => {
@@ -56,7 +64,7 @@ describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
 
   it('every k3s flag is either supported by the cluster spec or forbidden with a stated reason', () => {
     const unexplained = [...fixtureFlags.keys()].filter(
-      (name) => findOption(name, VERSION) === undefined && forbiddenOptionReason(name) === undefined,
+      (name) => findOption(name, VERSION) === undefined && ownedOptionReason(name, true) === undefined,
     )
     expect(unexplained).toEqual([])
   })

@@ -25,9 +25,10 @@ describe('names', () => {
     ])
   })
 
-  it('spec validation rejects localhost in tlsSans', () => {
-    expect(specErrorsOf(validSpecWithLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
-      '9:27 tlsSans.1: means a different machine on every machine',
+  it('accepts local names and addresses in tlsSans, but no malformed ones', () => {
+    expect(specErrorsOf(validSpecWithLine('tlsSans: [localhost, a.localhost, 127.0.0.1, "::1"]'))).toEqual([])
+    expect(specErrorsOf(validSpecWithLine('tlsSans: [ok.example.org, 10.0.0.300]'))).toEqual([
+      "9:27 tlsSans.1: isn't an address",
     ])
   })
 })

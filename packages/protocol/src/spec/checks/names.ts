@@ -21,28 +21,30 @@ export const unroutableReason = (ip: string): string | null =>
     ? "can't be reached from other machines"
     : null
 
-/** Returns why a string isn't an address or hostname that other machines can use, or null if it is. */
-const endpointError = (text: string): string | null => {
-  if (parseAddress(text) !== null) return unroutableReason(text)
+const nameError = (text: string): string | null => {
+  if (parseAddress(text) !== null) return null
   if (/^[^:]+:\d+$/.test(text)) return 'must not have a port: the API is always on 6443'
   if (/^[\d.]+$/.test(text)) return "isn't an address"
-  if (/^(?:.*\.)?localhost$/i.test(text)) return 'means a different machine on every machine'
   return HOST_NAME.test(text) ? null : 'must be a hostname or an address'
 }
 
-/** True for a name or address that `tlsSans` accepts. */
-export const isUsableSan = (name: string): boolean => endpointError(name.replace(/^\*\./, '')) === null
-
-const check = (path: SpecPath, text: string): readonly SpecIssue[] => {
-  const reason = endpointError(text)
-  return reason === null ? [] : [{ path, value: text, reason }]
+/** Returns why a string isn't an address or hostname that other machines can use, or null if it is. */
+const endpointError = (text: string): string | null => {
+  if (parseAddress(text) !== null) return unroutableReason(text)
+  return /^(?:.*\.)?localhost$/i.test(text) ? 'means a different machine on every machine' : nameError(text)
 }
 
-/**
- * Checks that the API endpoint and the certificate's SANs are usable from other machines. A SAN may start
- * with `*.`.
- */
+/** A SAN may be local, for clients that come through a tunnel, and may start with `*.`. */
+const sanError = (name: string): string | null => nameError(name.replace(/^\*\./, ''))
+
+/** True for a name or address that `tlsSans` accepts. */
+export const isUsableSan = (name: string): boolean => sanError(name) === null
+
+const issuesOf = (path: SpecPath, value: string, reason: string | null): readonly SpecIssue[] =>
+  reason === null ? [] : [{ path, value, reason }]
+
+/** Checks that other machines can use the API endpoint, and that the certificate's SANs are well-formed. */
 export const checkApiEndpointAndSans = ({ apiEndpoint, tlsSans }: ClusterSpec): readonly SpecIssue[] => [
-  ...(apiEndpoint === undefined ? [] : check(['apiEndpoint'], apiEndpoint)),
-  ...tlsSans.flatMap((name, index) => check(['tlsSans', index], name.replace(/^\*\./, ''))),
+  ...(apiEndpoint === undefined ? [] : issuesOf(['apiEndpoint'], apiEndpoint, endpointError(apiEndpoint))),
+  ...tlsSans.flatMap((name, index) => issuesOf(['tlsSans', index], name, sanError(name))),
 ]

@@ -1,29 +1,20 @@
 import { specErrorsOf, validSpecReplacing } from '@drover/test/kit/builders/spec-errors.ts'
 import { describe, expect, it } from 'vitest'
+import { k3sOptionsFor } from '../options/options.ts'
 import { parseSpec } from '../parse/parse-spec.ts'
 
 describe('options', () => {
   const options = (text: string): string => validSpecReplacing('options: { disable: [traefik] }', text)
   it.each([
     [
-      'not known',
-      'options: { disabel: [traefik] }',
-      '8:12 options.disabel: k3s v1.36.2+k3s1 has no such option',
-    ],
-    [
       'owned',
       'options: { node-ip: 10.0.0.9 }',
-      '8:12 options.node-ip: Drover sets this itself: use network.node',
+      '8:12 options.node-ip: Drover sets this itself: use network.node, or nodes.NAME.address',
     ],
     [
       'owned with a field of its own',
       'options: { tls-san: [a.example.org] }',
       '8:12 options.tls-san: Drover sets this itself: use tlsSans',
-    ],
-    [
-      'owned by a prefix',
-      'options: { etcd-s3-bucket: x }',
-      "8:12 options.etcd-s3-bucket: isn't supported, because Drover takes the snapshots itself: to copy them to S3, run drover backup target add NAME s3://BUCKET/PREFIX",
     ],
     [
       'a circular server',
@@ -44,7 +35,7 @@ describe('options', () => {
     [
       'a switch for a list',
       'options: { disable: true }',
-      '8:12 options.disable: must be one of traefik, servicelb, coredns, local-storage, metrics-server, runtimes: type disable: [traefik]',
+      '8:12 options.disable: must be a list of words: type disable: [traefik]',
     ],
     [
       'a list for a word',
@@ -57,24 +48,9 @@ describe('options', () => {
       '8:12 options.flannel-backend: must be one of vxlan, host-gw, wireguard-native, none: type flannel-backend: vxlan',
     ],
     [
-      'a kubeconfig for everybody',
-      'options: { write-kubeconfig-mode: "0666" }',
-      '8:12 options.write-kubeconfig-mode: must be 0600, since whoever can read this kubeconfig is an admin of the cluster: type write-kubeconfig-mode: "0600"',
-    ],
-    [
-      'a program that the kubelet would run',
-      'options: { image-credential-provider-bin-dir: /tmp/x }',
-      "8:12 options.image-credential-provider-bin-dir: isn't allowed: it names a program or socket that the kubelet would trust",
-    ],
-    [
-      'a path that leads elsewhere',
-      'options: { private-registry: /etc/rancher/k3s/../../shadow }',
-      '8:12 options.private-registry: must be a YAML file in /etc/rancher/k3s: type private-registry: /etc/rancher/k3s/registries.yaml',
-    ],
-    [
-      'storage on a system folder',
-      'options: { default-local-storage-path: /etc }',
-      '8:12 options.default-local-storage-path: must be a folder below /var/lib, /srv, /mnt, /opt or /data: type default-local-storage-path: /srv/volumes',
+      'a file mode in decimal',
+      'options: { write-kubeconfig-mode: 420 }',
+      '8:12 options.write-kubeconfig-mode: must be an octal file mode: type write-kubeconfig-mode: "0600"',
     ],
     [
       'an address that is none',
@@ -101,24 +77,104 @@ describe('options', () => {
       'serverOptions: { disable-apiserver-lb: true }',
       '8:18 serverOptions.disable-apiserver-lb: is an option for agents: move it to agentOptions',
     ],
+    [
+      'a flag as the key',
+      'options: { "debug=true": 1 }',
+      "8:12 options.debug=true: isn't the name of an option: write a flag such as --debug=true as debug: true",
+    ],
+    [
+      'two spellings',
+      'options: { debug: true, --debug: false }',
+      '8:25 options.--debug: means the same as debug: keep one of them',
+    ],
+    [
+      'an addition to a switch',
+      'options: { debug+: true }',
+      "8:12 options.debug+: isn't a list, so nothing can be added to it: type debug without the +",
+    ],
+    [
+      'an argument with a space',
+      'options: { kubelet-arg: [max-pods 200] }',
+      '8:26 options.kubelet-arg.0: must be one flag=value, such as v=2',
+    ],
+    [
+      'an argument that is a secret',
+      'options: { kubelet-arg: ["${secret:x}"] }',
+      '8:26 options.kubelet-arg.0: must be one flag=value, such as v=2',
+    ],
+    [
+      'a word for a count',
+      'options: { kubelet-arg: [max-pods=many] }',
+      '8:26 options.kubelet-arg.0: max-pods must be a whole number, such as max-pods=100',
+    ],
+    [
+      'a gate without a value',
+      'options: { kubelet-arg: [feature-gates=MemoryQoS] }',
+      '8:26 options.kubelet-arg.0: MemoryQoS needs a value: type MemoryQoS=true',
+    ],
+    [
+      'a critical option for one host',
+      'nodes: { a: { options: { embedded-registry: true } } }',
+      '8:26 nodes.a.options.embedded-registry: must be the same on all servers, or k3s refuses to join them: set it in serverOptions',
+    ],
+    [
+      'ServiceLB off on one host',
+      'nodes: { a: { options: { disable+: [servicelb] } } }',
+      '8:26 nodes.a.options.disable+: must list servicelb on all servers or on none, or k3s refuses to join them: set it in serverOptions',
+    ],
+    [
+      'an owned option for one host',
+      'nodes: { a: { options: { node-ip: 10.0.0.9 } } }',
+      '8:26 nodes.a.options.node-ip: Drover sets this itself: use network.node, or nodes.NAME.address',
+    ],
   ])('rejects an invalid option: %s', (_what, text, fault) =>
     expect(specErrorsOf(options(text))).toContain(fault),
   )
 
   it.each([
-    'anonymous-auth=true',
-    'authorization-mode=AlwaysAllow',
-    'feature-gates=AllAlpha=true',
-    'insecure-port=8080',
-    'token-auth-file=/etc/passwd',
-    'audit-log-path=/etc/shadow',
-    'audit-log-path=/var/lib/rancher/k3s/server/../../../../etc/shadow',
-    'profiling=true',
-    'constructor=1',
-  ])('rejects kube-apiserver-arg %s', (word) => {
-    expect(specErrorsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))[0]).toMatch(
-      /^8:33 options\.kube-apiserver-arg\.0: .*isn't allowed/,
-    )
+    'cluster-reset: true',
+    'cluster-reset+: true',
+    '--cluster-reset: true',
+    'Cluster_Reset: true',
+    '"cluster-reset=true": x',
+    's: https://10.0.0.9:6443',
+    '-t: x',
+    'advertise-address: 10.0.0.9',
+    'datastore-endpoint: postgres://db',
+    'https-listen-port: 8443',
+    'etcd-arg: force-new-cluster',
+    'etcd-arg+: [--force-new-cluster=true]',
+    'etcd-arg: [Force_New_Cluster=true]',
+    'etcd-arg: { name: other }',
+    'etcd-arg: ["snapshot-count=5,initial-cluster=a=https://10.0.0.9:2380"]',
+    'etcd-arg: ["snapshot-count=5 --data-dir=/x"]',
+    'etcd-arg: [listen-metrics-urls=http://10.0.0.11:2381]',
+    'kube-apiserver-arg: [etcd-servers+=https://10.0.0.9:2379]',
+    'kube-apiserver-arg: [etcd_servers-=https://10.0.0.9:2379]',
+    'kube-apiserver-arg: [token-auth-file=/x]',
+    'kube-controller-arg: [cluster-cidr=10.9.0.0/16]',
+    'kubelet-arg: [hostname-override=other]',
+  ])('refuses what Drover owns in the spelling %s', (line) => {
+    expect(specErrorsOf(options(`options:\n  ${line}`))).toEqual([
+      expect.stringMatching(/Drover sets this itself|isn't supported, because|where Drover reads/),
+    ])
+  })
+
+  it.each(['"644"', '644', '0644', '"0644"', '0o644'])('reads the file mode %s as 0644', (mode) => {
+    const { spec } = parseSpec(options(`options: { write-kubeconfig-mode: ${mode} }`))
+    expect(spec && k3sOptionsFor(spec, 'server')['write-kubeconfig-mode']).toBe('0644')
+  })
+
+  it.each([
+    ['{ disable: "traefik, servicelb" }', { disable: ['traefik', 'servicelb'] }],
+    ['{ disable: [Traefik] }', { disable: ['traefik'] }],
+    ['{ --kubelet-arg+: [--root-dir=/srv] }', { 'kubelet-arg+': ['root-dir=/srv'] }],
+    [
+      '{ kube-controller-arg: v=2, -o: /srv/k }',
+      { 'kube-controller-manager-arg': 'v=2', 'write-kubeconfig': '/srv/k' },
+    ],
+  ])('stores the options %s in one form', (text, stored) => {
+    expect(parseSpec(options(`options: ${text}`)).spec?.options).toEqual(stored)
   })
 
   it.each([
@@ -152,7 +208,10 @@ describe('options', () => {
 
   it.each([
     'enable-admission-plugins=NodeRestriction,EventRateLimit',
-    'audit-log-maxage=30',
+    'audit-log-path=-',
+    'audit-log-path=/var/log/k3s-audit.log',
+    'service-account-issuer=https://id.example.org',
+    'authentication-config=/etc/rancher/k3s/auth.yaml',
     'audit-log-path=/var/lib/rancher/k3s/server/logs/audit.log',
   ])('accepts kube-apiserver-arg %s', (word) =>
     expect(specErrorsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))).toEqual([]),
@@ -160,18 +219,12 @@ describe('options', () => {
 
   it('accepts a single value for a list option', () => {
     expect(specErrorsOf(options('options: { disable: traefik, kubelet-arg: max-pods=64 }'))).toEqual([])
-    expect(specErrorsOf(options('options: { disable: traefic }'))).toEqual([
-      '8:12 options.disable: must be one of traefik, servicelb, coredns, local-storage, metrics-server, runtimes: type disable: [traefik]',
-    ])
   })
 
   it('the error for a misspelled spec key suggests the closest valid key', () => {
-    expect(parseSpec(options('options: { flanel-backend: vxlan }')).faults[0]?.nearest).toBe(
-      'flannel-backend',
-    )
     expect(parseSpec(options('optoins: {}')).faults[0]?.nearest).toBe('options')
     expect(parseSpec(validSpecReplacing('count: 1', 'cuont: 1')).faults[0]?.nearest).toBe('count')
-    expect(parseSpec(options('options: { zzzzzzz: 1 }')).faults[0]?.nearest).toBeNull()
+    expect(parseSpec(options('zzzzzzz: 1')).faults[0]?.nearest).toBeNull()
     const taints = parseSpec(validSpecReplacing('count: 1', 'taints: [{ key: a, efect: NoExecute }]')).faults
     expect(taints.map(({ path, nearest }) => [path, nearest])).toContainEqual([
       'servers.taints.0.efect',
@@ -189,6 +242,7 @@ describe('options', () => {
 
 it.each([
   ['30000-32767', 0],
+  ['1-32767', 0],
   ['32767-30000', 1],
   ['30000-70000', 1],
 ])('service-node-port-range %s is accepted only if ascending and at most 65535', (range, faults) => {

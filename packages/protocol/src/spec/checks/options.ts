@@ -1,21 +1,28 @@
-import type { ConfigValue } from '../../k3s/config.ts'
+import { type ConfigValue, renderK3sConfig } from '../../k3s/config.ts'
 import { cidrStringsOverlap, parseAddress } from '../../net/cidr.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
+import { CRITICAL_OPTIONS, criticalValueOf } from '../options/critical-options.ts'
+import { featureGatesError } from '../options/feature-gates.ts'
+import { argTypeError } from '../options/harmless-args.ts'
 import type { K3sOption } from '../options/option.ts'
-import { lockedGateError } from '../options/feature-gates.ts'
-import { suggestOptionLine } from '../options/suggest-option.ts'
 import {
-  findOption,
+  canonicalOptionKey,
+  isAppendingKey,
+  itemsOf,
+  optionNameOf,
+  parseSetting,
+} from '../options/option-names.ts'
+import {
   appliesToRole,
-  isNewerThanKnown,
-  NEWEST_KNOWN_K3S_MINOR,
-  optionTable,
+  findOption,
+  k3sOptionsFor,
+  type OptionSection,
+  optionSectionsOf,
+  splitItem,
 } from '../options/options.ts'
-import { forbiddenOptionReason } from '../options/managed-options.ts'
-
-const FIELDS = ['options', 'serverOptions', 'agentOptions'] as const
-type Field = (typeof FIELDS)[number]
+import { ownedOptionReason } from '../options/owned-options.ts'
+import { suggestOptionLine } from '../options/suggest-option.ts'
 
 const TYPES: Readonly<Record<K3sOption['type'], string>> = {
   bool: 'true or false',
@@ -24,11 +31,12 @@ const TYPES: Readonly<Record<K3sOption['type'], string>> = {
   list: 'a list of words',
 }
 
-const hasType = (type: K3sOption['type'], value: ConfigValue): boolean => {
-  if (type === 'bool') return typeof value === 'boolean'
-  if (type === 'int') return typeof value === 'number'
-  if (type === 'list') return typeof value === 'string' || Array.isArray(value)
-  return typeof value === 'string' || typeof value === 'number'
+/** Commas in a single value are left to the normalizer, so that specs store such a list in one form. */
+const hasType = (option: K3sOption, value: ConfigValue): boolean => {
+  if (option.type === 'bool') return typeof value === 'boolean'
+  if (option.type === 'int') return typeof value === 'number'
+  if (option.type === 'string') return typeof value === 'string' || typeof value === 'number'
+  return typeof value === 'string' ? splitItem(option, value).length === 1 : Array.isArray(value)
 }
 
 type OptionEntry = {
@@ -38,92 +46,129 @@ type OptionEntry = {
   readonly version: string
 }
 
-const checkArg = ({ name, version }: OptionEntry, text: string, option: K3sOption): string | null => {
-  const { args = {} } = option
-  const [flag = '', ...rest] = text.split('=')
-  const value = rest.join('=')
-  const pattern = Object.hasOwn(args, flag) ? args[flag] : undefined
-  const line = suggestOptionLine(name, option, text)
-  if (pattern === undefined)
-    return `${flag} isn't allowed; ${name} accepts ${Object.keys(args).join(', ')}${line}`
-  if (!pattern.test(value)) return `this value of ${flag} isn't allowed${line}`
-  return flag === 'feature-gates' ? lockedGateError(value, version) : null
+const checkArg = ({ name, version }: OptionEntry, text: string): string | null => {
+  if (!/^[A-Za-z][\w.-]*\+?(?:=|$)/.test(text)) return 'must be one flag=value, such as v=2'
+  const { flag, value } = parseSetting(name, text)
+  if (value.includes('${secret:')) return null
+  return flag === 'feature-gates' ? featureGatesError(value, version) : argTypeError(name, flag ?? '', value)
+}
+
+/** An open list takes other names, but not a known one in another case, which the normalizer corrects. */
+const isChoice = ({ choices, isOpen }: K3sOption, word: string): boolean =>
+  choices === undefined ||
+  choices.includes(word) ||
+  (isOpen === true && /^\w[\w./-]*$/.test(word) && !choices.includes(word.toLowerCase()))
+
+const checkWord = (name: string, option: K3sOption, word: string): string | null => {
+  const { choices = [], form } = option
+  if (!isChoice(option, word))
+    return `must be one of ${choices.join(', ')}${suggestOptionLine(name, option, word)}`
+  return form === undefined || (form.pattern.test(word) && (form.fits?.(word) ?? true))
+    ? null
+    : `must be ${form.text}${suggestOptionLine(name, option, word)}`
 }
 
 const checkItem = (entry: OptionEntry, option: K3sOption, text: string): string | null => {
-  const { choices, form, args } = option
-  const line = suggestOptionLine(entry.name, option, text)
-  if (choices !== undefined && !choices.includes(text)) return `must be one of ${choices.join(', ')}${line}`
-  if (form !== undefined && !(form.pattern.test(text) && (form.fits?.(text) ?? true)))
-    return `must be ${form.text}${line}`
-  return args === undefined ? null : checkArg(entry, text, option)
+  if (option.component !== undefined) return ownedOptionReason(entry.name, text) ?? checkArg(entry, text)
+  const words = option.type === 'list' ? splitItem(option, text) : [text]
+  return words.map((word) => checkWord(entry.name, option, word)).find((reason) => reason !== null) ?? null
 }
 
 const checkValue = (entry: OptionEntry, option: K3sOption): readonly SpecIssue[] => {
   const { path, name, value } = entry
-  if (!hasType(option.type, value))
+  if (!hasType(option, value))
     return [{ path, value, reason: `must be ${TYPES[option.type]}${suggestOptionLine(name, option, value)}` }]
   return [value].flat().flatMap((word, index) => {
     const reason = checkItem(entry, option, String(word))
-    return reason === null
-      ? []
-      : [{ path: Array.isArray(value) ? [...path, index] : path, value: word, reason }]
+    // An argument's value isn't repeated in the error, because an owned one may hold a token.
+    const shown = option.component === undefined ? { value: word } : {}
+    return reason === null ? [] : [{ path: Array.isArray(value) ? [...path, index] : path, ...shown, reason }]
   })
 }
 
-const checkOption = (entry: OptionEntry, field: Field): readonly SpecIssue[] => {
-  const { path, name, version } = entry
-  const refused = forbiddenOptionReason(name)
-  if (refused !== undefined) return [{ path, reason: refused }]
-  const option = findOption(name, version)
-  if (option === undefined)
-    return [
-      {
-        path,
-        reason: isNewerThanKnown(version)
-          ? `isn't an option of ${NEWEST_KNOWN_K3S_MINOR}, the newest k3s that Drover knows`
-          : `k3s ${version} has no such option`,
-        known: Object.keys(optionTable(version)),
-      },
-    ]
-  if (field === 'serverOptions' && !appliesToRole(option, 'server'))
-    return [{ path, reason: 'is an option for agents: move it to agentOptions' }]
-  if (field === 'agentOptions' && !appliesToRole(option, 'agent'))
-    return [{ path, reason: 'is an option for servers: move it to options or serverOptions' }]
-  return checkValue(entry, option)
+const keyError = (key: string, option: K3sOption | undefined): string | null => {
+  const canonical = canonicalOptionKey(key)
+  if (!/^[a-z][a-z0-9-]{0,63}\+?$/.test(canonical))
+    return "isn't the name of an option: write a flag such as --debug=true as debug: true"
+  if (canonical !== key) return `means the same as ${canonical}: keep one of them`
+  return isAppendingKey(key) && option !== undefined && option.type !== 'list'
+    ? `isn't a list, so nothing can be added to it: type ${optionNameOf(key)} without the +`
+    : null
 }
 
-const checkDns = (spec: ClusterSpec): readonly SpecIssue[] =>
-  (['options', 'serverOptions'] as const).flatMap((field) => {
-    const dns = spec[field]['cluster-dns']
-    if (dns === undefined) return []
-    const isInside = [dns].flat().every((one) => {
-      const address = parseAddress(String(one))
-      return (
-        address !== null &&
-        cidrStringsOverlap(spec.network.services, `${String(one)}/${address.family === 4 ? 32 : 128}`)
-      )
-    })
-    return isInside
+const roleError = ({ role, host }: OptionSection, option: K3sOption | undefined): string | null => {
+  if (role === null || option === undefined || appliesToRole(option, role)) return null
+  if (host !== undefined) return `isn't an option for ${role}s, and ${host} is one: remove it`
+  return role === 'server'
+    ? 'is an option for agents: move it to agentOptions'
+    : 'is an option for servers: move it to options or serverOptions'
+}
+
+const ownedError = ({ host }: OptionSection, name: string, value: ConfigValue): string | undefined => {
+  if (name === 'advertise-address' && host === undefined)
+    return 'Drover sets this itself: use network.node, or set it for one server in nodes.NAME.options'
+  return findOption(name, '')?.component === undefined ? ownedOptionReason(name, value) : undefined
+}
+
+const checkOption = (section: OptionSection, key: string, version: string): readonly SpecIssue[] => {
+  const [path, name, value = ''] = [[...section.path, key], optionNameOf(key), section.options[key]]
+  const option = findOption(name, version)
+  const reason = ownedError(section, name, value) ?? keyError(key, option) ?? roleError(section, option)
+  if (reason !== null) return [{ path, reason }]
+  return option === undefined ? [] : checkValue({ path, name, value, version }, option)
+}
+
+const isServiceAddress = ({ network }: ClusterSpec, text: string): boolean => {
+  const address = parseAddress(text)
+  const single = `${text}/${address?.family === 4 ? '32' : '128'}`
+  return address !== null && network.services.split(',').some((range) => cidrStringsOverlap(range, single))
+}
+
+const checkDns = (spec: ClusterSpec, { path, options }: OptionSection): readonly SpecIssue[] =>
+  Object.entries(options).flatMap(([key, value]) =>
+    optionNameOf(key) !== 'cluster-dns' ||
+    itemsOf(value).every((item) => item.split(',').every((word) => isServiceAddress(spec, word.trim())))
       ? []
       : [
           {
-            path: [field, 'cluster-dns'],
-            value: dns,
+            path: [...path, key],
+            value,
             reason: `must be an address within network.services ${spec.network.services}`,
           },
-        ]
+        ],
+  )
+
+/** k3s refuses a joining server whose critical options differ, and any host may come to be replaced. */
+const checkCritical = (spec: ClusterSpec, { path, options, host }: OptionSection): readonly SpecIssue[] => {
+  if (host === undefined) return []
+  const [all, own] = [k3sOptionsFor(spec, 'server'), k3sOptionsFor(spec, 'server', host)]
+  return Object.keys(options).flatMap((key) => {
+    const name = optionNameOf(key)
+    if (!CRITICAL_OPTIONS.includes(name) || criticalValueOf(all, name) === criticalValueOf(own, name))
+      return []
+    const what = name === 'disable' ? 'must list servicelb on all servers or on none' : undefined
+    const reason = `${what ?? 'must be the same on all servers'}, or k3s refuses to join them: set it in serverOptions`
+    return [{ path: [...path, key], reason }]
   })
+}
+
+/** A host reports at most 32 KiB of its config, and Drover's own settings need some of that. */
+const MAX_OPTIONS_LENGTH = 24_000
+
+const checkLength = (spec: ClusterSpec, { path, role, host }: OptionSection): readonly SpecIssue[] =>
+  path[0] !== 'options' &&
+  renderK3sConfig(k3sOptionsFor(spec, role ?? 'server', host)).length > MAX_OPTIONS_LENGTH
+    ? [{ path, reason: "gives a host more than 24,000 characters of options: move a component's into files" }]
+    : []
 
 /**
- * Rejects k3s options that are unknown, set by Drover, of the wrong type, for the other role, or have a value
- * that isn't allowed.
+ * Rejects k3s options that Drover owns, that are for the other role or must match on all servers, or whose
+ * value k3s can't use. Unknown and risky options are only warnings.
  */
-export const checkOptions = (spec: ClusterSpec): readonly SpecIssue[] => [
-  ...FIELDS.flatMap((field) =>
-    Object.entries(spec[field]).flatMap(([name, value]) =>
-      checkOption({ path: [field, name], name, value, version: spec.k3s.version }, field),
-    ),
-  ),
-  ...checkDns(spec),
-]
+export const checkOptions = (spec: ClusterSpec): readonly SpecIssue[] =>
+  optionSectionsOf(spec).flatMap((section) => [
+    ...Object.keys(section.options).flatMap((key) => checkOption(section, key, spec.k3s.version)),
+    ...checkDns(spec, section),
+    ...checkCritical(spec, section),
+    ...checkLength(spec, section),
+  ])

@@ -13,9 +13,6 @@ it('accepts a k3s version newer than Drover knows, with a warning', () => {
   expect(warningsFor(newer)).toEqual([
     'k3s v1.37.0+k3s1 is newer than v1.36, the newest that Drover knows: the spec is checked against the rules for v1.36',
   ])
-  expect(parseSpec(newer.replace('disable:', 'disabled-parts:')).faults[0]?.reason).toBe(
-    "isn't an option of v1.36, the newest k3s that Drover knows",
-  )
   expect(warningsFor(validSpecReplacing('v1.36.2+k3s1', 'v1.36.9+k3s1'))).toEqual([])
 })
 

@@ -3,7 +3,7 @@
 import type { Role } from '../../view.ts'
 import { KNOWN_ADDONS } from '../known-addons.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
-import { optionSchemas } from './option-schemas.ts'
+import { optionSchemas, refusedOptionNames } from './option-schemas.ts'
 import { type SchemaNode, withoutKeywords, withTypes } from './schema-node.ts'
 
 type Form = (node: SchemaNode) => SchemaNode
@@ -78,9 +78,10 @@ const reason = text(matching('.{3,200}', 'a reason of 3 to 200 characters on one
 const options =
   (role: Role | null): Form =>
   (node) => ({
-    ...withoutKeywords(node, 'propertyNames'),
+    ...node,
+    propertyNames: { not: { enum: refusedOptionNames(role) } },
     properties: optionSchemas(role),
-    additionalProperties: false,
+    additionalProperties: true,
   })
 
 /** The written form of each field that has one, by path. `*` stands for any list index. */
@@ -143,4 +144,5 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
   options: options(null),
   serverOptions: options('server'),
   agentOptions: options('agent'),
+  'nodes.*.options': options(null),
 }

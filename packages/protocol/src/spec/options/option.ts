@@ -3,12 +3,13 @@ import type { Role } from '../../view.ts'
 /** A k3s option's value type. A `list` option may be repeated. */
 export type K3sOptionType = 'bool' | 'int' | 'string' | 'list'
 
-/** A k3s option: the roles that accept it, its type and its allowed values. */
+/** A k3s option: the roles that accept it, its type and its valid values. */
 export type K3sOption = {
   readonly on: Role | 'both'
   readonly type: K3sOptionType
-  /** The only allowed values. */
+  /** The known values. Others are errors, or warnings if `isOpen`. */
   readonly choices?: readonly string[]
+  readonly isOpen?: true
   /** The pattern that a value must match, and its description for error messages. */
   readonly form?: {
     readonly pattern: RegExp
@@ -18,8 +19,8 @@ export type K3sOption = {
   }
   /** An example value, for options whose type or choices don't provide one. */
   readonly example?: string
-  /** The allowed `flag=value` pairs, as a map from each flag to the pattern of its value. */
-  readonly args?: Readonly<Record<string, RegExp>>
+  /** The component that gets the option's items as arguments. */
+  readonly component?: string
 }
 
 /** k3s options by name, without the leading dashes. */

@@ -1,11 +1,4 @@
 import type { K3sOptionTable } from './option.ts'
-import {
-  API_SERVER_ARGS,
-  CONTROLLER_ARGS,
-  KUBELET_ARGS,
-  PROXY_ARGS,
-  SCHEDULER_ARGS,
-} from './component-args.ts'
 
 const server = { on: 'server' } as const
 const both = { on: 'both' } as const
@@ -17,98 +10,134 @@ const NAME = {
 const DOMAIN = { pattern: /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/, text: 'a domain name' }
 const ADDRESS = { pattern: /^(?=.*[.:])[0-9a-fA-F:.]+$/, text: 'an address' }
 const IMAGE = {
-  pattern: /^(?!.*:\/\/)[a-z0-9][a-z0-9._:/-]{0,200}(?:@sha256:[0-9a-f]{64})?$/,
+  pattern: /^(?!.*:\/\/)[a-z0-9][\w.:/-]{0,200}(?:@sha256:[0-9a-f]{64})?$/,
   text: 'the name of an image or registry',
 }
-const DATA_PATH = {
-  pattern: /^\/(?:var\/lib|srv|mnt|opt|data)(?:\/[\w-][\w.-]*)+$/,
-  text: 'a folder below /var/lib, /srv, /mnt, /opt or /data',
-}
-const REGISTRY_FILE = {
-  pattern: /^\/etc\/rancher\/k3s\/[\w-]+\.yaml$/,
-  text: 'a YAML file in /etc/rancher/k3s',
-}
-const RESOLV_CONF = {
-  pattern: /^\/(?:etc|run\/systemd\/resolve)\/[\w-]+\.conf$/,
-  text: 'a .conf file in /etc or /run/systemd/resolve',
-}
-const ROOT_ONLY = {
-  pattern: /^0?600$/,
-  text: '0600, since whoever can read this kubeconfig is an admin of the cluster',
-}
+const PATH = { pattern: /^\//, text: 'an absolute path' }
+const FILE_MODE = { pattern: /^0?[4-7][04-7]{2}$/, text: 'an octal file mode' }
 const PORTS = {
-  pattern: /^[1-9]\d{3,4}-[1-9]\d{3,4}$/,
+  pattern: /^\d{1,5}-\d{1,5}$/,
   text: 'two ports such as 30000-32767, the lower one first and none above 65535',
   fits: (word: string): boolean => {
     const [from = 0, to = 0] = word.split('-').map(Number)
     return from <= to && to <= 65_535
   },
 }
-const MODULES = { pattern: /^[\w*.]+=\d{1,2}(?:,[\w*.]+=\d{1,2})*$/, text: 'pairs such as controller=4' }
+const MODULES = { pattern: /^[\w*.-]+=\d{1,2}(?:,[\w*.-]+=\d{1,2})*$/, text: 'pairs such as controller=4' }
+const DURATION = { pattern: /^(?:[\d.]+(?:ms|s|m|h))+$/, text: 'a duration such as 10m' }
+
+const text = (example: string) => ({ type: 'string', example }) as const
+const path = (example: string) => ({ ...text(example), form: PATH }) as const
+const argsOf = (component: string) => ({ type: 'list', component }) as const
 
 /**
- * The `k3s server` and `k3s agent` options that a spec may use, excluding those that Drover sets. Names,
- * types and roles come from v1.36's `--help`, and are checked against the binary in `K3S_BIN` if set. They
- * differ from v1.32.4's only in `etcd-s3-*`.
+ * The `k3s server` and `k3s agent` options that a spec may use. Names, types and roles come from v1.36's
+ * source, and are checked against the binary in `K3S_BIN` if set. They differ from v1.32.4's only in
+ * `etcd-s3-*`.
  */
 export const OPTIONS_V1_36: K3sOptionTable = {
+  'advertise-address': { ...server, ...text('203.0.113.11'), form: ADDRESS },
+  'advertise-port': { ...server, type: 'int', example: '6443' },
+  'airgap-extra-registry': { ...both, type: 'list', form: IMAGE, example: 'registry.example.org' },
+  alsologtostderr: { ...both, type: 'bool' },
+  'apiserver-bind-address': { ...server, ...text('0.0.0.0'), form: ADDRESS },
+  'apiserver-port': { ...server, type: 'int', example: '6444' },
+  'bind-address': { ...both, ...text('0.0.0.0'), form: ADDRESS },
   'cluster-dns': { ...server, type: 'list', form: ADDRESS, example: '10.43.0.10' },
-  'cluster-domain': { ...server, type: 'string', form: DOMAIN, example: 'cluster.local' },
+  'cluster-domain': { ...server, ...text('cluster.local'), form: DOMAIN },
+  'container-runtime-endpoint': { ...both, ...text('/run/containerd/containerd.sock') },
+  'data-dir': { ...both, ...path('/srv/k3s') },
   debug: { ...both, type: 'bool' },
-  'default-local-storage-path': { ...server, type: 'string', form: DATA_PATH, example: '/srv/volumes' },
-  'default-runtime': { ...both, type: 'string', form: NAME, example: 'runc' },
+  'default-local-storage-path': { ...server, ...path('/srv/volumes') },
+  'default-runtime': { ...both, ...text('runc'), form: NAME },
   disable: {
     ...server,
     type: 'list',
     choices: ['traefik', 'servicelb', 'coredns', 'local-storage', 'metrics-server', 'runtimes'],
+    isOpen: true,
   },
   'disable-apiserver-lb': { on: 'agent', type: 'bool' },
   'disable-cloud-controller': { ...server, type: 'bool' },
+  'disable-controller-manager': { ...server, type: 'bool' },
   'disable-default-registry-endpoint': { ...both, type: 'bool' },
   'disable-helm-controller': { ...server, type: 'bool' },
   'disable-kube-proxy': { ...server, type: 'bool' },
   'disable-network-policy': { ...server, type: 'bool' },
   'disable-scheduler': { ...server, type: 'bool' },
+  docker: { ...both, type: 'bool' },
   'egress-selector-mode': { ...server, type: 'string', choices: ['agent', 'cluster', 'pod', 'disabled'] },
   'embedded-registry': { ...server, type: 'bool' },
+  'enable-pprof': { ...both, type: 'bool' },
+  'etcd-arg': { ...server, ...argsOf('etcd') },
+  'etcd-disable-snapshots': { ...server, type: 'bool' },
+  'etcd-expose-metrics': { ...server, type: 'bool' },
+  'etcd-s3': { ...server, type: 'bool' },
+  'etcd-s3-access-key': { ...server, ...text('${secret:s3-access-key}') },
+  'etcd-s3-bucket': { ...server, ...text('k3s-snapshots') },
+  'etcd-s3-bucket-lookup-type': { ...server, type: 'string', choices: ['auto', 'dns', 'path'] },
+  'etcd-s3-config-secret': { ...server, ...text('k3s-etcd-s3') },
+  'etcd-s3-endpoint': { ...server, ...text('s3.example.org') },
+  'etcd-s3-endpoint-ca': { ...server, ...text('/etc/rancher/k3s/s3-ca.crt') },
+  'etcd-s3-folder': { ...server, ...text('home') },
+  'etcd-s3-insecure': { ...server, type: 'bool' },
+  'etcd-s3-proxy': { ...server, ...text('http://proxy.example.org:3128') },
+  'etcd-s3-region': { ...server, ...text('us-east-1') },
+  'etcd-s3-retention': { ...server, type: 'int', example: '5' },
+  'etcd-s3-secret-key': { ...server, ...text('${secret:s3-secret-key}') },
+  'etcd-s3-session-token': { ...server, ...text('${secret:s3-session-token}') },
+  'etcd-s3-skip-ssl-verify': { ...server, type: 'bool' },
+  'etcd-s3-timeout': { ...server, ...text('5m'), form: DURATION },
+  'etcd-snapshot-compress': { ...server, type: 'bool' },
+  'etcd-snapshot-dir': { ...server, ...path('/srv/snapshots') },
+  'etcd-snapshot-name': { ...server, ...text('etcd-snapshot') },
+  'etcd-snapshot-reconcile-interval': { ...server, ...text('10m'), form: DURATION },
+  'etcd-snapshot-retention': { ...server, type: 'int', example: '5' },
+  'etcd-snapshot-schedule-cron': { ...server, ...text('0 */12 * * *') },
   'flannel-backend': { ...server, type: 'string', choices: ['vxlan', 'host-gw', 'wireguard-native', 'none'] },
+  'flannel-cni-conf': { ...both, ...path('/etc/rancher/k3s/flannel.conflist') },
+  'flannel-conf': { ...both, ...path('/etc/rancher/k3s/flannel.json') },
   'flannel-external-ip': { ...server, type: 'bool' },
   'flannel-ipv6-masq': { ...server, type: 'bool' },
-  'helm-job-image': { ...server, type: 'string', form: IMAGE, example: 'rancher/klipper-helm' },
-  'kube-apiserver-arg': { ...server, type: 'list', args: API_SERVER_ARGS },
-  'kube-controller-manager-arg': { ...server, type: 'list', args: CONTROLLER_ARGS },
-  'kube-proxy-arg': { ...both, type: 'list', args: PROXY_ARGS },
-  'kube-scheduler-arg': { ...server, type: 'list', args: SCHEDULER_ARGS },
-  'kubelet-arg': { ...both, type: 'list', args: KUBELET_ARGS },
+  'helm-job-image': { ...server, ...text('rancher/klipper-helm'), form: IMAGE },
+  'https-listen-port': { ...server, type: 'int', example: '6443' },
+  'image-credential-provider-bin-dir': { ...both, ...path('/var/lib/rancher/credentialprovider/bin') },
+  'image-credential-provider-config': { ...both, ...path('/etc/rancher/k3s/credential-providers.yaml') },
+  'image-service-endpoint': { ...both, ...text('/run/containerd/containerd.sock') },
+  'kube-apiserver-arg': { ...server, ...argsOf('kube-apiserver') },
+  'kube-cloud-controller-manager-arg': { ...server, ...argsOf('cloud-controller-manager') },
+  'kube-controller-manager-arg': { ...server, ...argsOf('kube-controller-manager') },
+  'kube-proxy-arg': { ...both, ...argsOf('kube-proxy') },
+  'kube-scheduler-arg': { ...server, ...argsOf('kube-scheduler') },
+  'kubelet-arg': { ...both, ...argsOf('kubelet') },
   'lb-server-port': { ...both, type: 'int', example: '6444' },
+  log: { ...both, ...path('/var/log/k3s.log') },
   'node-external-dns': { ...both, type: 'list', form: DOMAIN, example: 'node-1.example.org' },
   'node-external-ip': { ...both, type: 'list', form: ADDRESS, example: '203.0.113.11' },
   'node-internal-dns': { ...both, type: 'list', form: DOMAIN, example: 'node-1.internal' },
   'nonroot-devices': { ...both, type: 'bool' },
-  'pause-image': { ...both, type: 'string', form: IMAGE, example: 'rancher/mirrored-pause' },
+  'pause-image': { ...both, ...text('rancher/mirrored-pause'), form: IMAGE },
   'prefer-bundled-bin': { ...both, type: 'bool' },
-  'private-registry': {
-    ...both,
-    type: 'string',
-    form: REGISTRY_FILE,
-    example: '/etc/rancher/k3s/registries.yaml',
-  },
+  'private-registry': { ...both, ...path('/etc/rancher/k3s/registries.yaml') },
   'protect-kernel-defaults': { ...both, type: 'bool' },
-  'resolv-conf': { ...both, type: 'string', form: RESOLV_CONF, example: '/run/systemd/resolve/resolv.conf' },
+  'resolv-conf': { ...both, ...path('/run/systemd/resolve/resolv.conf') },
   'secrets-encryption': { ...server, type: 'bool' },
   'secrets-encryption-provider': { ...server, type: 'string', choices: ['aescbc', 'secretbox'] },
   selinux: { ...both, type: 'bool' },
-  'service-node-port-range': { ...server, type: 'string', form: PORTS, example: '30000-32767' },
-  'servicelb-namespace': { ...server, type: 'string', form: NAME, example: 'kube-system' },
+  'service-node-port-range': { ...server, ...text('30000-32767'), form: PORTS },
+  'servicelb-namespace': { ...server, ...text('kube-system'), form: NAME },
   snapshotter: {
     ...both,
     type: 'string',
     choices: ['overlayfs', 'fuse-overlayfs', 'native', 'stargz', 'btrfs', 'zfs'],
+    isOpen: true,
   },
   'supervisor-metrics': { ...server, type: 'bool' },
-  'system-default-registry': { ...server, type: 'string', form: IMAGE, example: 'registry.example.org' },
+  'supervisor-port': { ...server, type: 'int', example: '6443' },
+  'system-default-registry': { ...server, ...text('registry.example.org'), form: IMAGE },
   'tls-san-security': { ...server, type: 'bool' },
   v: { ...both, type: 'int', example: '2' },
-  vmodule: { ...both, type: 'string', form: MODULES, example: 'controller=4' },
-  'write-kubeconfig-mode': { ...server, type: 'string', form: ROOT_ONLY, example: '0600' },
+  vmodule: { ...both, ...text('controller=4'), form: MODULES },
+  'write-kubeconfig': { ...server, ...path('/etc/rancher/k3s/k3s.yaml') },
+  'write-kubeconfig-group': { ...server, ...text('sudo') },
+  'write-kubeconfig-mode': { ...server, ...text('0600'), form: FILE_MODE },
 }

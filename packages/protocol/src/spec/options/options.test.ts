@@ -3,36 +3,24 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import type { K3sOption } from './option.ts'
 import { findOption, k3sOptionsFor, optionTable } from './options.ts'
-import { MANAGED_OPTIONS, managedOptionAdvice, forbiddenOptionReason } from './managed-options.ts'
 
 const VERSION = 'v1.36.2+k3s1'
 const table = optionTable(VERSION)
 
 describe('the k3s option table', () => {
-  it('the table of allowed k3s options has no option that Drover sets itself', () => {
-    expect(Object.keys(table).filter((name) => forbiddenOptionReason(name) !== undefined)).toEqual([])
-  })
-
-  it('only string and list options have `choices`, and only list options have `args`', () => {
+  it('only string and list options have `choices`, and only list options have a `component`', () => {
     const options = Object.values(table)
     const typesOf = (has: (option: K3sOption) => boolean): ReadonlySet<string> =>
       new Set(options.filter(has).map(({ type }) => type))
     expect(typesOf(({ choices }) => choices !== undefined)).toEqual(new Set(['list', 'string']))
-    expect(typesOf(({ args }) => args !== undefined)).toEqual(new Set(['list']))
+    expect(typesOf(({ component }) => component !== undefined)).toEqual(new Set(['list']))
     for (const choice of options.flatMap(({ choices = [] }) => choices))
       expect(ConfigValueSchema.safeParse(choice).success).toBe(true)
   })
 
   it('JavaScript prototype names such as "constructor" aren\'t treated as k3s options', () => {
     expect(findOption('constructor', VERSION)).toBeUndefined()
-    expect(forbiddenOptionReason('constructor')).toBeUndefined()
     expect(findOption('toString', VERSION)).toBeUndefined()
-  })
-
-  it('each k3s option that Drover sets itself comes with advice on what to use instead', () => {
-    for (const advice of Object.values(MANAGED_OPTIONS)) expect(advice.length).toBeGreaterThan(10)
-    expect(managedOptionAdvice('etcd-snapshot-dir')).toBe('use snapshots in the spec')
-    expect(managedOptionAdvice('etcd-arg')).toMatch(/timing/)
   })
 })
 
@@ -53,7 +41,7 @@ describe('k3sOptionsFor', () => {
       disable: ['traefik'],
       debug: false,
       'kubelet-arg': ['max-pods=50'],
-      'write-kubeconfig-mode': '600',
+      'write-kubeconfig-mode': '0600',
       v: 2,
     })
     expect(k3sOptionsFor(spec, 'agent')).toEqual({ debug: true, 'kubelet-arg': ['max-pods=99'] })
@@ -63,5 +51,34 @@ describe('k3sOptionsFor', () => {
     const one = buildSpec({ options: { 'system-default-registry': 'registry.example.org' } })
     expect(k3sOptionsFor(one, 'server')).toEqual({ 'system-default-registry': 'registry.example.org' })
     expect(k3sOptionsFor(one, 'agent')).toEqual({})
+  })
+
+  it("lets a host's options replace its role's, or add to a list with key+", () => {
+    const nodes = {
+      one: { options: { 'kubelet-arg+': 'v=2', debug: true } },
+      two: { options: { 'kubelet-arg': ['v=3'], disable: 'coredns' } },
+    }
+    const own = { ...spec, nodes }
+    expect(k3sOptionsFor(own, 'server', 'one')).toMatchObject({
+      'kubelet-arg': ['max-pods=50', 'v=2'],
+      debug: true,
+    })
+    expect(k3sOptionsFor(own, 'agent', 'two')).toEqual({ debug: true, 'kubelet-arg': ['v=3'] })
+    expect(k3sOptionsFor(own, 'server', 'three')).toEqual(k3sOptionsFor(spec, 'server'))
+  })
+
+  it("gives agents an unknown option only if it is meant for them, because they wouldn't start", () => {
+    const unknown = buildSpec({ options: { 'for-all': 1 }, agentOptions: { 'for-agents': 2 } })
+    expect(k3sOptionsFor(unknown, 'server')).toEqual({ 'for-all': 1 })
+    expect(k3sOptionsFor(unknown, 'agent')).toEqual({ 'for-agents': 2 })
+  })
+
+  it.each([
+    [{ 'etcd-s3': true }, false],
+    [{ 'etcd-snapshot-retention': 9 }, false],
+    [{ 'etcd-s3': true, 'etcd-disable-snapshots': true }, true],
+    [{ 'etcd-s3-bucket': 'unused' }, undefined],
+  ])("turns k3s's own snapshots on if the spec configures them: %j", (options, isDisabled) => {
+    expect(k3sOptionsFor(buildSpec({ options }), 'server')['etcd-disable-snapshots']).toBe(isDisabled)
   })
 })

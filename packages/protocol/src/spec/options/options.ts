@@ -4,6 +4,7 @@ import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { Role } from '../../view.ts'
 import type { K3sOption, K3sOptionTable } from './option.ts'
 import { componentsReplacedByAddons } from '../known-addons.ts'
+import { isAppendingKey, itemsOf, optionNameOf } from './option-names.ts'
 import { OPTIONS_V1_36 } from './options-v1-36.ts'
 
 /** The newest k3s minor version that the option table was checked against. */
@@ -28,32 +29,88 @@ export const findOption = (name: string, version: string): K3sOption | undefined
 export const appliesToRole = (option: K3sOption, role: Role): boolean =>
   option.on === 'both' || option.on === role
 
-/** A list may be written as a single value, and a file mode as a number. */
-const normalizeValue = (option: K3sOption, value: ConfigValue): ConfigValue => {
-  if (option.type === 'list' && !Array.isArray(value)) return [String(value)]
-  return option.type === 'string' ? String(value) : value
+/** One place in a spec that holds k3s options. `host` is set for those of one host. */
+export type OptionSection = {
+  readonly path: readonly string[]
+  readonly options: K3sConfig
+  /** The role that the options are for, or null if the spec doesn't say. */
+  readonly role: Role | null
+  readonly host?: string
 }
 
+const namedRoleOf = ({ servers, agents }: ClusterSpec, host: string): Role | null => {
+  if (servers.names?.includes(host) === true) return 'server'
+  return agents?.names?.includes(host) === true ? 'agent' : null
+}
+
+export const optionSectionsOf = (spec: ClusterSpec): readonly OptionSection[] => [
+  { path: ['options'], options: spec.options, role: null },
+  { path: ['serverOptions'], options: spec.serverOptions, role: 'server' },
+  { path: ['agentOptions'], options: spec.agentOptions, role: 'agent' },
+  ...Object.entries(spec.nodes ?? {}).flatMap(([host, { options }]) =>
+    options === undefined
+      ? []
+      : [{ path: ['nodes', host, 'options'], options, role: namedRoleOf(spec, host), host }],
+  ),
+]
+
+/** A list may be written as a single value, and a file mode as a number. */
+const normalizeValue = (name: string, option: K3sOption | undefined, value: ConfigValue): ConfigValue => {
+  if (name === 'write-kubeconfig-mode') return String(value).padStart(4, '0')
+  if (option?.type === 'list') return itemsOf(value).flatMap((item) => splitItem(option, item))
+  return option?.type === 'string' ? String(value) : value
+}
+
+/** k3s splits the items of a list at commas, unless they are a component's arguments. */
+export const splitItem = ({ component }: K3sOption, item: string): readonly string[] =>
+  component === undefined ? item.split(',').map((word) => word.trim()) : [item]
+
+type Layer = { readonly options: K3sConfig; readonly isCommon?: true }
+
 /**
- * Returns the spec's k3s options for a role, with the role's own overriding the common ones. Components that
- * an add-on replaces are disabled.
+ * Applies one section's options over the earlier ones. A k3s agent doesn't start with an option that it
+ * doesn't know, so it gets an unknown one only if the spec means it for agents.
  */
-export const k3sOptionsFor = (spec: ClusterSpec, role: Role): K3sConfig => {
-  const own = role === 'server' ? spec.serverOptions : spec.agentOptions
+const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3sConfig => {
+  const merged = new Map(Object.entries(base))
+  const entries = Object.entries(options).toSorted(
+    ([a], [b]) => Number(isAppendingKey(a)) - Number(isAppendingKey(b)),
+  )
+  for (const [key, written] of entries) {
+    const name = optionNameOf(key)
+    const option = findOption(name, '')
+    if (option === undefined ? isCommon === true && role === 'agent' : !appliesToRole(option, role)) continue
+    const value = normalizeValue(name, option, written)
+    merged.set(name, isAppendingKey(key) ? [...itemsOf(merged.get(name)), ...itemsOf(value)] : value)
+  }
+  return Object.fromEntries(merged)
+}
+
+/** Drover turns k3s's own snapshots off, unless the spec configures them. */
+const withK3sSnapshots = (options: K3sConfig): K3sConfig =>
+  options['etcd-s3'] === true || Object.keys(options).some((name) => name.startsWith('etcd-snapshot-'))
+    ? { 'etcd-disable-snapshots': false, ...options }
+    : options
+
+/**
+ * Returns the spec's k3s options for a role, or for one host of that role. A host's options override its
+ * role's, which override the common ones; `key+` adds to a list instead. Components that an add-on replaces
+ * are disabled.
+ */
+export const k3sOptionsFor = (spec: ClusterSpec, role: Role, hostName?: string): K3sConfig => {
   const { flannel } = spec.network
-  const merged = { ...spec.options, ...own, ...(flannel === undefined ? {} : { 'flannel-backend': flannel }) }
-  const entries = Object.entries(merged).flatMap(([name, value]) => {
-    const option = findOption(name, spec.k3s.version)
-    return option !== undefined && appliesToRole(option, role)
-      ? [[name, normalizeValue(option, value)] as const]
-      : []
-  })
-  const options: K3sConfig = Object.fromEntries(entries)
+  const layers: readonly Layer[] = [
+    { options: spec.options, isCommon: true },
+    { options: role === 'server' ? spec.serverOptions : spec.agentOptions },
+    { options: flannel === undefined ? {} : { 'flannel-backend': flannel } },
+    { options: (hostName === undefined ? undefined : spec.nodes?.[hostName]?.options) ?? {} },
+  ]
+  const options = withK3sSnapshots(layers.reduce((base, layer) => overlay(base, layer, role), {}))
   const replaced = role === 'server' ? componentsReplacedByAddons(spec) : []
   if (replaced.length === 0) return options
-  return { ...options, disable: [...new Set([options['disable'] ?? [], replaced].flat().map(String))] }
+  return { ...options, disable: [...new Set([...itemsOf(options['disable']), ...replaced])] }
 }
 
 /** Returns the bundled k3s components that a cluster disables. */
 export const disabledComponentsOf = (spec: ClusterSpec): readonly string[] =>
-  [k3sOptionsFor(spec, 'server')['disable'] ?? []].flat().map(String)
+  itemsOf(k3sOptionsFor(spec, 'server')['disable'])

@@ -1,7 +1,6 @@
 import { parse } from 'yaml'
 import { closestMatch } from '../errors/edit-distance.ts'
 import type { K3sOption } from './option.ts'
-import { argExample } from './component-args.ts'
 
 /** Quotes a value if YAML would otherwise read it differently, including inside a list. */
 const quoteIfNeeded = (word: string): string =>
@@ -19,15 +18,8 @@ const correctedValue = (word: string, pattern: RegExp): string | undefined => {
   return candidates.find((one) => pattern.test(one))
 }
 
-/** Suggests the closest allowed flag with a valid value, or null if none is similar. */
-const suggestArg = (word: string, args: NonNullable<K3sOption['args']>): string | null => {
-  const [typedFlag = ''] = word.split(/[=\s]/)
-  const flag = Object.hasOwn(args, typedFlag) ? typedFlag : closestMatch(typedFlag, Object.keys(args))
-  return flag === null ? null : argExample(args, flag)
-}
-
-const suggestValue = (word: string, { choices, form, args, example = '' }: K3sOption): string | null => {
-  if (args !== undefined) return suggestArg(word, args)
+const suggestValue = (word: string, { choices, form, component, example = '' }: K3sOption): string | null => {
+  if (component !== undefined) return null
   if (choices !== undefined)
     return closestMatch(word, choices) ?? choices.find((one) => one.startsWith(word)) ?? choices[0] ?? null
   return (form === undefined ? undefined : correctedValue(word, form.pattern)) ?? example

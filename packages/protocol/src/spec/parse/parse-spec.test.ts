@@ -118,9 +118,8 @@ describe('YAML', () => {
     expect(specErrorsOf(validSpecWithLine('__proto__: { x: 1 }'))).toEqual([
       expect.stringMatching(/^9:1 __proto__: is unknown here/),
     ])
-    expect(
-      specErrorsOf(validSpecReplacing('disable: [traefik]', '__proto__: x, constructor: y')),
-    ).not.toEqual([])
+    const { spec } = parseSpec(validSpecReplacing('disable: [traefik]', '__proto__: x, constructor: y'))
+    expect(Object.entries(spec?.options ?? {})).toEqual([['constructor', 'y']])
   })
 })
 

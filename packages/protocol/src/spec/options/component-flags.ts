@@ -1,0 +1,203 @@
+// The flags of the components that k3s embeds, from Kubernetes v1.36 and etcd v3.6, with a few that only
+// earlier supported releases have. They only decide whether a flag gets a warning.
+
+const names = (text: string): readonly string[] => text.trim().split(/\s+/)
+
+const LOGGING = names(`
+  feature-gates log-flush-frequency log-json-info-buffer-size log-json-split-stream
+  log-text-info-buffer-size log-text-split-stream logging-format v vmodule
+`)
+
+const SERVING = names(`
+  allow-metric-labels allow-metric-labels-manifest bind-address cert-dir contention-profiling
+  disable-http2-serving disabled-metrics emulated-version http2-max-streams-per-connection
+  min-compatibility-version permit-address-sharing permit-port-sharing profiling secure-port
+  show-hidden-metrics-for-version tls-cert-file tls-cipher-suites tls-curve-preferences tls-min-version
+  tls-private-key-file tls-sni-cert-key
+`)
+
+const API_CLIENT = names(`
+  authentication-kubeconfig authentication-skip-lookup authentication-token-webhook-cache-ttl
+  authentication-tolerate-lookup-failure authorization-always-allow-paths authorization-kubeconfig
+  authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl client-ca-file
+  kube-api-burst kube-api-content-type kube-api-qps kubeconfig leader-elect leader-elect-lease-duration
+  leader-elect-renew-deadline leader-elect-resource-lock leader-elect-resource-name
+  leader-elect-resource-namespace leader-elect-retry-period master requestheader-allowed-names
+  requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
+  requestheader-uid-headers requestheader-username-headers
+`)
+
+const CONTROLLERS = names(`
+  allocate-node-cidrs allow-untagged-cloud cidr-allocator-type cluster-cidr cluster-name
+  configure-cloud-routes controller-start-interval controllers enable-leader-migration
+  external-cloud-volume-plugin leader-migration-config min-resync-period node-monitor-period
+  node-sync-period route-reconciliation-period use-service-account-credentials
+`)
+
+const API_SERVER = names(`
+  admission-control admission-control-config-file advertise-address aggregator-reject-forwarding-redirect
+  allow-privileged anonymous-auth api-audiences apiserver-count audit-log-batch-buffer-size
+  audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst
+  audit-log-batch-throttle-enable audit-log-batch-throttle-qps audit-log-compress audit-log-format
+  audit-log-maxage audit-log-maxbackup audit-log-maxsize audit-log-mode audit-log-path
+  audit-log-truncate-enabled audit-log-truncate-max-batch-size audit-log-truncate-max-event-size
+  audit-log-version audit-policy-file audit-webhook-batch-buffer-size audit-webhook-batch-initial-backoff
+  audit-webhook-batch-max-size audit-webhook-batch-max-wait audit-webhook-batch-throttle-burst
+  audit-webhook-batch-throttle-enable audit-webhook-batch-throttle-qps audit-webhook-config-file
+  audit-webhook-initial-backoff audit-webhook-mode audit-webhook-truncate-enabled
+  audit-webhook-truncate-max-batch-size audit-webhook-truncate-max-event-size audit-webhook-version
+  authentication-config authentication-token-webhook-cache-ttl authentication-token-webhook-config-file
+  authentication-token-webhook-version authorization-config authorization-mode authorization-policy-file
+  authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl
+  authorization-webhook-config-file authorization-webhook-version client-ca-file cloud-config cloud-provider
+  coordinated-leadership-lease-duration coordinated-leadership-renew-deadline
+  coordinated-leadership-retry-period cors-allowed-origins debug-socket-path default-watch-cache-size
+  delete-collection-workers disable-admission-plugins egress-selector-config-file
+  emulation-forward-compatible enable-admission-plugins enable-aggregator-routing
+  enable-bootstrap-token-auth enable-garbage-collector enable-logs-handler enable-priority-and-fairness
+  encryption-provider-config encryption-provider-config-automatic-reload endpoint-reconciler-type
+  etcd-cafile etcd-certfile etcd-compaction-interval etcd-count-metric-poll-period
+  etcd-db-metric-poll-interval etcd-healthcheck-timeout etcd-keyfile etcd-prefix etcd-readycheck-timeout
+  etcd-servers etcd-servers-overrides event-ttl external-hostname goaway-chance
+  kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-port
+  kubelet-preferred-address-types kubelet-read-only-port kubelet-timeout kubernetes-service-node-port
+  lease-reuse-duration-seconds livez-grace-period max-connection-bytes-per-sec
+  max-mutating-requests-inflight max-requests-inflight min-request-timeout oidc-ca-file oidc-client-id
+  oidc-groups-claim oidc-groups-prefix oidc-issuer-url oidc-required-claim oidc-signing-algs
+  oidc-username-claim oidc-username-prefix peer-advertise-ip peer-advertise-port peer-ca-file
+  proxy-client-cert-file proxy-client-key-file request-timeout requestheader-allowed-names
+  requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
+  requestheader-uid-headers requestheader-username-headers runtime-config
+  runtime-config-emulation-forward-compatible service-account-extend-token-expiration service-account-issuer
+  service-account-jwks-uri service-account-key-file service-account-lookup
+  service-account-max-token-expiration service-account-signing-endpoint service-account-signing-key-file
+  service-cluster-ip-range service-node-port-range shutdown-delay-duration shutdown-send-retry-after
+  shutdown-watch-termination-grace-period storage-backend storage-initialization-timeout storage-media-type
+  strict-transport-security-directives token-auth-file tracing-config-file watch-cache watch-cache-sizes
+`)
+
+const CONTROLLER_MANAGER = names(`
+  attach-detach-reconcile-sync-period cloud-config cloud-provider cluster-signing-cert-file
+  cluster-signing-duration cluster-signing-key-file cluster-signing-kube-apiserver-client-cert-file
+  cluster-signing-kube-apiserver-client-key-file cluster-signing-kubelet-client-cert-file
+  cluster-signing-kubelet-client-key-file cluster-signing-kubelet-serving-cert-file
+  cluster-signing-kubelet-serving-key-file cluster-signing-legacy-unknown-cert-file
+  cluster-signing-legacy-unknown-key-file concurrent-cron-job-syncs concurrent-daemonset-syncs
+  concurrent-deployment-syncs concurrent-device-taint-eviction-syncs concurrent-endpoint-syncs
+  concurrent-ephemeralvolume-syncs concurrent-gc-syncs concurrent-horizontal-pod-autoscaler-syncs
+  concurrent-job-syncs concurrent-namespace-syncs concurrent-rc-syncs concurrent-replicaset-syncs
+  concurrent-resource-quota-syncs concurrent-resourceclaim-syncs concurrent-service-endpoint-syncs
+  concurrent-serviceaccount-token-syncs concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs
+  concurrent-validating-admission-policy-status-syncs controller-shutdown-timeout
+  disable-attach-detach-reconcile-sync disable-force-detach-on-timeout enable-dynamic-provisioning
+  enable-garbage-collector enable-hostpath-provisioner endpoint-updates-batch-period
+  endpointslice-updates-batch-period flex-volume-plugin-dir
+  horizontal-pod-autoscaler-cpu-initialization-period horizontal-pod-autoscaler-downscale-stabilization
+  horizontal-pod-autoscaler-initial-readiness-delay horizontal-pod-autoscaler-sync-period
+  horizontal-pod-autoscaler-tolerance large-cluster-size-threshold
+  legacy-service-account-token-clean-up-period max-endpoints-per-slice
+  mirroring-concurrent-service-endpoint-syncs mirroring-endpointslice-updates-batch-period
+  mirroring-max-endpoints-per-subset namespace-sync-period node-cidr-mask-size node-cidr-mask-size-ipv4
+  node-cidr-mask-size-ipv6 node-eviction-rate node-monitor-grace-period node-startup-grace-period
+  pv-recycler-increment-timeout-nfs pv-recycler-minimum-timeout-hostpath pv-recycler-minimum-timeout-nfs
+  pv-recycler-pod-template-filepath-hostpath pv-recycler-pod-template-filepath-nfs
+  pv-recycler-timeout-increment-hostpath pvclaimbinder-sync-period resource-quota-sync-period root-ca-file
+  secondary-node-eviction-rate service-account-private-key-file service-cluster-ip-range
+  terminated-pod-gc-threshold unhealthy-zone-threshold
+`)
+
+const CLOUD_CONTROLLER_MANAGER = names(`
+  cloud-config cloud-provider concurrent-node-status-updates concurrent-node-syncs concurrent-service-syncs
+  node-status-update-frequency webhook-bind-address webhook-cert-dir webhook-disable-http2-serving
+  webhook-secure-port webhook-tls-cert-file webhook-tls-cipher-suites webhook-tls-curve-preferences
+  webhook-tls-min-version webhook-tls-private-key-file webhook-tls-sni-cert-key webhooks
+`)
+
+const SCHEDULER = names(`
+  config pod-max-in-unschedulable-pods-duration write-config-to
+`)
+
+const KUBELET = names(`
+  address allowed-unsafe-sysctls anonymous-auth authentication-token-webhook
+  authentication-token-webhook-cache-ttl authorization-mode authorization-webhook-cache-authorized-ttl
+  authorization-webhook-cache-unauthorized-ttl bootstrap-kubeconfig cert-dir cgroup-driver cgroup-root
+  cgroups-per-qos client-ca-file cloud-config cloud-provider cluster-dns cluster-domain config config-dir
+  container-log-max-files container-log-max-size container-runtime-endpoint containerd containerd-namespace
+  contention-profiling cpu-cfs-quota cpu-cfs-quota-period cpu-manager-policy cpu-manager-policy-options
+  cpu-manager-reconcile-period enable-controller-attach-detach enable-debugging-handlers enable-server
+  enforce-node-allocatable event-burst event-qps eviction-hard eviction-max-pod-grace-period
+  eviction-minimum-reclaim eviction-pressure-transition-period eviction-soft eviction-soft-grace-period
+  exit-on-lock-contention experimental-allocatable-ignore-eviction experimental-mounter-path fail-cgroupv1
+  fail-swap-on file-check-frequency hairpin-mode healthz-bind-address healthz-port hostname-override
+  housekeeping-interval http-check-frequency image-credential-provider-bin-dir
+  image-credential-provider-config image-gc-high-threshold image-gc-low-threshold image-service-endpoint
+  kernel-memcg-notification kube-api-burst kube-api-content-type kube-api-qps kube-reserved
+  kube-reserved-cgroup kubeconfig kubelet-cgroups local-storage-capacity-isolation lock-file
+  make-iptables-util-chains manifest-url manifest-url-header max-open-files max-pods maximum-dead-containers
+  maximum-dead-containers-per-container memory-manager-policy minimum-container-ttl-duration
+  minimum-image-ttl-duration node-ip node-labels node-status-max-images node-status-update-frequency
+  oom-score-adj pod-cidr pod-infra-container-image pod-manifest-path pod-max-pids pods-per-core port
+  protect-kernel-defaults provider-id qos-reserved read-only-port register-node register-schedulable
+  register-with-taints registry-burst registry-qps reserved-cpus reserved-memory resolv-conf root-dir
+  rotate-certificates rotate-server-certificates runonce runtime-cgroups runtime-request-timeout
+  seccomp-default serialize-image-pulls streaming-connection-idle-timeout sync-frequency system-cgroups
+  system-reserved system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version
+  tls-private-key-file topology-manager-policy topology-manager-policy-options topology-manager-scope
+  volume-plugin-dir volume-stats-agg-period
+`)
+
+const PROXY = names(`
+  bind-address bind-address-hard-fail cleanup cluster-cidr config config-sync-period conntrack-max-per-core
+  conntrack-min conntrack-tcp-be-liberal conntrack-tcp-timeout-close-wait conntrack-tcp-timeout-established
+  conntrack-udp-timeout conntrack-udp-timeout-stream detect-local-mode emulated-version healthz-bind-address
+  healthz-port hostname-override init-only iptables-localhost-nodeports iptables-masquerade-bit
+  iptables-min-sync-period iptables-sync-period ipvs-exclude-cidrs ipvs-min-sync-period ipvs-scheduler
+  ipvs-strict-arp ipvs-sync-period ipvs-tcp-timeout ipvs-tcpfin-timeout ipvs-udp-timeout kube-api-burst
+  kube-api-content-type kube-api-qps kubeconfig masquerade-all master metrics-bind-address metrics-port
+  nodeport-addresses oom-score-adj pod-bridge-interface pod-interface-name-prefix profiling proxy-mode
+  show-hidden-metrics-for-version write-config-to
+`)
+
+const ETCD = names(`
+  advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention
+  backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
+  bootstrap-defrag-threshold-megabytes cipher-suites client-transport-security compact-hash-check-time
+  compaction-batch-limit compaction-sleep-interval corrupt-check-time cors data-dir discovery
+  discovery-config discovery-proxy discovery-srv discovery-srv-name distributed-tracing-address
+  distributed-tracing-instance-id distributed-tracing-sampling-rate distributed-tracing-service-name
+  downgrade-check-time election-timeout enable-distributed-tracing enable-grpc-gateway enable-log-rotation
+  enable-pprof experimental-bootstrap-defrag-threshold-megabytes experimental-compact-hash-check-enabled
+  experimental-compact-hash-check-time experimental-compaction-batch-limit
+  experimental-compaction-sleep-interval experimental-corrupt-check-time
+  experimental-distributed-tracing-address experimental-distributed-tracing-instance-id
+  experimental-distributed-tracing-sampling-rate experimental-distributed-tracing-service-name
+  experimental-downgrade-check-time experimental-enable-distributed-tracing
+  experimental-enable-lease-checkpoint experimental-enable-lease-checkpoint-persist
+  experimental-initial-corrupt-check experimental-memory-mlock
+  experimental-peer-skip-client-san-verification experimental-snapshot-catch-up-entries
+  experimental-stop-grpc-service-on-defrag experimental-txn-mode-write-with-shared-buffer
+  experimental-warning-apply-duration experimental-warning-unary-request-duration
+  experimental-watch-progress-notify-interval feature-gates force-new-cluster grpc-additional-server-options
+  grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout heartbeat-interval host-whitelist
+  initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
+  initial-election-tick-advance listen-client-http-urls listen-client-urls listen-metrics-urls
+  listen-peer-urls log-format log-level log-outputs log-rotation-config-json logger max-concurrent-streams
+  max-learners max-request-bytes max-snapshots max-txn-ops max-wals memory-mlock metrics name
+  peer-transport-security pre-vote quota-backend-bytes self-signed-cert-validity snapshot-catchup-entries
+  snapshot-count socket-options strict-reconfig-check tls-max-version tls-min-version unsafe-no-fsync
+  v2-deprecation wal-dir warning-apply-duration warning-unary-request-duration
+  watch-progress-notify-interval
+`)
+
+const CONTROL_LOOP = [...LOGGING, ...SERVING, ...API_CLIENT]
+
+/** The known flags of each option that passes arguments to a component. */
+export const COMPONENT_FLAGS: Readonly<Record<string, readonly string[]>> = {
+  'etcd-arg': ETCD,
+  'kube-apiserver-arg': [...LOGGING, ...SERVING, ...API_SERVER],
+  'kube-cloud-controller-manager-arg': [...CONTROL_LOOP, ...CONTROLLERS, ...CLOUD_CONTROLLER_MANAGER],
+  'kube-controller-manager-arg': [...CONTROL_LOOP, ...CONTROLLERS, ...CONTROLLER_MANAGER],
+  'kube-proxy-arg': [...LOGGING, ...PROXY],
+  'kube-scheduler-arg': [...CONTROL_LOOP, ...SCHEDULER],
+  'kubelet-arg': [...LOGGING, ...KUBELET],
+}

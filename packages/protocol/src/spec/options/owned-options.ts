@@ -1,0 +1,124 @@
+// The settings that a spec can't hold: identity, membership, tokens and the datastore, and the few with which
+// Drover can't manage a cluster.
+import type { ConfigValue } from '../../k3s/config.ts'
+import { K3S_LAYOUT } from '../../k3s/paths.ts'
+import { itemsOf, optionNameOf, parseSetting } from './option-names.ts'
+
+type Reasons = ReadonlyMap<string, string>
+
+const reasons = (...groups: readonly (readonly [names: string, reason: string])[]): Reasons =>
+  new Map(groups.flatMap(([names, reason]) => names.split(' ').map((name) => [name, reason] as const)))
+
+const owned = (advice: string): string => `Drover sets this itself: ${advice}`
+const unsupported = (why: string): string => `isn't supported, because ${why}: remove it`
+
+const TOKENS = owned('it creates the tokens and encrypts them for the hosts, so remove it')
+const MEMBERSHIP = owned('it manages the members of etcd, so remove it')
+const DATASTORE = owned('use datastore, which is sqlite or etcd')
+const NODE_NAME = owned('a Node is named after its host, or by nodes.NAME.nodeName')
+const ADDRESS = owned('use network.node, or nodes.NAME.address')
+const PODS = owned('use network.pods')
+const SERVICES = owned('use network.services')
+const IDENTITY = owned('k3s issues the certificates by which its components know each other, so remove it')
+const API_PORT = unsupported('Drover and all hosts reach the API on port 6443')
+
+const OPTIONS = reasons(
+  ['token token-file agent-token agent-token-file', TOKENS],
+  ['server', owned('agents and additional servers join through the first server')],
+  ['cluster-init', owned('use datastore: etcd')],
+  ['cluster-reset cluster-reset-restore-path', owned('to restore a snapshot, use drover restore')],
+  ['disable-etcd disable-apiserver', unsupported('Drover needs the API and the datastore on every server')],
+  ['datastore-endpoint datastore-cafile datastore-certfile datastore-keyfile kine-tls', DATASTORE],
+  ['node-name with-node-id', NODE_NAME],
+  ['node-ip', ADDRESS],
+  ['flannel-iface', owned('use network.node, or nodes.NAME.interface')],
+  ['cluster-cidr', PODS],
+  ['service-cidr', SERVICES],
+  ['tls-san', owned('use tlsSans')],
+  ['node-label', owned('use servers.labels, agents.labels or nodes.NAME.labels')],
+  ['node-taint', owned('use servers.taints, agents.taints or nodes.NAME.taints')],
+  ['https-listen-port supervisor-port', API_PORT],
+  ['config', unsupported(`Drover writes the settings into ${K3S_LAYOUT.dropIns}`)],
+  ['rootless', unsupported('Drover runs k3s as a system service')],
+  [
+    'disable-agent',
+    "isn't supported, because Drover checks each server through its Node: to keep pods off servers, use servers.taints",
+  ],
+  [
+    'vpn-auth vpn-auth-file',
+    "isn't supported, because it changes the node's address: run Tailscale on the hosts, and set network.node to tailscale0",
+  ],
+)
+
+const ARGS: ReadonlyMap<string, Reasons> = new Map([
+  [
+    'etcd-arg',
+    reasons(
+      ['name initial-cluster initial-cluster-state initial-cluster-token force-new-cluster', MEMBERSHIP],
+      ['initial-advertise-peer-urls listen-peer-urls strict-reconfig-check max-learners', MEMBERSHIP],
+      ['advertise-client-urls listen-client-urls listen-client-http-urls enable-grpc-gateway', MEMBERSHIP],
+      ['discovery discovery-config discovery-proxy discovery-srv discovery-srv-name config-file', MEMBERSHIP],
+      ['client-transport-security peer-transport-security', IDENTITY],
+      ['data-dir wal-dir', owned("etcd's data stays in k3s's data folder, which the option data-dir moves")],
+    ),
+  ],
+  [
+    'kube-apiserver-arg',
+    reasons(
+      ['etcd-servers etcd-servers-overrides etcd-prefix storage-backend', DATASTORE],
+      ['etcd-cafile etcd-certfile etcd-keyfile', DATASTORE],
+      ['token-auth-file', owned('for access to the cluster, use drover kubeconfig or OIDC')],
+      ['client-ca-file', IDENTITY],
+      ['advertise-address', ADDRESS],
+      ['service-cluster-ip-range', SERVICES],
+      ['secure-port', API_PORT],
+    ),
+  ],
+  [
+    'kube-controller-manager-arg',
+    reasons(['kubeconfig master', IDENTITY], ['cluster-cidr', PODS], ['service-cluster-ip-range', SERVICES]),
+  ],
+  ['kube-cloud-controller-manager-arg', reasons(['kubeconfig master', IDENTITY], ['cluster-cidr', PODS])],
+  ['kube-scheduler-arg', reasons(['kubeconfig master', IDENTITY])],
+  [
+    'kubelet-arg',
+    reasons(['hostname-override', NODE_NAME], ['kubeconfig bootstrap-kubeconfig register-node', IDENTITY]),
+  ],
+  ['kube-proxy-arg', reasons(['hostname-override', NODE_NAME], ['kubeconfig master', IDENTITY])],
+])
+
+/** Values of owned options that only repeat k3s's default. */
+const DEFAULTS: ReadonlyMap<string, string> = new Map([
+  ['https-listen-port', '6443'],
+  ['supervisor-port', '6443'],
+])
+
+const LOCAL_METRICS_URL = /(?:^|,)http:\/\/(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::1?\]):2381\/?(?:,|$)/
+
+const ownedArgReason = (option: string, item: string): string | undefined => {
+  const { flag, value } = parseSetting(option, item)
+  if (option === 'etcd-arg' && flag === 'listen-metrics-urls' && !LOCAL_METRICS_URL.test(value))
+    return "listen-metrics-urls must include http://127.0.0.1:2381, where Drover reads etcd's health"
+  // Every part counts, in case something between here and the component splits the item.
+  const flags = item.split(/[,\s]+/).map((part) => parseSetting(option, part).flag ?? '')
+  const name = flags.find((one) => ARGS.get(option)?.has(one) === true)
+  return name === undefined ? undefined : `${name}: ${String(ARGS.get(option)?.get(name))}`
+}
+
+/** The options that a spec can't hold. */
+export const OWNED_OPTION_NAMES: readonly string[] = [...OPTIONS.keys()]
+
+/**
+ * Returns why a spec can't hold a setting, or undefined if it can. The name may be in any spelling. For a
+ * list of component arguments, it is the reason for the first one that a spec can't hold.
+ */
+export const ownedOptionReason = (name: string, value: ConfigValue): string | undefined => {
+  const option = optionNameOf(name)
+  if (DEFAULTS.get(option) === String(value)) return undefined
+  return (
+    OPTIONS.get(option) ??
+    itemsOf(value)
+      .map((item) => ownedArgReason(option, item))
+      .find((reason) => reason !== undefined)
+  )
+}
