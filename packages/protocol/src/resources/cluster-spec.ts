@@ -232,7 +232,7 @@ export const ClusterSpecSchema = z
         "hostname or address that kubeconfigs point to, without scheme and port; default: the virtual IP, or else the first server's address",
       ),
     tlsSans: z
-      .array(z.string().regex(/^[A-Za-z0-9*](?:[A-Za-z0-9.:-]{0,252}[A-Za-z0-9])?$/))
+      .array(z.string().regex(/^[A-Za-z0-9*:](?:[A-Za-z0-9.:-]{0,252}[A-Za-z0-9])?$/))
       .max(64)
       .default([])
       .describe("more names and addresses for the Kubernetes API's certificate"),

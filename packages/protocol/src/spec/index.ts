@@ -29,7 +29,6 @@ export {
 } from './manifests/manifest-summary.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export { haveSameInheritedOptions } from './options/inherited-options.ts'
-export { forbiddenOptionReason } from './options/managed-options.ts'
 export type { K3sOption } from './options/option.ts'
 export {
   appliesToRole,
@@ -39,6 +38,7 @@ export {
   NEWEST_KNOWN_K3S_MINOR,
   optionTable,
 } from './options/options.ts'
+export { ownedOptionReason } from './options/owned-options.ts'
 export type { SpecFiles } from './parse/inline-files.ts'
 export { type ParsedSpec, parseSpec } from './parse/parse-spec.ts'
 export { schemaKeysAt } from './parse/schema-keys.ts'

@@ -15,6 +15,7 @@ import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
+import { OPTION_MESSAGES } from './option-messages.ts'
 import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
@@ -60,6 +61,7 @@ export const MESSAGES = {
   ...ROLE_CHANGE_MESSAGES,
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,
+  ...OPTION_MESSAGES,
   ...HOST_COPY_MESSAGES,
   ...KUBECONFIG_MESSAGES,
   ...LOG_MESSAGES,

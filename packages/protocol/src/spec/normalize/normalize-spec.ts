@@ -3,7 +3,7 @@ import { isMap, isScalar, isSeq } from 'yaml'
 import * as z from 'zod'
 import type { SpecPath, YamlSource } from '../errors/spec-error.ts'
 import { unwrapToObject, unwrapSchema } from '../parse/schema-keys.ts'
-import { normalizeOption } from './normalize-option.ts'
+import { normalizeOptions } from './normalize-option.ts'
 import { expandShorthand } from './shorthands.ts'
 
 /** A field that was written in a shorthand or alternative form, and its normalized value. */
@@ -15,7 +15,7 @@ type NormalizeContext = {
   readonly understood: NormalizedField[]
 }
 
-const OPTIONS: readonly string[] = ['options', 'serverOptions', 'agentOptions']
+const OPTION_SECTIONS = /^(?:options|serverOptions|agentOptions|nodes\.[^.]+\.options)$/
 
 const kindOf = (schema: unknown): string => (schema instanceof z.ZodType ? schema.def.type : '')
 
@@ -116,8 +116,8 @@ const normalizeValue = (
   [schema, value]: readonly [unknown, unknown],
 ): unknown => {
   if (value === null) return normalizeEmpty(context, path, schema)
-  if (path.length === 2 && OPTIONS.includes(String(path[0])))
-    return normalizeOption(String(path[1]), value, sourceAt(context, path))
+  if (isObject(value) && OPTION_SECTIONS.test(path.join('.')))
+    return normalizeOptions(value, (key) => sourceAt(context, [...path, key]))
   const name = path.map((key) => (typeof key === 'number' ? '*' : String(key))).join('.')
   const read = expandShorthand(name, value)
   if (read !== value) context.understood.push({ path, typed: value, read })

@@ -129,7 +129,7 @@ export const describeSchemaIssue = (issue: Issue): string => {
   const form = FIELD_FORMATS[pathPattern(issue.path)]
   if (form !== undefined) return form
   if (
-    /^(?:options|serverOptions|agentOptions)\./.test(pathPattern(issue.path)) &&
+    /^(?:options|serverOptions|agentOptions|nodes\.[^.]+\.options)\./.test(pathPattern(issue.path)) &&
     issue.code === 'invalid_union'
   )
     return 'must be true or false, a whole number, a word or a list of words'
