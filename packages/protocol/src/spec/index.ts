@@ -14,6 +14,7 @@ export {
   PLAN_ONLY_CHECKS,
   type SpecRemark,
 } from './check-offline.ts'
+export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { checkLabels } from './checks/labels.ts'
 export { isUsableSan } from './checks/names.ts'
 export { checkOptions } from './checks/options.ts'
