@@ -1,5 +1,6 @@
 import { DroverError, orderSecretSealContext, STEPS, type TypedOrder } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
+import { namedSecretOf } from '@drover/protocol/secrets'
 
 /**
  * Decrypts the secrets that a step needs from its order. Throws step.secret if one is missing or wasn't
@@ -19,7 +20,7 @@ export const decryptOrderSecrets = async (
     if (!opened.ok)
       throw new DroverError('step.secret', `the secret ${name} can't be decrypted: ${opened.reason}`)
     const text = fromUtf8(opened.secret)
-    if (text === null || !/^[\x21-\x7e]{1,512}$/.test(text))
+    if (text === null || (namedSecretOf(name) === null && !/^[\x21-\x7e]{1,512}$/.test(text)))
       throw new DroverError('step.secret', `the secret ${name} isn't plain text`)
     secrets[name] = text
   }

@@ -1,4 +1,5 @@
 import { canonicalJson, type Plan, type Json } from '@drover/protocol'
+import { haveSameRevisions } from '@drover/protocol/secrets'
 import { openRequests, type FleetState } from './fleet-state.ts'
 
 /**
@@ -12,6 +13,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (cluster === undefined) return true
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
+  if (!haveSameRevisions(cluster.settled.secrets, plan.settled.secrets)) return false
   // A changed version alias needs approval even for the same release, because an approved alias keeps that
   // release pinned.
   return (

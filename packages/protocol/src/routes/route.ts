@@ -16,6 +16,7 @@ export type RouteSubject =
   | 'firing'
   | 'certificate'
   | 'version'
+  | 'secret'
   | 'event'
   | 'token'
   | 'access'

@@ -3,6 +3,12 @@ import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { chartFileName, STATIC_CHARTS_DIR } from '../k3s/charts.ts'
 import { EMPTY_MANIFEST, manifestPath } from '../k3s/manifest.ts'
 import { createMessage } from '../messages/format-message.ts'
+import {
+  pickRevisions,
+  sealedSecretNames,
+  SecretNameSchema,
+  SecretRevisionsSchema,
+} from '../secrets/references.ts'
 import { defineStep } from '../step.ts'
 import { textDigest } from '../text/text-digest.ts'
 
@@ -24,10 +30,16 @@ export const manifestsSetStep = defineStep({
             chart: Sha256Schema.optional().describe(
               "a chart of the coordinator's cache that the file installs",
             ),
+            secrets: z
+              .array(SecretNameSchema)
+              .max(256)
+              .optional()
+              .describe('the named secrets that the host puts into it; absent: it is written as it is'),
           }),
         )
         .min(1)
         .max(64),
+      secrets: SecretRevisionsSchema.optional().describe('the revisions of the named secrets in the files'),
     }),
   result: () => z.strictObject({ changed: z.array(NameSchema) }),
   class: () => 'prepare',
@@ -51,18 +63,18 @@ export const manifestsSetStep = defineStep({
         how: sha256 === null ? 'removed' : 'made',
       })),
     ),
-  effect: (view, host, { files }) => {
+  effect: (view, host, { files, secrets: revisions = {} }) => {
     const before = view.hosts[host]?.own.manifests ?? {}
     const named = new Set<string>(files.map(({ name }) => name))
     const kept = Object.entries(before).filter(([name]) => !named.has(name))
-    const made = files.flatMap(({ name, sha256 }) =>
-      sha256 === null
-        ? []
-        : [[name, { sha256, changed: false, applied: false, ready: false, said: null }] as const],
-    )
+    const made = files.flatMap(({ name, sha256, secrets }) => {
+      if (sha256 === null) return []
+      const content = { sha256, ...(secrets && { secrets: pickRevisions(revisions, secrets) }) }
+      return [[name, { ...content, changed: false, applied: false, ready: false, said: null }] as const]
+    })
     return { hosts: { [host]: { manifests: Object.fromEntries([...kept, ...made]) } } }
   },
-  secrets: () => [],
+  secrets: ({ secrets }) => sealedSecretNames(secrets),
   timeout: 120_000,
   undo: 'undoes',
   example: {

@@ -40,6 +40,7 @@ const OWNER_LOOKUPS: { readonly [S in Exclude<RouteSubject, 'caller' | 'site'>]:
   firing: noOwner,
   certificate: noOwner,
   version: noOwner,
+  secret: noOwner,
   event: noOwner,
 }
 

@@ -19,6 +19,7 @@ import { clearFirewallTrials } from '../../state/firewall-trial.ts'
 import { clusterOfHost, openRequests } from '../../state/fleet-state.ts'
 import { assertNotSuperseded } from '../../takeover/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
+import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
 import { supersedeQueuedOrders } from '../../orders/supersede-orders.ts'
@@ -48,6 +49,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     const plan = parsePlanRow(row)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
+    await assertSecretsStored(context, plan)
     assertHostsAvailable(context, plan)
     assertSameActions(context, plan)
     const { run, replaced, changes } = await changesOf(context, { row, content: plan, by })

@@ -31,6 +31,7 @@ import { openOrders } from '../../state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../state/planner-view.ts'
 import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens.ts'
+import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
 
@@ -98,10 +99,14 @@ export const resolveSpec = async (
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,
   })
+  const resolved = await withSecretRevisions(context, result.settled, {
+    spec: options.spec,
+    takesNewValues: options.followsAddresses === true,
+  })
   return {
     ...result,
     settled: withVersionAlias(
-      withHostReportedCounters(context, options.spec.cluster, result.settled),
+      withHostReportedCounters(context, options.spec.cluster, resolved),
       options.versionWord,
     ),
     input,
@@ -259,7 +264,7 @@ const storePlan = async (
   planned: Plan,
   { by, base, isDryRun }: Pick<PlanRequest, 'by' | 'isDryRun'> & { readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {
-  const plan = await withTokenFindings(context, planned)
+  const plan = await withSecretFindings(context, await withTokenFindings(context, planned))
   const bytes = Buffer.from(canonicalJson(plan as unknown as Json))
   const quiet = isNoOpPlan(context.state, plan) ? 1 : 0
   const row: PlanRow = {

@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import type { Action } from '@drover/protocol'
 import { toBase64Url, utf8 } from '@drover/protocol/node'
+import { namedSecretOf, type SecretRevisions } from '@drover/protocol/secrets'
 import type { Context } from '../../context/context.ts'
 import { deriveBackupKey } from '../../backups/backup-keys.ts'
 import { createTransferTicket } from '../../backups/transfer-ticket.ts'
 import { drillTokenOf } from '../../state/drills.ts'
+import { clusterSecretId } from '../../store/cluster-secrets.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../store/secrets.ts'
 
 /** Identifies a secret by name, and the order and action that need it. */
@@ -17,12 +19,17 @@ export type OrderSecretRef = {
 
 /**
  * Returns a secret to send with a step: the ticket that authorizes a backup transfer, the backup's encryption
- * key, or a k3s token.
+ * key, a named secret, or a k3s token.
  */
 export const resolveOrderSecret = async (
   { db, keys, state }: Pick<Context, 'db' | 'keys' | 'state'>,
   { cluster, order, action, name }: OrderSecretRef,
 ): Promise<Uint8Array> => {
+  const named = namedSecretOf(name)
+  if (named !== null) {
+    const revision = (action.params as { readonly secrets?: SecretRevisions }).secrets?.[named] ?? 0
+    return readSecret(db, clusterSecretId({ cluster, name: named, revision }), keys.kek)
+  }
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
   if (name === 'backup-token') return utf8(drillTokenOf(state.drills, cluster))
   if (action.kind === 'snapshot.copy')

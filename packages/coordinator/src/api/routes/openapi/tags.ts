@@ -27,6 +27,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   'host-label': HOSTS,
   cluster: CLUSTERS,
   condition: CLUSTERS,
+  secret: CLUSTERS,
   certificate: CLUSTERS,
   version: CLUSTERS,
   request: CLUSTERS,

@@ -1,0 +1,19 @@
+import type { HostFacts } from '@drover/protocol'
+import { clusterOfHost, type FleetState } from './fleet-state.ts'
+
+const revisionsIn = ({ manifests }: Pick<HostFacts, 'manifests'>): readonly (readonly [string, number])[] =>
+  Object.values(manifests).flatMap(({ secrets = {} }) => Object.entries(secrets))
+
+/**
+ * The highest revision of a secret that a host of the cluster, or a free one, has in its files; 0 if none.
+ * After a restore of the coordinator, hosts can be ahead of it. A new value with their revision would never
+ * reach them.
+ */
+export const highestReportedRevision = (
+  state: FleetState,
+  { cluster, name }: { readonly cluster: string; readonly name: string },
+): number =>
+  [...state.hosts.values()]
+    .filter(({ id }) => (clusterOfHost(state, id)?.name ?? cluster) === cluster)
+    .flatMap(({ facts }) => (facts === null ? [] : revisionsIn(facts.value.facts)))
+    .reduce((highest, [other, revision]) => (other === name ? Math.max(highest, revision) : highest), 0)

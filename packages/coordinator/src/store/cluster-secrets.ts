@@ -1,0 +1,38 @@
+// The named secrets of clusters. Each revision is a row of the secret table, among the cluster's other
+// secrets, so it is deleted with the cluster.
+import type { Time } from '@drover/protocol'
+import { sql } from 'kysely'
+import type { Db } from './db.ts'
+import { secretId } from './secrets.ts'
+
+export type SecretRevision = { readonly cluster: string; readonly name: string; readonly revision: number }
+
+/** `bytes` is the size of the value. */
+export type StoredSecret = SecretRevision & { readonly setAt: Time; readonly bytes: number }
+
+const ID = /^cluster\/([^/]+)\/named\/([^/]+)\/(\d+)$/
+/** What encryption adds to a value besides its id: the nonce, the tag, and the id's length. */
+const OVERHEAD_BYTES = 44
+
+export const clusterSecretId = ({ cluster, name, revision }: SecretRevision): string =>
+  secretId(cluster, `named/${name}/${String(revision)}`)
+
+/** Lists the stored revisions of one cluster's secrets, or of all, with the newest revision first. */
+export const readClusterSecrets = async (db: Db, only?: string): Promise<readonly StoredSecret[]> => {
+  const rows = await db
+    .selectFrom('secret')
+    .select(['id', 'created_at', sql<number>`length(boxed)`.as('size')])
+    .where('id', 'like', secretId(only ?? '%', 'named/%'))
+    .execute()
+  return rows
+    .map(({ id, created_at: setAt, size }) => {
+      const [, cluster = '', name = '', revision] = ID.exec(id) ?? []
+      return { cluster, name, revision: Number(revision), setAt, bytes: size - id.length - OVERHEAD_BYTES }
+    })
+    .toSorted((a, b) => b.revision - a.revision)
+}
+
+export const deleteClusterSecrets = async (db: Db, revisions: readonly SecretRevision[]): Promise<void> => {
+  if (revisions.length > 0)
+    await db.deleteFrom('secret').where('id', 'in', revisions.map(clusterSecretId)).execute()
+}

@@ -1,0 +1,81 @@
+// A spec refers to a named secret as ${secret:NAME}. $${secret: stands for the literal text ${secret:.
+import * as z from 'zod'
+import { DroverError } from '../errors.ts'
+
+const NAME = '[A-Za-z0-9][A-Za-z0-9_.-]{0,57}'
+
+export const SecretNameSchema = z
+  .string()
+  .regex(
+    new RegExp(`^${NAME}$`),
+    'must be letters, digits, dashes, dots and underscores, start with a letter or digit, and have 58 characters at most',
+  )
+
+/** The revision of each named secret. A secret gets a higher revision with each new value. */
+export const SecretRevisionsSchema = z.lazy(() => z.record(SecretNameSchema, z.int().min(1)))
+export type SecretRevisions = Readonly<Record<string, number>>
+export type SecretValues = Readonly<Record<string, string>>
+
+const OPENING = '${secret:'
+const ESCAPE_OR_REFERENCE = new RegExp(String.raw`\$\$\{secret:|\$\{secret:(${NAME})\}`, 'g')
+/** `${secret:-default}` and its relatives are shell syntax. */
+const MALFORMED = new RegExp(String.raw`(?<!\$)\$\{secret:(?![-=?+]|${NAME}\})`)
+const MISSPELT = new RegExp(String.raw`^\$\{+ *secrets? *[:.] *${NAME} *\}+$`, 'i')
+
+export const secretReference = (name: string): string => `${OPENING}${name}}`
+
+/** Whether substitution may change the text, because it has a reference or an escape. */
+export const hasSecretSyntax = (text: string): boolean => text.includes(OPENING)
+
+/** The sorted names of the secrets that a text refers to. */
+export const findSecretReferences = (text: string): string[] =>
+  hasSecretSyntax(text)
+    ? [...new Set([...text.matchAll(ESCAPE_OR_REFERENCE)].flatMap(([, name]) => name ?? []))].toSorted()
+    : []
+
+export const hasMalformedReference = (text: string): boolean =>
+  MALFORMED.test(text) || (MISSPELT.test(text) && !hasSecretSyntax(text))
+
+/** Replaces references and escapes in one pass, so that a value is never searched for either. */
+export const replaceReferences = (text: string, values: SecretValues): string =>
+  text.replaceAll(ESCAPE_OR_REFERENCE, (_found, name: string | undefined) => {
+    if (name === undefined) return OPENING
+    const value = Object.hasOwn(values, name) ? values[name] : undefined
+    if (value === undefined) throw new DroverError('step.secret', `the order doesn't have the secret ${name}`)
+    return value
+  })
+
+/**
+ * The approved revisions of the secrets that a text refers to. A step takes them as its param `secrets`, so
+ * that a new value is a planned change.
+ */
+export const secretRevisionsFor = (
+  { settled: { secrets = {} } }: { readonly settled: { readonly secrets?: SecretRevisions } },
+  text: string,
+): Record<string, number> => pickRevisions(secrets, findSecretReferences(text))
+
+export const pickRevisions = (all: SecretRevisions, names: readonly string[]): Record<string, number> =>
+  Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)))
+
+export const haveSameRevisions = (a: SecretRevisions = {}, b: SecretRevisions = {}): boolean =>
+  Object.keys(a).length === Object.keys(b).length &&
+  Object.entries(a).every(([name, revision]) => b[name] === revision)
+
+const SEALED_PREFIX = 'named:'
+
+/** The names under which an order carries these secrets, for a step definition's `secrets`. */
+export const sealedSecretNames = (revisions: SecretRevisions = {}): readonly string[] =>
+  Object.keys(revisions).map((name) => `${SEALED_PREFIX}${name}`)
+
+/** The name of the named secret that an order carries under `sealedName`, or null for Drover's own secrets. */
+export const namedSecretOf = (sealedName: string): string | null =>
+  sealedName.startsWith(SEALED_PREFIX) ? sealedName.slice(SEALED_PREFIX.length) : null
+
+/** Picks the named secrets' values from the decrypted secrets of a step. */
+export const namedSecretValues = (secrets: SecretValues): SecretValues =>
+  Object.fromEntries(
+    Object.entries(secrets).flatMap(([sealedName, value]) => {
+      const name = namedSecretOf(sealedName)
+      return name === null ? [] : [[name, value]]
+    }),
+  )

@@ -1,0 +1,28 @@
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { findSecretReferences, hasSecretSyntax } from '../../secrets/references.ts'
+import { findYamlSecretReferences } from '../../secrets/substitute.ts'
+import { createTextCache } from '../text-cache.ts'
+import { stringsIn } from './strings-in.ts'
+
+/** One part of a spec that refers to a named secret. `isHostFile` is set for `files` and `registries`. */
+export type SecretUse = { readonly name: string; readonly by: string; readonly isHostFile: boolean }
+
+const manifestReferences = createTextCache<readonly string[]>(8_388_608)
+
+/** The secrets that a manifest refers to outside its comments. */
+export const secretsOfManifest = (text: string): readonly string[] =>
+  hasSecretSyntax(text) ? manifestReferences.get(text, () => findYamlSecretReferences(text) ?? []) : []
+
+const referencesIn = (value: unknown): readonly string[] =>
+  stringsIn(value, hasSecretSyntax).flatMap(({ text }) => findSecretReferences(text))
+
+const usesOf = (names: readonly string[], by: string, isHostFile: boolean): readonly SecretUse[] =>
+  [...new Set(names)].map((name) => ({ name, by, isHostFile }))
+
+export const secretUsesOf = ({ registries, files = [], addons = [] }: ClusterSpec): readonly SecretUse[] => [
+  ...usesOf(referencesIn(registries), 'registries', true),
+  ...files.flatMap(({ path, content }) => usesOf(referencesIn(content), `file ${path}`, true)),
+  ...addons.flatMap(({ name, values, manifest = '' }) =>
+    usesOf([...referencesIn(values), ...secretsOfManifest(manifest)], `add-on ${name}`, false),
+  ),
+]
