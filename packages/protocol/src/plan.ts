@@ -201,6 +201,8 @@ export type ResolvedConfig = {
    * nothing was rotated.
    */
   readonly rotated?: RotationCounts
+  /** The revision of each named secret that the spec uses. Omitted when empty. */
+  readonly secrets?: Readonly<Record<string, number>>
   /**
    * The spec's `k3s.version` if it is a channel such as `stable` or `v1.36`. The chosen release stays pinned
    * until this value changes. Omitted for an exact release tag.

@@ -24,6 +24,7 @@ import { metricsHandlers } from './routes/metrics.ts'
 import { notificationChannelHandlers } from './routes/notification-channels.ts'
 import { recoveryHandlers } from './routes/recovery.ts'
 import { runHandlers } from './routes/runs.ts'
+import { secretHandlers } from './routes/secrets.ts'
 import { webSessionHandlers } from './routes/web-sessions.ts'
 import { snapshotHandlers } from './routes/snapshots.ts'
 import { tokenHandlers } from './routes/tokens.ts'
@@ -38,6 +39,7 @@ export const HANDLERS: Handlers<string> = {
   ...hostLabelHandlers,
   ...clusterHandlers,
   ...kubeconfigHandlers,
+  ...secretHandlers,
   ...conditionHandlers,
   ...planHandlers,
   ...runHandlers,

@@ -1,10 +1,12 @@
 import * as z from 'zod'
 import { NameSchema, Sha256Schema } from '../ids.ts'
+import { SecretRevisionsSchema } from '../secrets/references.ts'
 import { defineFact } from './define-fact.ts'
 
 const ManifestFactSchema = z.lazy(() =>
   z.strictObject({
-    sha256: Sha256Schema,
+    sha256: Sha256Schema.describe('of the file with its references to named secrets, not their values'),
+    secrets: SecretRevisionsSchema.optional().describe('the revisions of the named secrets in it'),
     changed: z.boolean().describe("it isn't as Drover wrote it"),
     applied: z.boolean().describe('k3s has applied these very bytes, all of them'),
     ready: z

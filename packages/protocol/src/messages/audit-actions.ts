@@ -27,6 +27,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'cluster.kubeconfig': 'request the kubeconfig of #',
   'kubeconfig.issue': 'issue a kubeconfig of #',
   'kubeconfig.revoke': 'revoke the personal kubeconfig #',
+  'secret.set': 'store the secret #',
+  'secret.delete': 'delete the secret #',
   'condition.mute': 'mute the condition #',
   'condition.unmute': 'unmute the condition #',
   'condition.check': null,

@@ -16,6 +16,7 @@ import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
+import { SECRET_ROUTES } from './secret-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
 import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
@@ -26,6 +27,7 @@ const TABLE = {
   ...HOST_LABEL_ROUTES,
   ...CLUSTER_ROUTES,
   ...KUBECONFIG_ROUTES,
+  ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
   ...PLAN_ROUTES,
   ...RUN_ROUTES,

@@ -52,4 +52,5 @@ export {
 } from './release/choose-release.ts'
 export type { VersionAliasQuery } from './release/version-alias.ts'
 export { replaceHostInSpec } from './replace-host-in-spec.ts'
+export { type SecretUse, secretsOfManifest, secretUsesOf } from './secrets/secret-uses.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'

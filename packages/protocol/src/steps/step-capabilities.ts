@@ -71,7 +71,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'k3s.restore': BASE,
   'k3s.set-aside': BASE,
   'schedule.set': BASE,
-  'manifests.set': { min: Capability.addons },
+  'manifests.set': { min: Capability.addons, required: { secrets: Capability.namedSecrets } },
   'vip.set': { min: Capability.addons },
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
   'firewall.stage': {

@@ -49,6 +49,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   ),
   shared: number.optional(),
   rotated: storedMapSchema(number).optional(),
+  secrets: storedMapSchema(number).optional(),
   versionWord: text.optional(),
   gpus: storedMapSchema(text).optional(),
   etcd: z.looseObject({ heartbeatMs: number, electionMs: number }).optional(),

@@ -24,6 +24,7 @@ import { RECOVERY_MESSAGES } from './recovery-messages.ts'
 import { RESTORE_ONTO_MESSAGES } from './restore-onto-messages.ts'
 import { ROLE_CHANGE_MESSAGES } from './role-messages.ts'
 import { RUN_MESSAGES } from './run-messages.ts'
+import { SECRET_MESSAGES } from './secret-messages.ts'
 import { SPEC_MESSAGES } from './spec-messages.ts'
 import { STEP_MESSAGES } from './step-messages.ts'
 import { VIP_MESSAGES } from './vip-messages.ts'
@@ -64,6 +65,7 @@ export const MESSAGES = {
   ...OPTION_MESSAGES,
   ...HOST_COPY_MESSAGES,
   ...KUBECONFIG_MESSAGES,
+  ...SECRET_MESSAGES,
   ...LOG_MESSAGES,
   ...PLAN_SUMMARY_MESSAGES,
 } as const
