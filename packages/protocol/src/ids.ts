@@ -10,6 +10,14 @@ export const NameSchema = z
     'must be lower-case letters, digits and dashes, with no dash at either end, 63 characters at most',
   )
 
+/** A Node's name. It may have dots, and must fit into the label `kubernetes.io/hostname`. */
+export const NodeNameSchema = z
+  .string()
+  .regex(
+    /^(?=.{1,63}$)[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*$/,
+    'must be a lower-case DNS name such as node-1.example.org, 63 characters at most',
+  )
+
 /** A host id: `h-` followed by 16 base32 characters of the SHA-256 of the host's Ed25519 key. */
 export const HostIdSchema = z
   .string()

@@ -151,6 +151,24 @@ type OrderedStep = {
  */
 export type LostHost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
 
+/** How the cluster knows a host. Optional fields are omitted when they don't apply. */
+type ResolvedNode = {
+  /** The node address, which etcd and joining hosts use. */
+  readonly ip: string
+  /** The interface that has `ip`. */
+  readonly iface: string
+  /** The node address of the other IP family. */
+  readonly secondIp?: string
+  /** The interface for pod traffic, if it isn't `iface`. */
+  readonly flannelIface?: string
+  /** The host's own `node-external-ip`, which need not be on any interface. */
+  readonly externalIps?: readonly string[]
+  /** Set for an agent that can't reach the servers' node addresses, and uses their external ones. */
+  readonly remote?: true
+  /** The name of the host's Node, if it isn't the host's name. */
+  readonly name?: string
+}
+
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type ResolvedConfig = {
   readonly incarnation: number
@@ -181,7 +199,7 @@ export type ResolvedConfig = {
    * when empty.
    */
   readonly forced?: readonly HostId[]
-  readonly node: Readonly<Record<HostId, { readonly ip: string; readonly iface: string }>>
+  readonly node: Readonly<Record<HostId, ResolvedNode>>
   /**
    * Each host's external address, on an interface other than the node's. Omitted if the spec has no external
    * network.

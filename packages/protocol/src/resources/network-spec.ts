@@ -1,4 +1,6 @@
 import * as z from 'zod'
+import { NodeNameSchema } from '../ids.ts'
+import { parseAddress, parseCidr } from '../net/cidr.ts'
 import { DEFAULT_NETWORK_RANGES } from '../net/default-ranges.ts'
 
 /** Any interface name that Linux accepts, unless it starts like an IP address or a command-line option. */
@@ -6,10 +8,28 @@ const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~
 
 const cidr = z.union([z.cidrv4(), z.cidrv6()])
 
+/** One value, or two with a comma between as k3s writes them. The spec's checks compare their families. */
+const oneOrTwo = (parse: (text: string) => unknown, message: string) =>
+  z
+    .string()
+    .refine(
+      (text) => text.split(',').length <= 2 && text.split(',').every((item) => parse(item) !== null),
+      message,
+    )
+
+const cidrs = oneOrTwo(parseCidr, 'must be a CIDR, or one of each IP family')
+
+const joinUrl = z
+  .string()
+  .regex(
+    /^https:\/\/(?:[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:.]{2,45}\])(?::[1-9]\d{0,4})?\/?$/,
+    'must be a URL such as https://lb.example.org:6443',
+  )
+
 export const NetworkSpecSchema = z.strictObject({
   node: z
-    .union([cidr, interfaceName])
-    .describe('CIDR with the node addresses, or the name of an interface')
+    .union([cidrs, interfaceName])
+    .describe('CIDR with the node addresses (or one of each IP family), or the name of an interface')
     .optional(),
   external: z
     .union([cidr, interfaceName])
@@ -23,19 +43,23 @@ export const NetworkSpecSchema = z.strictObject({
       'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
     )
     .optional(),
-  pods: cidr.default(DEFAULT_NETWORK_RANGES[4].pods).describe("CIDR of pods, which can't be changed later"),
-  services: cidr
+  pods: cidrs
+    .default(DEFAULT_NETWORK_RANGES[4].pods)
+    .describe("CIDR of pods, or one of each IP family for dual stack; it can't be changed later"),
+  services: cidrs
     .default(DEFAULT_NETWORK_RANGES[4].services)
-    .describe("CIDR of Services, which can't be changed later"),
+    .describe("CIDR of Services, or one of each IP family for dual stack; it can't be changed later"),
+  joinUrl: joinUrl
+    .optional()
+    .describe("the URL that agents join through, such as a load balancer's; default: that of a server"),
 })
 
 /** The network settings of one host under `nodes`. */
 export const nodeNetworkFields = {
-  address: z
-    .string()
-    .max(100)
+  address: oneOrTwo(parseAddress, 'must be an address such as 10.0.0.11, or one of each IP family')
     .optional()
     .describe('the node address, or one of each family with a comma between; default: by network.node'),
   interface: interfaceName.optional().describe('the interface for pod traffic; default: that of the address'),
-  nodeName: z.string().max(253).optional().describe("the Node's name; default: the host's name"),
+  nodeName: NodeNameSchema.optional().describe("the Node's name; default: the host's name"),
+  joinUrl: joinUrl.optional().describe('the URL that this agent joins through; default: network.joinUrl'),
 }

@@ -41,7 +41,17 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),
   forced: StringListSchema.optional(),
-  node: addresses,
+  node: storedMapSchema(
+    z.looseObject({
+      ip: text,
+      iface: text,
+      secondIp: text.optional(),
+      flannelIface: text.optional(),
+      externalIps: StringListSchema.optional(),
+      remote: z.boolean().optional(),
+      name: text.optional(),
+    }),
+  ),
   external: addresses.optional(),
   apiEndpoint: text,
   artifacts: storedMapSchema(

@@ -66,13 +66,19 @@ const ADDRESS = `(?:${IPV4}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)`
 const CIDR = `${ADDRESS}[/ ](?:\\d{1,3}|${IPV4})`
 const VIP = matching(`${IPV4}(?:/\\d{1,2})?`, 'an IPv4 address such as 192.168.20.225')
 const text = (rules: SchemaNode): Form => replacedBy({ type: 'string', ...rules })
-const cidr = text(matching(CIDR, 'a CIDR such as 10.42.0.0/16'))
-const cidrOrInterface = text(
-  matching(
-    `${CIDR}|(?!-|\\d+\\.\\d+\\.)[^ /:]{1,15}`,
-    'a CIDR such as 10.0.0.0/24 or the name of an interface',
-  ),
-)
+const CIDR_OR_INTERFACE = `${CIDR}|(?!-|\\d+\\.\\d+\\.)[^ /:]{1,15}`
+const NETWORK = 'a CIDR such as 10.0.0.0/24 or the name of an interface'
+
+/** One value, or one of each IP family: as a list, or with a comma between. */
+const perFamily = (one: string, what: string): Form =>
+  replacedBy({
+    type: ['string', 'array'],
+    ...matching(`(?:${one})(?: *, *(?:${one}))?`, what),
+    items: { type: 'string', ...matching(one, what) },
+    minItems: 1,
+    maxItems: 2,
+  })
+const cidrs = perFamily(CIDR, 'a CIDR such as 10.42.0.0/16, or one of each IP family')
 const reason = text(matching('.{3,200}', 'a reason of 3 to 200 characters on one line'))
 
 const options =
@@ -124,10 +130,11 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
   }),
   vip: shortForm('vip: 192.168.20.225', ['string'], VIP),
   'vip.address': text(VIP),
-  'network.node': cidrOrInterface,
-  'network.external': cidrOrInterface,
-  'network.pods': cidr,
-  'network.services': cidr,
+  'network.node': perFamily(CIDR_OR_INTERFACE, NETWORK),
+  'network.external': text(matching(CIDR_OR_INTERFACE, NETWORK)),
+  'network.pods': cidrs,
+  'network.services': cidrs,
+  'nodes.*.address': perFamily(`${ADDRESS}(?:/\\d{1,3})?`, 'an address such as 10.0.0.11'),
   'firewall.admins.*': text(
     matching(`${CIDR}|${ADDRESS}`, 'a network such as 203.0.113.0/24, or an address'),
   ),

@@ -1,4 +1,5 @@
 import { parseAddress, parseCidr } from '../../net/cidr.ts'
+import { splitCommaList } from '../../net/comma-list.ts'
 import { mergeCidrs } from '../../net/merge-cidrs.ts'
 
 /** Returns the prefix length of a netmask such as 255.255.255.0, or null if it isn't one. */
@@ -42,3 +43,16 @@ export const normalizeAddress = (value: unknown): unknown => {
   const cidr = typeof value === 'string' ? parseCidr(value.trim()) : null
   return cidr === null || typeof value !== 'string' ? value : value.trim().replace(/\/.*$/, '')
 }
+
+/** Accepts a list, or spaces after the comma, where k3s writes one value of each IP family with a comma. */
+const asCommaList =
+  (normalize: (item: string) => unknown) =>
+  (value: unknown): unknown => {
+    const items: readonly unknown[] = [value].flat()
+    if (items.length === 0 || !items.every((item) => typeof item === 'string')) return value
+    return items.flatMap(splitCommaList).map(normalize).join(',')
+  }
+
+export const normalizeNetworks = asCommaList(normalizeNetwork)
+
+export const normalizeAddresses = asCommaList(normalizeAddress)

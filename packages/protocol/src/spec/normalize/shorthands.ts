@@ -1,4 +1,10 @@
-import { normalizeAddress, normalizeAdminNetwork, normalizeNetwork } from './networks.ts'
+import {
+  normalizeAddress,
+  normalizeAddresses,
+  normalizeAdminNetwork,
+  normalizeNetwork,
+  normalizeNetworks,
+} from './networks.ts'
 
 type Normalizer = (value: unknown) => unknown
 
@@ -83,14 +89,17 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   drills: normalizeOptionalFeature,
   vip: (value) => (typeof value === 'string' ? { address: value } : value),
   'vip.address': normalizeAddress,
-  'network.node': normalizeNetwork,
+  'network.node': normalizeNetworks,
   'network.external': normalizeNetwork,
-  'network.pods': normalizeNetwork,
-  'network.services': normalizeNetwork,
+  'network.pods': normalizeNetworks,
+  'network.services': normalizeNetworks,
+  'nodes.*.address': normalizeAddresses,
   'firewall.admins.*': normalizeAdminNetwork,
   'addons.*': (value) => (typeof value === 'string' ? { name: value } : value),
 }
 
 /** Expands a field's shorthand form, and returns any other value unchanged. */
-export const expandShorthand = (path: string, value: unknown): unknown =>
-  Object.hasOwn(NORMALIZERS, path) ? NORMALIZERS[path]?.(value) : value
+export const expandShorthand = (path: string, value: unknown): unknown => {
+  const field = path.replace(/^nodes\.[^.]+/, 'nodes.*')
+  return Object.hasOwn(NORMALIZERS, field) ? NORMALIZERS[field]?.(value) : value
+}

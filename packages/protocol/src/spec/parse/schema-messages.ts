@@ -101,8 +101,8 @@ const FIELD_FORMATS: Readonly<Record<string, string>> = {
   'upgrade.batch': 'must be a number of agents from 1 to 1000, or a share of them such as 10%',
   'network.node': 'must be a CIDR such as 10.0.0.0/24 or the name of an interface',
   'network.external': 'must be a CIDR such as 198.51.100.0/24 or the name of an interface',
-  'network.pods': 'must be a CIDR such as 10.42.0.0/16',
-  'network.services': 'must be a CIDR such as 10.43.0.0/16',
+  'network.pods': 'must be a CIDR such as 10.42.0.0/16, or two such as [10.42.0.0/16, fd00:42::/56]',
+  'network.services': 'must be a CIDR such as 10.43.0.0/16, or two such as [10.43.0.0/16, fd00:43::/112]',
   'firewall.admins':
     'must be a list of networks such as 203.0.113.0/24; an empty list would lock everyone out',
   'firewall.admins.*': 'must be a network such as 203.0.113.0/24',

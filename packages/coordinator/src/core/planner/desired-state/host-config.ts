@@ -10,6 +10,7 @@ import { k3sOptionsFor } from '@drover/protocol/spec'
 import { apiUrl } from '../cluster-state/api-url.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { desiredLabelsAndTaints } from './node-labels.ts'
 
 /** The labels and taints that a new Node registers with. Later changes are made by `node.label`. */
@@ -126,7 +127,7 @@ const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
     ...proxyKeys(input, id, options),
     ...nodeKeys(input, id),
     ...(role === 'server' ? serverKeys(input, target, ip) : agentKeys(input, id)),
-    'node-name': input.view.hosts[id]?.name ?? id,
+    'node-name': nodeNameOf(input, id),
     'node-ip': ip,
     'flannel-iface': node?.iface ?? '',
   }
