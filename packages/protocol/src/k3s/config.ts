@@ -57,6 +57,6 @@ export const restartRelevantConfig = (text: string): string =>
 export const serverUrlFromConfig = (text: string): string | null =>
   /^server: "([^"\\]+)"$/m.exec(text)?.[1] ?? null
 
-/** Returns the `node-ip` from Drover's k3s drop-in, or null if it is not set. */
+/** Returns the first `node-ip` from Drover's k3s drop-in, or null if it is not set. */
 export const nodeIpFromConfig = (text: string): string | null =>
-  /^node-ip: "?([^"\s]+)"?$/m.exec(text)?.[1] ?? null
+  /^node-ip: "?([^"\s,]+)[^"\s]*"?$/m.exec(text)?.[1] ?? null

@@ -1,5 +1,6 @@
 // Parses and validates specs, for the coordinator and the CLI. It is an entry point of its own, because it
 // needs two YAML parsers that the Drover agent must not load.
+export { cidrsIn, familyOf, splitCommaList } from '../net/comma-list.ts'
 export {
   type AddressPool,
   type AnnouncedAddresses,
@@ -20,6 +21,7 @@ export { isUsableSan } from './checks/names.ts'
 export { checkOptions } from './checks/options.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
+export { addressesIn, hostSettingsOf, ipFamiliesOf } from './host-network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { knownAddon } from './known-addons.ts'
 export {
