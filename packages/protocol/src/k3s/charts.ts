@@ -14,6 +14,8 @@ export type Chart = {
   readonly version: string
   readonly space: string
   readonly values: ChartValues
+  /** Values that upgrade the chart's CRDs, which Helm doesn't. They apply once the version has changed. */
+  readonly crdUpgradeValues?: ChartValues
 }
 
 const OFF = { enabled: false }
@@ -58,10 +60,11 @@ export const ADDON_CHARTS = {
     // Disables monitoring of these four components. k3s runs them in one process that Prometheus can't
     // scrape, so each would raise an alert.
     values: { kubeControllerManager: OFF, kubeScheduler: OFF, kubeProxy: OFF, kubeEtcd: OFF },
+    crdUpgradeValues: { crds: { upgradeJob: { enabled: true, forceConflicts: true } } },
   },
 } as const satisfies Readonly<Record<string, Chart>>
 
-/** Returns the chart of a built-in add-on, or undefined if the add-on is a plain manifest. */
+/** Returns the chart of a built-in add-on, or undefined for any other add-on. */
 export const builtInAddonChart = ({ name }: { readonly name: string }): Chart | undefined =>
   Object.hasOwn(ADDON_CHARTS, name) ? ADDON_CHARTS[name as keyof typeof ADDON_CHARTS] : undefined
 

@@ -18,22 +18,63 @@ const ValueSchema = z
     'must be text, numbers, true, false, lists or keys',
   ) as z.ZodType<Json>
 
+const RepositoryLoginSchema = z.strictObject({
+  username: z.string().min(1).max(256).optional(),
+  password: z.string().min(1).max(256).optional().describe('a named secret, written as ${secret:NAME}'),
+  secretName: z
+    .string()
+    .regex(/^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/, 'must be the name of a Secret in kube-system')
+    .optional()
+    .describe('a Kubernetes Secret in kube-system, instead of username and password'),
+})
+
 /** An add-on in a cluster spec: software to run on the cluster, with its settings. */
 export const AddonSpecSchema = z.strictObject({
-  name: NameSchema.describe('a built-in add-on such as metallb, or any other name with a manifest'),
-  version: z
+  name: NameSchema.describe(
+    'a built-in add-on such as metallb, or any other name with a chart or a manifest',
+  ),
+  repository: z
     .string()
-    .regex(/^v?\d+\.\d+\.\d+(?:[-+][\w.+-]{1,40})?$/, 'must be a complete version, such as 1.12.1')
+    .regex(
+      /^(?:https?|oci):\/\/[^\s/]\S{0,299}$/,
+      "must be an https://, http:// or oci:// address; helm repo list shows the address behind a repository's name",
+    )
     .optional()
-    .describe("the Helm chart's version; default: the one pinned in this Drover release"),
+    .describe("the Helm repository; default for a built-in add-on: its project's"),
   chart: z
     .string()
     .regex(
-      /^(?:(?:https|oci):\/\/\S{1,300}|sha256:[0-9a-f]{64})$/,
-      'must be an https:// or oci:// address, or sha256: and the hash of a chart in the cache',
+      /^(?:(?:https?|oci):\/\/\S{1,300}|sha256:[0-9a-f]{64}|[\w.][\w./+-]{0,199})$/,
+      "must be a chart's name, its https:// or oci:// address, or sha256: and the hash of a chart in the cache",
     )
     .optional()
-    .describe("the Helm repository, if not the chart's default one"),
+    .describe("the chart's name in the repository, its own address, or sha256:HASH for one in the cache"),
+  version: z
+    .string()
+    .regex(
+      /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]{1,100})?$/,
+      'must be a complete version, such as 1.12.1: with a range or latest, k3s could upgrade the chart without a plan',
+    )
+    .optional()
+    .describe(
+      "the Helm chart's version; default for a built-in add-on: the one pinned in this Drover release",
+    ),
+  namespace: NameSchema.optional().describe(
+    "the chart's namespace, which is created; default: the add-on's name",
+  ),
+  auth: RepositoryLoginSchema.optional().describe('the login for a private repository'),
+  ca: z.string().min(1).max(65_536).optional().describe('the CA certificate of the repository, as PEM'),
+  plainHttp: z.boolean().optional().describe('the oci:// registry has no TLS'),
+  bootstrap: z.boolean().optional().describe('install it before Nodes are Ready, as a CNI needs'),
+  timeout: z
+    .string()
+    .regex(/^(?:[1-9]\d{0,2}m|[1-9]h)$/, 'must be minutes or hours, such as 30m or 1h')
+    .optional()
+    .describe('how long it may take to become ready; default: 15m'),
+  rollback: z
+    .boolean()
+    .optional()
+    .describe("false: keep a change to the chart that doesn't become ready, instead of rolling it back"),
   values: z
     .record(z.string(), ValueSchema)
     .optional()

@@ -22,7 +22,7 @@ export const KNOWN_ADDONS: Readonly<Record<string, KnownAddon>> = {
   monitoring: { fields: [], disables: [], ports: [{ proto: 'tcp', port: 9_100 }] },
 }
 
-/** Returns a built-in add-on's metadata, or undefined for a custom manifest. */
+/** Returns a built-in add-on's metadata, or undefined for any other add-on. */
 export const knownAddon = ({ name }: Pick<AddonSpec, 'name'>): KnownAddon | undefined =>
   Object.hasOwn(KNOWN_ADDONS, name) ? KNOWN_ADDONS[name] : undefined
 
@@ -32,3 +32,7 @@ const known = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly KnownAddo
 /** Returns the k3s components that a spec's add-ons replace. */
 export const componentsReplacedByAddons = (spec: Pick<ClusterSpec, 'addons'>): readonly string[] =>
   known(spec).flatMap(({ disables }) => disables)
+
+/** Returns the add-ons that are installed before Nodes are Ready, such as a CNI. */
+export const bootstrapAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly AddonSpec[] =>
+  addons.filter(({ bootstrap }) => bootstrap === true)

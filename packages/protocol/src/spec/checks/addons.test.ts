@@ -19,7 +19,7 @@ it.each([
   [
     'nothing to apply',
     ['name: apps'],
-    '10:5 addons.0.name: needs manifest, with its Kubernetes objects: only metallb, longhorn,',
+    '10:5 addons.0.name: needs repository, chart and version, or a manifest: only metallb, longhorn,',
   ],
   [
     "a name of Drover's own",
@@ -29,7 +29,7 @@ it.each([
   [
     "another one's field",
     ['{ name: metallb, email: a@example.com, version: 0.16.1 }'],
-    "10:22 addons.0.email: isn't for metallb, which takes version, chart, values, pool",
+    "10:22 addons.0.email: isn't for metallb, which takes repository, chart, version, namespace, values",
   ],
   [
     'what a chart has no use for',

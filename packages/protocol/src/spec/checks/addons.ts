@@ -4,6 +4,8 @@ import type { SpecIssue } from '../errors/spec-error.ts'
 import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
 import { validateManifest } from '../manifests/manifest-summary.ts'
 import { parseAddressPool } from '../address-pool.ts'
+import { k3sOptionsFor } from '../options/options.ts'
+import { type AddonFieldError, chartErrors } from './charts.ts'
 
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 
@@ -16,19 +18,38 @@ const manifestError = (text: string): string | null => {
 type Field = keyof AddonSpec
 
 /** The fields that every chart add-on accepts. */
-const CHART_FIELDS: readonly Field[] = ['name', 'version', 'chart', 'values']
-const MANIFEST_FIELDS: readonly Field[] = ['name', 'manifest']
+const CHART_FIELDS: readonly Field[] = [
+  'name',
+  'repository',
+  'chart',
+  'version',
+  'namespace',
+  'values',
+  'auth',
+  'ca',
+  'plainHttp',
+  'bootstrap',
+  'timeout',
+  'rollback',
+]
+const MANIFEST_FIELDS: readonly Field[] = ['name', 'manifest', 'bootstrap', 'timeout']
 
-const fieldErrors = (addon: AddonSpec): readonly (readonly [Field, string])[] => {
-  const { name, manifest } = addon
+const fieldErrors = (addon: AddonSpec): readonly AddonFieldError[] => {
+  const { name, manifest, chart, repository } = addon
   const known = knownAddon(addon)
-  const allowed = known === undefined ? MANIFEST_FIELDS : [...CHART_FIELDS, ...known.fields]
-  const unexpected = (Object.keys(addon) as Field[]).filter((field) => !allowed.includes(field))
-  if (known === undefined && manifest === undefined) {
+  if ((known ?? manifest ?? chart ?? repository) === undefined) {
     const names = Object.keys(KNOWN_ADDONS).join(', ')
-    return [['name', `needs manifest, with its Kubernetes objects: only ${names} are known by name`]]
+    return [['name', `needs repository, chart and version, or a manifest: only ${names} are known by name`]]
   }
-  return unexpected.map((field) => [field, `isn't for ${name}, which takes ${allowed.slice(1).join(', ')}`])
+  const isManifest = known === undefined && manifest !== undefined
+  const allowed = isManifest ? MANIFEST_FIELDS : [...CHART_FIELDS, ...(known?.fields ?? [])]
+  const unexpected = (Object.keys(addon) as Field[]).filter((field) => !allowed.includes(field))
+  return [
+    ...unexpected.map(
+      (field) => [field, `isn't for ${name}, which takes ${allowed.slice(1).join(', ')}`] as const,
+    ),
+    ...(isManifest ? [] : chartErrors(addon)),
+  ]
 }
 
 const poolErrors = ({ pool = [] }: AddonSpec): readonly (readonly [number, string])[] =>
@@ -38,21 +59,23 @@ const poolErrors = ({ pool = [] }: AddonSpec): readonly (readonly [number, strin
       : [],
   )
 
-const nameError = ({ name }: AddonSpec, isDuplicate: boolean): string | null => {
-  if (isDuplicate) return 'is listed twice'
+const nameError = ({ name }: AddonSpec, all: readonly AddonSpec[], at: number): string | null => {
+  if (all.findIndex((other) => other.name === name) < at) return 'is listed twice'
+  if (all.some((other) => other.auth?.password !== undefined && `${other.name}-login` === name))
+    return "is the name of the file with another add-on's login: choose another"
   return name.endsWith('-crds') ? 'must not end in -crds: Drover names files of its own so' : null
 }
 
 const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): readonly SpecIssue[] => {
   const { name, manifest } = addon
   const path = ['addons', at]
-  const reason = nameError(addon, all.findIndex((other) => other.name === name) < at)
+  const reason = nameError(addon, all, at)
   if (reason !== null) return [{ path: [...path, 'name'], value: name, reason }]
   const manifestProblem = manifest === undefined ? null : manifestError(manifest)
   return [
     ...fieldErrors(addon).map(([field, why]) => ({
       path: [...path, field],
-      value: addon[field],
+      ...(field === 'auth' || field === 'ca' ? {} : { value: addon[field] }),
       reason: why,
     })),
     ...poolErrors(addon).map(([index, why]) => ({
@@ -66,12 +89,21 @@ const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): re
   ]
 }
 
+const checkHelmController = (spec: ClusterSpec): readonly SpecIssue[] => {
+  if (k3sOptionsFor(spec, 'server')['disable-helm-controller'] !== true) return []
+  const reason = "is a Helm chart, which k3s can't install with disable-helm-controller: remove that option"
+  return (spec.addons ?? []).flatMap(({ name, manifest }, at) =>
+    manifest === undefined ? [{ path: ['addons', at, 'name'], value: name, reason }] : [],
+  )
+}
+
 /** Checks that add-ons have unique names and that k3s can apply them. */
-export const checkAddons = ({ addons = [] }: ClusterSpec): readonly SpecIssue[] => {
+export const checkAddons = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const { addons = [] } = spec
   // Limit the total size of the manifests. Several add-ons can name the same file, so the request size limit
   // doesn't bound it.
   const total = addons.reduce((sum, { manifest = '' }) => sum + manifest.length, 0)
   return total > MAX_SPEC_REQUEST_BYTES
     ? [{ path: ['addons'], reason: 'its manifests together are larger than 1 MiB: apply some with kubectl' }]
-    : addons.flatMap((addon, at) => checkAddon(addon, addons, at))
+    : [...addons.flatMap((addon, at) => checkAddon(addon, addons, at)), ...checkHelmController(spec)]
 }

@@ -21,9 +21,18 @@ const podsOf = ({ kind, name, namespace, fields }: KubeObject): readonly string[
 const chartsOf = ({ kind, name, namespace }: KubeObject): readonly string[] =>
   kind === 'HelmChart' ? [`${namespace}/${name}`] : []
 
+/** The first line keeps its indent, because the other lines are indented relative to it. */
+const trimKeepingIndent = (text: string): string => {
+  const trimmed = text.trim()
+  const indent = / *$/.exec(text.slice(0, text.length - text.trimStart().length).slice(-200))?.[0] ?? ''
+  return /^[#{]/.test(trimmed) ? trimmed : `${indent}${trimmed}`
+}
+
 const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly ManifestFile[] => {
   if (objects.length === 0) return []
-  const body = [...new Set(objects.map(({ text }) => text.trim()))].map((text) => `${text}\n`).join('---\n')
+  const body = [...new Set(objects.map(({ text }) => trimKeepingIndent(text)))]
+    .map((text) => `${text}\n`)
+    .join('---\n')
   const text = renderManifest({ charts: objects.flatMap(chartsOf), pods: objects.flatMap(podsOf) }, body)
   return [{ suffix, text, sha256: textDigest(text) }]
 }

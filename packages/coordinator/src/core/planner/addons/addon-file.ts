@@ -1,8 +1,9 @@
 import type { AddonSpec, ClusterSpec, ManifestReadinessChecks, ResolvedConfig } from '@drover/protocol'
+import type { ResolvedChart } from './resolve-charts.ts'
 
 /**
- * One file of an add-on. A file that depends on another is named `<other>-<suffix>`, except that `-crds`
- * files come first. `isEarly` files are written before k3s first starts.
+ * One file of an add-on. A file that depends on another is named `<other>-<suffix>`, except that `-crds` and
+ * `-login` files come first. `isEarly` files are written before k3s first starts.
  */
 export type AddonFile = {
   readonly name: string
@@ -16,5 +17,8 @@ export type AddonFile = {
 /** The approved spec and resolved config that an add-on is rendered from. */
 export type ApprovedConfig = { readonly spec: ClusterSpec; readonly settled: ResolvedConfig }
 
+/** An add-on of the spec, with the approved choices for its chart. */
+export type ChartAddon = AddonSpec & { readonly resolved: ResolvedChart }
+
 /** Renders an add-on's files, in the order they are applied. */
-export type AddonRenderer = (addon: AddonSpec, approved: ApprovedConfig) => readonly AddonFile[]
+export type AddonRenderer = (addon: ChartAddon, approved: ApprovedConfig) => readonly AddonFile[]

@@ -8,9 +8,17 @@ import {
   type ChartValues as Values,
   type Json,
 } from '@drover/protocol'
-import { createTextCache, type TextCache } from '@drover/protocol/spec'
+import {
+  addonTimeoutMinutes,
+  chartNamespaceOf,
+  chartSourceOf,
+  createTextCache,
+  type TextCache,
+  toHelmYaml,
+} from '@drover/protocol/spec'
 import { stringify } from 'yaml'
-import type { AddonFile } from './addon-file.ts'
+import type { AddonFile, AddonRenderer, ChartAddon } from './addon-file.ts'
+import { repositoryAccessOf } from './repository-access.ts'
 
 const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -30,51 +38,70 @@ const mergeValues = (defaults: Values, overrides: Values): Values => {
  */
 const sorted = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
 
-const sourceOf = (addon: AddonSpec, { repo, chart, version: defaultVersion }: Chart): Values => {
-  const { version = defaultVersion } = addon
-  const cached = cachedChartHash(addon)
-  if (cached !== undefined)
-    return { chart: `https://%{KUBERNETES_API}%/static/charts/${chartFileName(addon.name, cached)}` }
-  if (addon.chart === undefined) return { repo, chart, version }
-  return addon.chart.startsWith('oci:') ? { chart: addon.chart, version } : { chart: addon.chart }
+const sourceOf = (addon: ChartAddon): Values => {
+  const source = chartSourceOf(addon)
+  const { version } = addon.resolved
+  const versioned = version === undefined ? {} : { version }
+  if (source === undefined) return {}
+  if (source.kind === 'cache')
+    return { chart: `https://%{KUBERNETES_API}%/static/charts/${chartFileName(addon.name, source.sha256)}` }
+  if (source.kind === 'repository') return { repo: source.repo, chart: source.chart, ...versioned }
+  return { chart: source.url, ...(source.kind === 'registry' ? versioned : {}) }
 }
 
 export const toYamlDocuments = (...objects: readonly object[]): string =>
-  objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
+  objects.map((object) => toHelmYaml(object)).join('---\n')
 
 /** Caches each HelmChart's YAML by the JSON of its inputs, because serializing thousands of values is slow. */
 export const helmChartYamlCache: TextCache<string> = createTextCache(2_097_152)
 
-const helmChart = (name: string, spec: Values, values: Values): string =>
-  helmChartYamlCache.get(JSON.stringify([name, spec, values]), () =>
+const helmChart = ({ name, resolved: { isLegacy } }: ChartAddon, spec: Values, values: Values): string =>
+  helmChartYamlCache.get(JSON.stringify([name, isLegacy, spec, values]), () =>
     toYamlDocuments({
       apiVersion: 'helm.cattle.io/v1',
       kind: 'HelmChart',
-      metadata: { name, namespace: 'kube-system' },
-      spec: { ...spec, valuesContent: stringify(values, { lineWidth: 0 }) },
+      metadata: { name: k3sAddonName(name), namespace: 'kube-system' },
+      // A spec that an older release stored doesn't say whether `off` was quoted, so it keeps its meaning.
+      spec: { ...spec, valuesContent: isLegacy ? stringify(values, { lineWidth: 0 }) : toHelmYaml(values) },
     }),
   )
+
+/** The values that a built-in add-on has in every cluster. */
+type ChartDefaults = Pick<Chart, 'values' | 'crdUpgradeValues'>
 
 /**
  * Builds an add-on's HelmChart file. By default, k3s retries a failed upgrade a thousand times and uninstalls
  * the chart with all its data. This file makes it stop after five tries and keep the release.
  */
-export const helmChartFile = (addon: AddonSpec, chart: Chart, values: Values = {}): AddonFile => ({
-  name: addon.name,
-  chart: cachedChartHash(addon),
-  body: helmChart(
-    k3sAddonName(addon.name),
-    {
-      ...sourceOf(addon, chart),
-      targetNamespace: chart.space,
-      createNamespace: true,
-      failurePolicy: 'abort',
-      backOffLimit: 5,
-    },
-    mergeValues(mergeValues(chart.values, values), sorted(addon.values ?? {})),
-  ),
-  watch: { charts: [`kube-system/${k3sAddonName(addon.name)}`], pods: [`${chart.space}/`] },
-})
+export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: Values = {}): AddonFile => {
+  const { isLegacy, isUpgraded } = addon.resolved
+  const namespace = chartNamespaceOf(addon)
+  const spec = {
+    ...sourceOf(addon),
+    ...repositoryAccessOf(addon),
+    targetNamespace: namespace,
+    createNamespace: true,
+    failurePolicy: 'abort',
+    backOffLimit: 5,
+    ...(isLegacy ? {} : { timeout: `${String(addonTimeoutMinutes(addon))}m` }),
+    ...(addon.bootstrap === true ? { bootstrap: true } : {}),
+  }
+  const layers = [(isUpgraded && chart.crdUpgradeValues) ?? {}, values, sorted(addon.values ?? {})]
+  return {
+    name: addon.name,
+    chart: cachedChartHash(addon),
+    body: helmChart(
+      addon,
+      spec,
+      layers.reduce((all, layer) => mergeValues(all, layer), chart.values),
+    ),
+    // Only Drover agents before 0.7.0 look at the pods of a whole namespace.
+    watch: { charts: [`kube-system/${k3sAddonName(addon.name)}`], pods: [`${namespace}/`] },
+  }
+}
+
+/** Renders a chart that isn't built in. */
+export const renderChart: AddonRenderer = (addon) => [helmChartFile(addon, { values: {} })]
 
 /** Builds a file of objects that depend on an add-on's chart. It is applied once the chart's pods are ready. */
 export const dependentObjectsFile = (

@@ -5,8 +5,11 @@ import {
   textDigest,
   renderManifest,
 } from '@drover/protocol'
-import { summarizeApprovedManifest } from '@drover/protocol/spec'
+import { bootstrapAddonsOf, summarizeApprovedManifest } from '@drover/protocol/spec'
 import { renderCertManager } from './cert-manager.ts'
+import { renderChart } from './chart.ts'
+import { loginFilesOf } from './repository-access.ts'
+import { resolvedChartOf } from './resolve-charts.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'
 import { renderMetallb } from './metallb.ts'
@@ -45,9 +48,17 @@ const manifestOf = (addon: string, { name, body, watch, isEarly, chart }: AddonF
   return { addon, name, text, sha256: textDigest(text), isEarly: isEarly === true, chart }
 }
 
+const chartFilesOf = (addon: AddonSpec, approved: ApprovedConfig): readonly AddonFile[] => {
+  const render = (Object.hasOwn(RENDERERS, addon.name) ? RENDERERS[addon.name] : undefined) ?? renderChart
+  return [
+    ...loginFilesOf(addon),
+    ...render({ ...addon, resolved: resolvedChartOf(approved.settled, addon) }, approved),
+  ]
+}
+
 const renderAddon = (addon: AddonSpec, approved: ApprovedConfig): readonly AddonManifest[] =>
   addon.manifest === undefined
-    ? (RENDERERS[addon.name]?.(addon, approved) ?? []).map((part) => manifestOf(addon.name, part))
+    ? chartFilesOf(addon, approved).map((part) => manifestOf(addon.name, part))
     : summarizeApprovedManifest(addon.manifest).files.map(({ suffix, ...file }) => ({
         ...file,
         addon: addon.name,
@@ -61,14 +72,16 @@ type CachedManifests = { readonly spec: ClusterSpec; readonly all: readonly Addo
 /** Every planning round needs the manifests, and their inputs are immutable, so they are cached. */
 const MANIFEST_CACHE = new WeakMap<ResolvedConfig, CachedManifests>()
 
-/** Returns the manifest files that a cluster's servers should have, in the order they are applied. */
+/** Returns the manifest files that a cluster's servers should have, in order: bootstrap add-ons come first. */
 export const desiredManifests = ({ spec, settled: resolved }: ApprovedConfig): readonly AddonManifest[] => {
   const cached = MANIFEST_CACHE.get(resolved)
   if (cached?.spec === spec) return cached.all
   const approved = { spec, settled: resolved }
   const all = [
     ...SYSTEM_MANIFESTS.flatMap((make) => make(approved)).map((part) => manifestOf(part.name, part)),
-    ...(spec.addons ?? []).flatMap((addon) => renderAddon(addon, approved)),
+    ...[...new Set([...bootstrapAddonsOf(spec), ...(spec.addons ?? [])])].flatMap((addon) =>
+      renderAddon(addon, approved),
+    ),
   ]
   MANIFEST_CACHE.set(resolved, { spec, all })
   return all

@@ -52,9 +52,14 @@ const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]
   return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
 }
 
+const PREREQUISITE_SUFFIXES = ['-crds', '-login']
+
+const isPrerequisiteOf = (name: string, other: string): boolean =>
+  PREREQUISITE_SUFFIXES.some((suffix) => name === `${other}${suffix}`)
+
 /** True if manifest `name` depends on manifest `other`, and so must be removed first. */
 const dependsOn = (name: string, other: string): boolean =>
-  other === `${name}-crds` || (name.startsWith(`${other}-`) && name !== `${other}-crds`)
+  isPrerequisiteOf(other, name) || (name.startsWith(`${other}-`) && !isPrerequisiteOf(name, other))
 
 /**
  * Returns the next change for each manifest that is no longer wanted. k3s leaves a deleted manifest's objects
