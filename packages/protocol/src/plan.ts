@@ -169,6 +169,21 @@ type ResolvedNode = {
   readonly name?: string
 }
 
+/** The choices for a chart that must not change with a new release of Drover until a user approves that. */
+export type ResolvedChart = {
+  /** Omitted for a chart archive of unknown version. */
+  readonly version?: string
+  /** The revision of the built-in add-ons' files that was approved. */
+  readonly revision: number
+  /**
+   * Set while the add-on is as a release before 0.7.0 installed it. Its file then keeps that release's
+   * format.
+   */
+  readonly isLegacy?: true
+  /** Set once the version has changed. */
+  readonly isUpgraded?: true
+}
+
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type ResolvedConfig = {
   readonly incarnation: number
@@ -228,6 +243,8 @@ export type ResolvedConfig = {
   readonly versionWord?: string
   /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
   readonly gpus?: Readonly<Record<HostId, string>>
+  /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */
+  readonly charts?: Readonly<Record<string, ResolvedChart>>
   /** etcd's heartbeat and election timing. Omitted for SQLite. */
   readonly etcd?: EtcdTiming
   /** Omitted if the spec has no firewall. */

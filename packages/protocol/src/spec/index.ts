@@ -10,6 +10,14 @@ export {
   poolsOverlap,
 } from './address-pool.ts'
 export {
+  addonTimeoutMinutes,
+  chartNameOf,
+  chartNamespaceOf,
+  type ChartSource,
+  chartSourceOf,
+} from './charts/chart-source.ts'
+export { toHelmYaml } from './charts/helm-yaml.ts'
+export {
   checkSpecOffline,
   type OfflineSpecCheck,
   PLAN_ONLY_CHECKS,
@@ -23,7 +31,7 @@ export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { addressesIn, hostSettingsOf, ipFamiliesOf } from './host-network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
-export { knownAddon } from './known-addons.ts'
+export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
 export {
   type ManifestSummary,
   manifestSummaryCache,

@@ -62,6 +62,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   secrets: storedMapSchema(number).optional(),
   versionWord: text.optional(),
   gpus: storedMapSchema(text).optional(),
+  charts: storedMapSchema(z.looseObject({ revision: number })).optional(),
   etcd: z.looseObject({ heartbeatMs: number, electionMs: number }).optional(),
   firewall: z
     .looseObject({

@@ -6,6 +6,7 @@ import { checkVpnConflicts } from './network/check-vpn.ts'
 import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adoption/resolve-adoption.ts'
 import { byJoinOrder } from '../cluster-state/join-order.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
+import { resolveCharts } from '../addons/resolve-charts.ts'
 import { checkRemovedAddons } from '../addons/check-removed-addons.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
@@ -226,6 +227,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...(Object.keys(external.external).length === 0 ? {} : { external: external.external }),
     apiEndpoint,
     artifacts: input.artifacts,
+    ...resolveCharts(input),
     ...(shared === 0 ? {} : { shared }),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
