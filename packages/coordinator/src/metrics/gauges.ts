@@ -87,7 +87,9 @@ const certificates: Measure = ({ context: { state, keys } }) => {
 const roundTrips = perCluster(({ name }, source) => {
   const servers = new Set(serversOf(source, name).map((host) => host.name))
   return (source.context.state.networkChecks.get(name)?.paths ?? [])
-    .filter(({ from, to }) => servers.has(from) && servers.has(to))
+    .filter(
+      ({ from, to, secondFamily }) => servers.has(from) && servers.has(to) && secondFamily === undefined,
+    )
     .flatMap(({ from, to, rttUs }) => withLabels({ from, to }, scaled(rttUs, 1e-6)))
 })
 

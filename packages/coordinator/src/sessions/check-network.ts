@@ -8,14 +8,16 @@ import {
   type ResolvedConfig,
   k3sUnitOf,
 } from '@drover/protocol'
-import { podNetworkOf } from '@drover/protocol/spec'
+import { familyOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
 import type { Context } from '../context/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
 import { findNetworkPathProblems } from '../core/paths/evaluate-paths.ts'
 import { finding } from '../core/planner/finding.ts'
+import { externalAddressOf } from '../core/planner/cluster-state/peer-address.ts'
+import type { HostRow } from '../store/hosts.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../state/fleet-state.ts'
-import { probeNetworkPaths, type PathProbeResults } from './probe-paths.ts'
+import { probeNetworkPaths, type PathProbeOptions, type PathProbeResults } from './probe-paths.ts'
 
 type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
 
@@ -25,19 +27,34 @@ type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
  */
 const PROBE_WINDOW_MS = { check: 10_000, plan: 3_000 } as const
 
-/** Returns the hosts to probe, servers first. Hosts that are leaving the cluster are excluded. */
+const externalOf = ({ inventory }: HostRow, ip: string | undefined): Pick<ProbeEndpoint, 'external'> => {
+  if (ip === undefined) return {}
+  const own = (inventory.sections.network?.nics ?? []).flatMap(({ addresses }) => addresses)
+  return { external: { ip, isLocal: own.some((address) => address.ip === ip) } }
+}
+
+/**
+ * Returns the hosts to probe at their first or second node address, servers first. Hosts that are leaving the
+ * cluster are excluded.
+ */
 const endpointsOf = (
   { state }: Deps,
-  { roles, node, leaving = [] }: ResolvedConfig,
-): readonly ProbeEndpoint[] =>
-  memberHostsOf(state, roles)
-    .flatMap(({ id, name }) => {
-      const [role, address] = [roles[id], node[id]]
-      return role === undefined || address === undefined || leaving.includes(id)
-        ? []
-        : [{ id, name, role, ...address }]
+  resolved: ResolvedConfig,
+  which: 'ip' | 'secondIp' = 'ip',
+): readonly ProbeEndpoint[] => {
+  const { roles, node, leaving = [] } = resolved
+  const hasRemote = Object.values(node).some(({ remote }) => remote === true)
+  return memberHostsOf(state, roles)
+    .flatMap((host): ProbeEndpoint[] => {
+      const { id, name } = host
+      const [role, { [which]: ip, iface = '', remote } = {}] = [roles[id], node[id]]
+      if (role === undefined || ip === undefined || leaving.includes(id)) return []
+      const family = which === 'ip' ? {} : { secondFamily: `IPv${familyOf(ip)}` as const }
+      const external = hasRemote ? externalOf(host, externalAddressOf(resolved, id, ip)) : {}
+      return [{ id, name, role, ip, iface, ...family, ...external, ...(remote && { remote }) }]
     })
     .toSorted((a, b) => compareNames(b.role, a.role) || compareNames(a.name, b.name))
+}
 
 const canProbe = ({ hub }: Deps, id: HostId): boolean => {
   const session = hub().session(id)
@@ -66,6 +83,23 @@ const findingsOfHost = (
     : []
 }
 
+/** Probes both IP families of a dual-stack cluster at once. `listening` is that of the first. */
+const probeAllFamilies = async (
+  context: Deps,
+  resolved: ResolvedConfig,
+  options: PathProbeOptions,
+): Promise<PathProbeResults> => {
+  const isDual = splitCommaList(options.spec.network.pods).length > 1
+  const ends = isDual
+    ? endpointsOf(context, resolved, 'secondIp').filter(({ id }) => canProbe(context, id))
+    : []
+  const [first, second] = await Promise.all([
+    probeNetworkPaths(context, options),
+    probeNetworkPaths(context, { ...options, ends }),
+  ])
+  return { ...first, probed: [...first.probed, ...second.probed] }
+}
+
 /** Has the hosts of a cluster probe each other, and caches the result in the state. */
 export const checkNetwork = async (
   context: Deps,
@@ -73,7 +107,7 @@ export const checkNetwork = async (
 ): Promise<NetworkCheckResult> => {
   const all = endpointsOf(context, resolved)
   const endpoints = all.filter(({ id }) => canProbe(context, id))
-  const { probed, listening } = await probeNetworkPaths(context, {
+  const { probed, listening } = await probeAllFamilies(context, resolved, {
     spec,
     ends: endpoints,
     isWanted: () => true,
@@ -113,7 +147,13 @@ export const findBlockedJoins = async (
     (isNew(from) || isNew(to)) && !isOpenedLater(to)
   return findNetworkPathProblems(
     spec,
-    (await probeNetworkPaths(context, { spec, ends: endpoints, isWanted, withinMs: PROBE_WINDOW_MS.plan }))
-      .probed,
+    (
+      await probeAllFamilies(context, resolved, {
+        spec,
+        ends: endpoints,
+        isWanted,
+        withinMs: PROBE_WINDOW_MS.plan,
+      })
+    ).probed,
   )
 }

@@ -1,7 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import { type ClusterSpec, DroverError, type HostId } from '@drover/protocol'
+import { familyOf, splitCommaList } from '@drover/protocol/spec'
 import type { Context } from '../context/context.ts'
-import { type ProbeEndpoint, requiredPortsBetween, probePeersOf } from '../core/paths/choose-paths.ts'
+import {
+  listenAddressOf,
+  type ProbeEndpoint,
+  requiredPortsBetween,
+  probePeersOf,
+  sourceAddressOf,
+  targetAddressOf,
+} from '../core/paths/choose-paths.ts'
 import type { ProbedPath } from '../core/paths/evaluate-paths.ts'
 import {
   isListeningOn,
@@ -47,8 +55,10 @@ const emptyOnHostError = (error: unknown): readonly never[] => {
 
 const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number): Promise<ListeningByHost> => {
   const responses = ends.map(async (end) => {
-    const ports = requiredPortsBetween(spec, 'server', end.role).map(({ proto, port }) => ({ proto, port }))
-    const body = { key, ip: end.ip, ports, pods: spec.network.pods, forMs }
+    const ports = requiredPortsBetween(spec, 'server', end).map(({ proto, port }) => ({ proto, port }))
+    const ranges = splitCommaList(spec.network.pods)
+    const pods = ranges.find((range) => familyOf(range) === familyOf(end.ip)) ?? ranges[0] ?? ''
+    const body = { key, ip: listenAddressOf(end), ports, pods, forMs }
     return queryHost(context, end, {
       t: 'paths.listen',
       body,
@@ -71,30 +81,40 @@ const probeFrom = async (
   const targets = peers.flatMap((to) => {
     const remote = listeners.get(to.id)
     if (remote === undefined) return []
-    const ports = requiredPortsBetween(spec, from.role, to.role).filter(
+    const ports = requiredPortsBetween(spec, from.role, to).filter(
       (one) => one.proto === 'tcp' || isListeningOn(remote, one),
     )
     return [{ to, far: remote, ports }]
   })
-  const to = targets.map(({ to: { id, ip }, far: { overlay, pod }, ports }) => ({
-    host: id,
-    ip,
+  const to = targets.map(({ to: end, far: { overlay, pod }, ports }) => ({
+    host: end.id,
+    ip: targetAddressOf(from, end),
     ports: ports.map(({ proto, port }) => ({ proto, port })),
     overlay,
     pod,
   }))
-  const responses = await queryHost(context, from, {
-    t: 'paths.probe',
-    body: { key, from: from.ip, fromOverlay: listeners.get(from.id)?.overlay?.ip ?? null, withinMs, to },
-    take: ({ paths }) => paths,
-    timeoutS: withinMs / 1000 + TIMEOUTS_S.path,
-  }).catch(emptyOnHostError)
+  const fromOverlay = listeners.get(from.id)?.overlay?.ip ?? null
+  const sources = Map.groupBy(to, (_, at) => sourceAddressOf(from, targets[at]?.to ?? from))
+  const asked = [...sources].map(([source, some]) =>
+    queryHost(context, from, {
+      t: 'paths.probe',
+      body: { key, from: source, fromOverlay, withinMs, to: some },
+      take: ({ paths }) => paths,
+      timeoutS: withinMs / 1000 + TIMEOUTS_S.path,
+    }).catch(emptyOnHostError),
+  )
+  const responses = (await Promise.all(asked)).flat()
+  const family = from.secondFamily === undefined ? {} : { secondFamily: from.secondFamily }
   return (stillListening) =>
     targets.flatMap(({ to: end, ports }) => {
       const [path, remote] = [responses.find(({ host }) => host === end.id), stillListening.get(end.id)]
       if (path === undefined || remote === undefined || !stillListening.has(from.id)) return []
       return [
-        { from, to: end, path: { from: from.name, to: end.name, ...interpretProbe(path, ports, remote) } },
+        {
+          from,
+          to: end,
+          path: { from: from.name, to: end.name, ...family, ...interpretProbe(path, ports, remote) },
+        },
       ]
     })
 }

@@ -64,6 +64,18 @@ const rules = () => ({
     .literal(true)
     .exactOptional()
     .describe('servers hear each other by VRRP (IP protocol 112), as keepalived does; default: no'),
+  routed: z
+    .array(cidr())
+    .min(1)
+    .max(8)
+    .exactOptional()
+    .describe('pod networks whose traffic may arrive from other nodes without a tunnel; default: none'),
+  protocols: z
+    .array(z.enum(['esp', 'ipip']))
+    .min(1)
+    .max(2)
+    .exactOptional()
+    .describe('IP protocols that carry pod traffic between nodes; default: none'),
 })
 
 /** The addresses of a cluster's nodes and servers. */
@@ -89,7 +101,7 @@ export type AllowRule = Ruleset['admit'][number]
 export const RulesetDigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
 export type RulesetDigests = z.infer<typeof RulesetDigestsSchema>
 
-const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].toSorted()
+const sorted = <T extends string>(texts: readonly T[]): T[] => [...new Set(texts)].toSorted()
 
 /** Normalises member addresses so that equal sets serialise identically. */
 export const normalizeMemberAddresses = ({ nodes, servers }: FirewallMembers): FirewallMembers => ({
@@ -110,8 +122,9 @@ const canonicalAllowRules = (ruleset: FirewallRules): AllowRule[] => {
 }
 
 /** Returns true if any rule allows traffic based on cluster membership. */
-const dependsOnMembers = ({ vrrp }: FirewallRules, admit: readonly AllowRule[]): boolean =>
-  vrrp === true || admit.some(({ from }) => from === 'nodes' || from === 'servers')
+const dependsOnMembers = ({ vrrp, routed, protocols }: FirewallRules, admit: readonly AllowRule[]): boolean =>
+  (vrrp ?? routed ?? protocols) !== undefined ||
+  admit.some(({ from }) => from === 'nodes' || from === 'servers')
 
 /** Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped. */
 const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
@@ -124,6 +137,8 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
     overlay: mergeCidrs(ruleset.overlay),
     ...(outside.length > 0 && dependsOnMembers(ruleset, admit) ? { outside } : {}),
     ...(ruleset.vrrp === true ? { vrrp: true } : {}),
+    ...(ruleset.routed === undefined ? {} : { routed: mergeCidrs(ruleset.routed) }),
+    ...(ruleset.protocols === undefined ? {} : { protocols: sorted(ruleset.protocols) }),
   }
 }
 

@@ -128,6 +128,11 @@ export const CHECK_CAUSES = {
     message: "the Node {host} isn't Ready, because its network plugin (CNI) isn't configured",
     advice: `with flannel, ${RESTART}; otherwise install or repair the cluster's network plugin`,
   },
+  CNIMissing: {
+    message: "the Node {host} isn't Ready, because flannel is off and no other CNI runs there",
+    advice:
+      'install a CNI with the kubeconfig from `drover kubeconfig {cluster}`, or add it to the spec as an add-on with `bootstrap: true`; if there is one, check its pods with `kubectl get pods -A -o wide`',
+  },
   KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
   ContainerRuntimeDown: {
     message: "{host} can't start or stop pods, because containerd doesn't respond",

@@ -11,12 +11,13 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
 
 /**
  * These waits have no time limit, so they never need the operator's attention. An upgrade window always opens
- * eventually, and an offline host doesn't block the others.
+ * eventually, an offline host doesn't block the others, and a CNI is installed by the operator.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.window',
   'wait.window.renew',
   'wait.away',
+  'wait.cni',
 ]
 
 /**

@@ -12,6 +12,10 @@ const FlowSchema = z.strictObject({
 const PathSchema = z.strictObject({
   from: z.string(),
   to: z.string(),
+  secondFamily: z
+    .enum(['IPv4', 'IPv6'])
+    .exactOptional()
+    .describe("set on the additional path that is probed in a dual-stack cluster's second IP family"),
   ports: z.array(
     z.strictObject({
       proto: z.enum(['tcp', 'udp']),

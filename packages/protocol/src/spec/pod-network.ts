@@ -22,9 +22,3 @@ export const podNetworkOf = (spec: ClusterSpec): PodNetwork => {
   const backend = String(k3sOptionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan')
   return { backend, ...(BACKENDS[backend] ?? { ports: [], overhead: 0, modules: [] }) }
 }
-
-/** Returns the path of the spec field that sets the flannel backend. */
-export const flannelBackendPath = ({ network, serverOptions }: ClusterSpec): readonly string[] => {
-  if (network.flannel !== undefined) return ['network', 'flannel']
-  return [Object.hasOwn(serverOptions, 'flannel-backend') ? 'serverOptions' : 'options', 'flannel-backend']
-}

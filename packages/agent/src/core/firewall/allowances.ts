@@ -1,10 +1,11 @@
 import { canonicalRuleset, type PortOrRange, type Ruleset, type FirewallSource } from '@drover/protocol'
 import { aggregateCidrs } from './aggregate-cidrs.ts'
+import { TUNNEL_PROTOCOLS, VRRP_PROTOCOL } from './generation.ts'
 
 /** Traffic that a firewall front end (ufw or firewalld) must allow, so that only Drover's own rules filter it. */
 export type FirewallAllowance = { readonly from: string } & (
   | { readonly kind: 'tcp' | 'udp'; readonly ports: readonly PortOrRange[] }
-  | { readonly kind: 'vrrp' }
+  | { readonly kind: 'protocol'; readonly protocol: number }
   /** Traffic from pods to their host, and traffic forwarded to and from pods. */
   | { readonly kind: 'pods' }
 )
@@ -25,6 +26,7 @@ const buildAllowances = ({
   servers,
   overlay,
   vrrp,
+  protocols = [],
 }: Ruleset): readonly FirewallAllowance[] => {
   const sources: Readonly<Record<FirewallSource, readonly string[]>> = {
     anyone: ['0.0.0.0/0', '::/0'],
@@ -32,11 +34,14 @@ const buildAllowances = ({
     nodes: aggregateCidrs(nodes, MAX_SOURCES),
     servers: aggregateCidrs(servers, MAX_SOURCES),
   }
+  const allow = (who: FirewallSource, protocol: number): readonly FirewallAllowance[] =>
+    sources[who].map((from) => ({ kind: 'protocol', from, protocol }))
   return [
     ...admit.flatMap(({ from: who, proto, ports }) =>
       sources[who].map((from) => ({ kind: proto, from, ports })),
     ),
-    ...(vrrp === true ? sources.servers.map((from) => ({ kind: 'vrrp' as const, from })) : []),
+    ...(vrrp === true ? allow('servers', VRRP_PROTOCOL) : []),
+    ...protocols.flatMap((name) => allow('nodes', TUNNEL_PROTOCOLS[name])),
     ...overlay.map((from) => ({ kind: 'pods' as const, from })),
   ]
 }

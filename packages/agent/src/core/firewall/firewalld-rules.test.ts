@@ -18,7 +18,7 @@ it('parses a policy file back into the rich rules that were given to firewalld',
 </policy>`
   expect(parseFirewalldPolicy('drover', xml)).toEqual([
     ...firewalldRulesOf({ kind: 'tcp', from: 'fd00::11', ports: ['2379-2380'] }),
-    ...firewalldRulesOf({ kind: 'vrrp', from: '10.0.0.11' }),
+    ...firewalldRulesOf({ kind: 'protocol', protocol: 112, from: '10.0.0.11' }),
   ])
 })
 

@@ -14,7 +14,8 @@ const accept = (policy: FirewalldPolicy, address: string, conditions: readonly s
 export const firewalldRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const { from } = allowance
   const source = `source address="${from}"`
-  if (allowance.kind === 'vrrp') return [accept('drover', from, [source, 'protocol value="112"'])]
+  if (allowance.kind === 'protocol')
+    return [accept('drover', from, [source, `protocol value="${String(allowance.protocol)}"`])]
   if (allowance.kind === 'pods')
     return [
       accept('drover', from, [source]),

@@ -114,6 +114,9 @@ const PING_RATE_LIMIT = { limit: { rate: 50, burst: 5, per: 'second' } } as cons
 /** Protocols are given by number, because minimal systems lack the file that defines their names. */
 const IGMP_PROTOCOL = 2
 export const VRRP_PROTOCOL = 112
+export const TUNNEL_PROTOCOLS = { esp: 50, ipip: 4 } as const
+
+const TO_THIS_HOST = nftMatch({ fib: { result: 'type', flags: ['daddr'] } }, 'local')
 
 const unguarded = (guarded: readonly string[]) =>
   nftMatch(nftMeta('iifname'), nftValueOrSet([...guarded]), '!=')
@@ -142,12 +145,11 @@ const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
       const pods = networksOf(ruleset.overlay, family)
       if (ports.length === 0 || pods.length === 0) return []
       const isPod = nftMatch(nftPayload(IP[family], 'saddr'), nftValueOrSet(pods.map(network)))
-      const isLocal = nftMatch({ fib: { result: 'type', flags: ['daddr'] } }, 'local')
       return [
         [
           unguarded(ruleset.guarded),
           isPod,
-          isLocal,
+          TO_THIS_HOST,
           nftMatch(nftPayload(proto, 'dport'), portsOf(ports)),
           ...NFT_DROP,
         ],
@@ -171,12 +173,53 @@ const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
   [nftMatch(nftPayload('icmpv6', 'type'), 'echo-request'), PING_RATE_LIMIT, NFT_ACCEPT],
 ]
 
+const fromNodes = (ruleset: FirewallRules, family: 4 | 6, id: string): NftExpr => [
+  ...notOnPublicInterface(ruleset),
+  nftMatch(nftPayload(IP[family], 'saddr'), `@node${String(family)}_${id}`),
+]
+
+/**
+ * Accepts pod traffic that arrives without a tunnel: to pods from pods and nodes, and from pods to the TCP
+ * ports that nodes may reach. UDP ports stay closed, because anyone can forge a datagram from a pod's
+ * address.
+ */
+const routedPodRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] =>
+  FAMILIES.flatMap((family) => {
+    const pods = networksOf(ruleset.routed ?? [], family)
+    if (pods.length === 0) return []
+    const isPod = (field: string) => nftMatch(nftPayload(IP[family], field), nftValueOrSet(pods.map(network)))
+    const fromPods = [...notOnPublicInterface(ruleset), isPod('saddr')]
+    return [
+      [...fromNodes(ruleset, family, id), isPod('daddr'), NFT_ACCEPT],
+      [...fromPods, isPod('daddr'), NFT_ACCEPT],
+      ...ruleset.admit
+        .filter(({ from, proto }) => from === 'nodes' && proto === 'tcp')
+        .map(({ ports }) => [
+          ...fromPods,
+          TO_THIS_HOST,
+          nftMatch(nftPayload('tcp', 'dport'), portsOf(ports)),
+          NFT_ACCEPT,
+        ]),
+    ]
+  })
+
+const tunnelProtocolRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] =>
+  (ruleset.protocols ?? []).flatMap((name) =>
+    FAMILIES.map((family) => [
+      ...fromNodes(ruleset, family, id),
+      nftMatch(nftMeta('l4proto'), TUNNEL_PROTOCOLS[name]),
+      NFT_ACCEPT,
+    ]),
+  )
+
 /**
  * Returns the nftables rules for a ruleset, in order and ending with a drop. The ruleset must be in canonical
  * form.
  */
 export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] => [
   ...baseRules(ruleset),
+  ...routedPodRules(ruleset, id),
+  ...tunnelProtocolRules(ruleset, id),
   ...FAMILIES.flatMap((family) => {
     const mine = networksOf(ruleset.overlay, family)
     return mine.length === 0

@@ -46,12 +46,17 @@ export const nftOperandPorts = (right: Json | undefined): (number | string)[] =>
     }),
   )
 
-/** nft prints protocols by name if the system has a protocol list, so convert them back to numbers. */
-const operandString = (value: Json): string => {
-  if (value === 'igmp') return '2'
-  if (value === 'vrrp') return '112'
-  return typeof value === 'string' ? value : JSON.stringify(value)
-}
+/** nft prints protocols by name if the system has a protocol list, and the lists disagree about number 4. */
+const PROTOCOL_NUMBERS: ReadonlyMap<string, string> = new Map([
+  ['igmp', '2'],
+  ['ipencap', '4'],
+  ['ipv4', '4'],
+  ['ipip', '4'],
+  ['esp', '50'],
+  ['vrrp', '112'],
+])
+
+const operandString = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
 /** Returns the values in the right operand of an nft match as sorted strings. */
 export const nftOperandStrings = (right: Json | undefined): string[] => {
@@ -59,10 +64,15 @@ export const nftOperandStrings = (right: Json | undefined): string[] => {
   return values.map(operandString).toSorted()
 }
 
+/** Returns the protocol numbers in the right operand of an nft match. */
+export const nftOperandProtocols = (right: Json | undefined): string[] =>
+  nftOperandStrings(right).map((name) => PROTOCOL_NUMBERS.get(name) ?? name)
+
 const rightSide = (left: Json | undefined, right: Json | undefined): Json => {
   if (isSetReference(right)) return right
   const name = jsonField(left, 'payload', 'field')
   if (name === 'saddr' || name === 'daddr') return nftOperandNetworks(right)
+  if (jsonField(left, 'meta', 'key') === 'l4proto') return nftOperandProtocols(right)
   return name === 'dport' || name === 'sport' ? nftOperandPorts(right) : nftOperandStrings(right)
 }
 

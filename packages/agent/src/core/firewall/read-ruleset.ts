@@ -12,6 +12,7 @@ import {
   generationIdOf,
   MEMBER_SETS,
   buildNftChainRules,
+  TUNNEL_PROTOCOLS,
   VRRP_PROTOCOL,
 } from './generation.ts'
 import type { NftExpr } from './nft.ts'
@@ -20,6 +21,7 @@ import {
   nftOperandNetworks,
   normalizeNftRule,
   nftOperandPorts,
+  nftOperandProtocols,
   nftOperandValues,
   nftOperandStrings,
 } from './normalize-rule.ts'
@@ -45,6 +47,9 @@ type ParsedAdmit = { readonly admit: AllowRule; readonly admins: readonly string
 
 const isAccept = (expr: NftExpr): boolean => jsonField(expr.at(-1), 'accept') !== undefined
 
+const isForPods = (expr: NftExpr): boolean =>
+  expr.some((part) => jsonField(part, 'match', 'left', 'fib') !== undefined)
+
 /** Parses an nft rule that opens ports. Returns null for any other rule. */
 const admitOf = (expr: NftExpr): ParsedAdmit | null => {
   const matches = matchesOf(expr)
@@ -63,7 +68,7 @@ const admitOf = (expr: NftExpr): ParsedAdmit | null => {
   return { admit: { from, proto: port.protocol, ports: nftOperandPorts(port.right) }, admins }
 }
 
-const overlayOf = (rules: readonly NftExpr[]): readonly string[] =>
+const destinationsOf = (rules: readonly NftExpr[]): readonly string[] =>
   rules.flatMap((expr) =>
     matchesOf(expr).flatMap(({ field, right }) => (field === 'daddr' ? nftOperandNetworks(right) : [])),
   )
@@ -86,12 +91,20 @@ const outsideOf = (rules: readonly NftExpr[]): readonly string[] => {
   return nftOperandStrings(jsonField(nic, 'match', 'right'))
 }
 
-const admitsVrrp = (expr: NftExpr): boolean =>
-  expr.some(
-    (part) =>
-      jsonField(part, 'match', 'left', 'meta', 'key') === 'l4proto' &&
-      nftOperandStrings(jsonField(part, 'match', 'right')).includes(String(VRRP_PROTOCOL)),
-  )
+const admitsProtocol = (rules: readonly NftExpr[], protocol: number): boolean =>
+  rules
+    .flat()
+    .some(
+      (part) =>
+        jsonField(part, 'match', 'left', 'meta', 'key') === 'l4proto' &&
+        nftOperandProtocols(jsonField(part, 'match', 'right')).includes(String(protocol)),
+    )
+
+const podTrafficOf = (rules: readonly NftExpr[]): Pick<Ruleset, 'routed' | 'protocols'> => {
+  const routed = [...destinationsOf(rules.filter(isAccept))]
+  const protocols = (['esp', 'ipip'] as const).filter((name) => admitsProtocol(rules, TUNNEL_PROTOCOLS[name]))
+  return { ...(routed.length === 0 ? {} : { routed }), ...(protocols.length === 0 ? {} : { protocols }) }
+}
 
 const membersOf = (table: NftTable, id: string): FirewallMembers => {
   const of = (list: 'nodes' | 'servers'): string[] =>
@@ -109,16 +122,20 @@ const membersOf = (table: NftTable, id: string): FirewallMembers => {
  */
 export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null => {
   const rules = table.rules.get(generationChainName(id)) ?? []
-  const found = rules.map(admitOf).filter((one) => one !== null)
+  const found = rules
+    .filter((expr) => !isForPods(expr))
+    .map(admitOf)
+    .filter((one) => one !== null)
   const outside = [...outsideOf(rules)]
   const ruleset = canonicalRuleset({
     guarded: [...guardedOf(rules)],
     ...membersOf(table, id),
     admins: found.flatMap(({ admins }) => admins),
     admit: found.map(({ admit }) => admit),
-    overlay: [...overlayOf(rules)],
+    overlay: [...destinationsOf(rules.filter((expr) => !isAccept(expr)))],
+    ...podTrafficOf(rules),
     ...(outside.length === 0 ? {} : { outside }),
-    ...(rules.some(admitsVrrp) ? { vrrp: true } : {}),
+    ...(admitsProtocol(rules, VRRP_PROTOCOL) ? { vrrp: true } : {}),
   })
   const wanted = buildNftChainRules(ruleset, id).map(normalizeNftRule)
   const isExact =

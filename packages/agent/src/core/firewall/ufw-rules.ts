@@ -17,8 +17,8 @@ export const ufwRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const all = `any any ${anywhere(from)} any ${from} in`
   if (allowance.kind === 'pods')
     return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
-  // Allow all traffic from the VRRP peer, because ufw before version 0.36.2 can't match the VRRP protocol.
-  if (allowance.kind === 'vrrp') return [`allow ${all}`]
+  // Allow all traffic from the peer, because ufw can't match IP-in-IP, nor VRRP before version 0.36.2.
+  if (allowance.kind === 'protocol') return [`allow ${all}`]
   const ports = allowance.ports.map((one) => String(one).replace('-', ':'))
   return ports
     .flatMap((_, at) => (at % PORTS_PER_RULE === 0 ? [ports.slice(at, at + PORTS_PER_RULE).join(',')] : []))

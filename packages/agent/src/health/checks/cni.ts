@@ -1,10 +1,8 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
+import { CONTAINERD_CONFIG } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed } from '../check.ts'
-import { AGENT_FOLDER } from '../kube-api.ts'
-
-const CONTAINERD_CONFIG = absolutePath(`${AGENT_FOLDER}/etc/containerd/config.toml`)
 
 /** k3s links its CNI plugins here only when it unpacks a release, so a restart doesn't restore them. */
 const PLUGIN_FOLDER = `${K3S_LAYOUT.data}/data/cni`

@@ -3,6 +3,7 @@ import { parseFlannelBackend, parseFlannelPodCidrs } from '../../core/k3s/flanne
 import { parseProcRoute, parseProcRoute6 } from '../../core/parse/linux/proc-route.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
+import { isFlannelOff } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed } from '../check.ts'
 import { AGENT_FOLDER, KUBELET_KUBECONFIG } from '../kube-api.ts'
 
@@ -33,9 +34,12 @@ export const flannelPartMissing = (subject: string): CheckResult =>
 
 /**
  * Returns flannel's networks, or null if k3s runs without flannel. k3s writes net-conf.json at each start,
- * after the kubeconfig, so an older one is left over from before `flannel-backend: none`.
+ * after the kubeconfig, so an older one is left over from before `flannel-backend: none`. A flannel or Canal
+ * that the user installed writes subnet.env too, but a restart of k3s doesn't repair it.
  */
-export const readPodNetworks = async ({ files }: HostReader): Promise<readonly PodNetwork[] | null> => {
+export const readPodNetworks = async (host: HostReader): Promise<readonly PodNetwork[] | null> => {
+  if (await isFlannelOff(host)) return null
+  const { files } = host
   const [conf, kubeconfig] = await Promise.all([files.stat(NET_CONF), files.stat(KUBELET_KUBECONFIG)])
   const subnets = await files.text(SUBNET_ENV)
   if (conf === null ? subnets === null : conf.modifiedMs < (kubeconfig?.modifiedMs ?? 0) - 60_000) return null

@@ -1,4 +1,5 @@
 import { absolutePath } from '../../host/path.ts'
+import { isFlannelOff } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../kube-api.ts'
 import type { KubeNode } from '../kube-objects.ts'
@@ -32,14 +33,17 @@ export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNo
 export const isNodeReady = ({ status }: KubeNode): boolean =>
   status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 
-const judgeNode = (node: KubeNode): CheckResult => {
+const judgeNode = async ({ host }: K3sContext, node: KubeNode): Promise<CheckResult> => {
   const { conditions } = node.status
   const pressure = conditions.find(({ type, status }) => PRESSURES.includes(type) && status === 'True')
   if (pressure !== undefined) return failed(pressure.type, { evidence: pressure.message })
   if (isNodeReady(node)) return PASSED
   const evidence = conditions.find(({ type }) => type === 'Ready')?.message ?? 'it has no Ready condition'
   if (evidence.includes('NetworkPluginNotReady'))
-    return failed('NetworkPluginNotReady', { evidence, graceMs: STARTUP_MS })
+    return failed((await isFlannelOff(host)) ? 'CNIMissing' : 'NetworkPluginNotReady', {
+      evidence,
+      graceMs: STARTUP_MS,
+    })
   return RUNTIME_DOWN.test(evidence)
     ? failed('ContainerRuntimeDown', { evidence })
     : failed('NodeNotReady', { evidence, graceMs: STARTUP_MS })
@@ -59,5 +63,5 @@ export const checkNode: K3sCheck = async (context) => {
       graceMs: STARTUP_MS,
     })
   const node = await readOwnNode(context)
-  return node === null ? failed('NodeMissing', { graceMs: STARTUP_MS }) : judgeNode(node)
+  return node === null ? failed('NodeMissing', { graceMs: STARTUP_MS }) : judgeNode(context, node)
 }

@@ -32,11 +32,17 @@ const [DISCARD_PORT, KUBELET_PORT] = [9, 10_250]
 /** Kubernetes takes up to a minute to notice that a Node is down. */
 const NODE_DOWN_MS = 75_000
 
-type Peer = { readonly name: string; readonly ip: string; readonly subnets: readonly Cidr[] }
+/** `ips` starts with the addresses that flannel sends to, which are external with `flannel-external-ip`. */
+type Peer = { readonly name: string; readonly ips: readonly string[]; readonly subnets: readonly Cidr[] }
 
 const toPeer = ({ metadata, spec, status }: KubeNode): Peer => ({
   name: metadata.name,
-  ip: status.addresses.find(({ type }) => type === 'InternalIP')?.address ?? '',
+  ips: [
+    ...['public-ip', 'public-ipv6'].flatMap(
+      (key) => metadata.annotations[`flannel.alpha.coreos.com/${key}`] ?? [],
+    ),
+    ...status.addresses.flatMap(({ type, address }) => (type === 'InternalIP' ? [address] : [])),
+  ],
   subnets: spec.podCIDRs.flatMap((cidr) => parseCidr(cidr) ?? []),
 })
 
@@ -54,23 +60,25 @@ type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly port: number 
  */
 const checkTunnel = async ({ probes }: K3sContext, { peer, subnet, port }: Path): Promise<CheckResult> => {
   const addressAt = (offset: bigint): string => formatIpAddress(subnet.family, subnet.base + offset)
-  const answers = async (ip: string, to: number): Promise<boolean> =>
-    ['open', 'refused'].includes((await probes.dial({ ip, port: to })).outcome)
+  const answers = async (address: string, to: number): Promise<boolean> =>
+    ['open', 'refused'].includes((await probes.dial({ ip: address, port: to })).outcome)
   if (await answers(addressAt(0n), DISCARD_PORT)) return PASSED
+  const ip = peer.ips.find((one) => one.includes(':') === (subnet.family === 6)) ?? peer.ips[0] ?? ''
+  const family = peer.subnets.length > 1 ? ` (IPv${String(subnet.family)})` : ''
   const [direct, ...retries] = await Promise.all([
-    probes.dial({ ip: peer.ip, port: KUBELET_PORT }),
+    probes.dial({ ip, port: KUBELET_PORT }),
     answers(addressAt(0n), KUBELET_PORT),
     answers(addressAt(1n), KUBELET_PORT),
   ])
   // A peer whose kubelet doesn't listen is starting or stopped, and reports that itself.
   if (retries.includes(true) || direct.outcome === 'refused') return PASSED
   if (direct.outcome !== 'open') {
-    const evidence = `neither ${peer.ip} nor ${addressAt(0n)} answers`
-    return failed('PeerUnreachable', { subject: peer.name, evidence, graceMs: NODE_DOWN_MS })
+    const evidence = `neither ${ip} nor ${addressAt(0n)} answers`
+    return failed('PeerUnreachable', { subject: `${peer.name}${family}`, evidence, graceMs: NODE_DOWN_MS })
   }
   return failed('PodNetworkBlocked', {
-    subject: `${peer.name} over ${String(port)}/udp`,
-    evidence: `${peer.name} answers at ${peer.ip}, but not at ${addressAt(0n)} in the pod network`,
+    subject: `${peer.name} over ${String(port)}/udp${family}`,
+    evidence: `${peer.name} answers at ${ip}, but not at ${addressAt(0n)} in the pod network`,
     graceMs: 10_000,
   })
 }

@@ -4,22 +4,21 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { listNetworkLinks } from './k3s-leftovers.ts'
-import { removePodRoutes } from '../network/pod-routes.ts'
+import { CONTAINERD_CONFIG, isFlannelOff } from '../../host/read/flannel-off.ts'
+import { removePodRoutes, SUBNET_ENV_FILE } from '../network/pod-routes.ts'
 import { poll } from '../../host/poll.ts'
 
 const NET_CONF_FILE = absolutePath(`${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`)
 
-/**
- * The backend that flannel has used since k3s's last start. Null if flannel hasn't started, for example with
- * another CNI.
- */
+/** The backend that flannel has used since k3s's last start, or `none`. Null until k3s has got that far. */
 const readActiveBackend = async (host: HostReader): Promise<string | null> => {
+  const isOff = await isFlannelOff(host)
   const [settings, started] = await Promise.all([
-    host.files.stat(NET_CONF_FILE),
+    host.files.stat(isOff ? CONTAINERD_CONFIG : NET_CONF_FILE),
     host.files.stat(HOST_PATHS.started),
   ])
   if (settings === null || started === null || settings.modifiedMs < started.modifiedMs) return null
-  return parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
+  return isOff ? 'none' : parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
 }
 
 /**
@@ -31,21 +30,18 @@ export const mayChangeFlannelBackend = async (
   { role, shared = 0 }: { readonly role: Role; readonly shared?: number | undefined },
 ): Promise<boolean> => {
   const before = parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
-  if (before === null) return false
+  if (before === null || (await isFlannelOff(host))) return false
   if (role === 'agent') return ((await readK3sStartRecord(host))?.shared ?? 0) < shared
   return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
 }
 
-/**
- * How often to poll, 500 ms apart, for flannel to start. It starts after the kubelet, or never if another CNI
- * is used.
- */
+/** How often to poll, 500 ms apart, for flannel to start, which it does after the kubelet. */
 const MAX_POLLS = 120
 
 /**
  * Removes the links and routes of flannel's previous backend. Its routes are more specific than the new ones,
  * so pods on other hosts would stay unreachable until the next boot. With `isChangeExpected`, first waits for
- * flannel to start.
+ * flannel to start. Once flannel is off, links of its names may belong to the CNI that replaced it.
  */
 export const cleanUpOldFlannelBackend = async (
   host: HostWriter,
@@ -53,8 +49,9 @@ export const cleanUpOldFlannelBackend = async (
 ): Promise<void> => {
   const retries = isChangeExpected ? MAX_POLLS : 0
   const backend = await poll(host, { intervalMs: 500, retries }, () => readActiveBackend(host))
-  if (backend === null) return
+  if (backend === null || (backend === 'none' && !isChangeExpected)) return
   for (const name of staleFlannelLinks(backend, await listNetworkLinks(host)))
     await host.tools.change('ip', ['link', 'delete', name])
   if (backend !== 'host-gw') await removePodRoutes(host)
+  if (backend === 'none') for (const file of [SUBNET_ENV_FILE, NET_CONF_FILE]) await host.files.remove(file)
 }

@@ -2,7 +2,7 @@ import { DROVER_LAYOUT, FALLBACK_ROUTE, k3sUnitOf, VIP_SETTINGS } from '@drover/
 import {
   K3S_FILES,
   K3S_FOLDERS,
-  K3S_INTERFACES,
+  isK3sLink,
   K3S_MARKER_FILES,
   k3sProcessTree,
   k3sMounts,
@@ -69,7 +69,7 @@ export const findK3sLeftovers = async (
   host: HostReader,
   kept: readonly string[] = [],
 ): Promise<readonly string[]> => {
-  const links = (await listNetworkLinks(host)).filter((name) => K3S_INTERFACES.some((one) => one === name))
+  const links = (await listNetworkLinks(host)).filter(isK3sLink)
   const { pids, points } = await findK3sProcessesAndMounts(host)
   return [
     ...(await leftoverUnits(host)),

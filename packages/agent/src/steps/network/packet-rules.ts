@@ -7,6 +7,7 @@ import {
   K3S_NFT_TABLES,
   withoutK3sRules,
 } from '../../core/k3s/install/netfilter-rules.ts'
+import { CNI_RULE_PATTERN } from '../../core/k3s/install/cni-leftovers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 
@@ -88,6 +89,23 @@ const removeRules = async (host: HostWriter, { front, own: prefix, text }: Saved
 const dropOwnTables = async (host: HostWriter): Promise<void> => {
   const prefix = await toolPrefixOf(host, 'nft')
   if (prefix !== null) for (const table of await nftTables(host)) await dropTable(host, prefix, table)
+}
+
+const CNI_RULE = new RegExp(CNI_RULE_PATTERN, 'm')
+
+/**
+ * Removes the rules from each front end that has Cilium's or Calico's. It doesn't verify that, because a CNI
+ * that still runs may restore them.
+ */
+export const removeCniPacketRules = async (host: HostWriter): Promise<readonly string[]> => {
+  const removed: string[] = []
+  for (const front of IPTABLES_COMMANDS)
+    for (const saved of await savedRules(host, [front])) {
+      if (!CNI_RULE.test(saved.text)) continue
+      await removeRules(host, saved)
+      removed.push(`CNI rules in ${front}`)
+    }
+  return removed
 }
 
 /**

@@ -5,7 +5,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readRoutes } from '../../host/read/routes.ts'
 
-const SUBNET_ENV_FILE = absolutePath('/run/flannel/subnet.env')
+export const SUBNET_ENV_FILE = absolutePath('/run/flannel/subnet.env')
 const IPV6_ROUTE_FILE = absolutePath('/proc/net/ipv6_route')
 
 /** Routes on these links disappear along with the link. */

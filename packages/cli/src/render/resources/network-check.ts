@@ -27,9 +27,14 @@ const faultsOf = ({ ports, underlay, overlay, pod }: NetworkPath): readonly stri
   ...(pod === false ? ['pods UNREACHABLE'] : []),
 ]
 
-const cellOf = (path: NetworkPath | undefined): string => {
+const withFamily = (text: string, { secondFamily }: NetworkPath): string =>
+  secondFamily === undefined ? text : `${text} (${secondFamily})`
+
+/** Formats the paths from one host to another, of which a dual-stack cluster has two. */
+const cellOf = (paths: readonly NetworkPath[]): string => {
+  const [path] = paths
   if (path === undefined) return '-'
-  const [first, ...more] = faultsOf(path)
+  const [first, ...more] = paths.flatMap((one) => faultsOf(one).map((fault) => withFamily(fault, one)))
   if (first === undefined) return `ok ${timeOf(path)}`
   return more.length === 0 ? first : `${first} +${String(more.length)}`
 }
@@ -39,7 +44,7 @@ const matrixOf = ({ hosts, paths }: NetworkCheck): string =>
     ['FROM \\ TO', ...hosts],
     hosts.map((from) => [
       from,
-      ...hosts.map((to) => cellOf(paths.find((path) => path.from === from && path.to === to))),
+      ...hosts.map((to) => cellOf(paths.filter((path) => path.from === from && path.to === to))),
     ]),
   )
 
@@ -51,7 +56,7 @@ const listOf = (paths: readonly NetworkPath[]): string =>
     ['FROM', 'TO', 'ROUND TRIP', 'NODE NETWORK', 'POD NETWORK', 'PORTS'],
     paths.map((path) => [
       path.from,
-      path.to,
+      withFamily(path.to, path),
       timeOf(path),
       flowText(path.underlay),
       flowText(path.overlay) + (path.pod === false ? ', pod unreachable' : ''),
@@ -69,9 +74,10 @@ const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): rea
   if (paths.length === 0) return ['No path was probed: that needs at least two reachable hosts.']
   const inPods = paths.filter(({ overlay }) => overlay !== null)
   const toPods = inPods.filter(({ pod }) => pod !== null).length
-  const isCutShort = !sampled && paths.length < hosts.length * (hosts.length - 1)
+  const isDual = paths.some(({ secondFamily }) => secondFamily !== undefined)
+  const isCutShort = !sampled && paths.length < (isDual ? 2 : 1) * hosts.length * (hosts.length - 1)
   return [
-    `${String(paths.length - faulty)} of ${String(paths.length)} paths between ${String(hosts.length)} hosts are fine.`,
+    `${String(paths.length - faulty)} of ${String(paths.length)} paths between ${String(hosts.length)} hosts are fine${isDual ? ', counting IPv4 and IPv6' : ''}.`,
     ...(sampled ? ['Each agent probed the servers and some other agents.'] : []),
     ...(isCutShort ? ['Time ran out before the other paths were probed.'] : []),
     inPods.length === 0

@@ -8,14 +8,47 @@ export type ProbeEndpoint = {
   readonly role: Role
   readonly ip: string
   readonly iface: string
+  /** Set if `ip` is in a dual-stack cluster's second IP family. */
+  readonly secondFamily?: 'IPv4' | 'IPv6'
+  /** An agent that shares no node network with the others. */
+  readonly remote?: true
+  /** Its address for hosts at other sites, if there are any. Behind a NAT it isn't on one of its interfaces. */
+  readonly external?: { readonly ip: string; readonly isLocal: boolean }
+}
+
+const areApart = (one: ProbeEndpoint, other: ProbeEndpoint): boolean => (one.remote ?? other.remote) === true
+
+/** Returns the address at which one host reaches another. */
+export const targetAddressOf = (from: ProbeEndpoint, to: ProbeEndpoint): string =>
+  (areApart(from, to) ? to.external?.ip : undefined) ?? to.ip
+
+/** Returns the host's own address that its packets to another leave from. */
+export const sourceAddressOf = (from: ProbeEndpoint, to: ProbeEndpoint): string =>
+  areApart(from, to) && from.external?.isLocal === true ? from.external.ip : from.ip
+
+/**
+ * Returns the address that a host listens at: all of them, if it has an external one besides its node
+ * address.
+ */
+export const listenAddressOf = ({ ip, external }: ProbeEndpoint): string => {
+  if (external?.isLocal !== true) return ip
+  return ip.includes(':') ? '::' : '0.0.0.0'
 }
 
 /** A port that k3s needs, with its purpose. */
 export type RequiredPort = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Message }
 
-/** Returns the ports that a host with role `from` must reach on a host with role `to`. */
-export const requiredPortsBetween = (spec: ClusterSpec, from: Role, to: Role): readonly RequiredPort[] =>
-  clusterPorts(spec, to)
+/**
+ * Returns the ports that a host with role `from` must reach on another. Only pod traffic uses the second IP
+ * family.
+ */
+export const requiredPortsBetween = (
+  spec: ClusterSpec,
+  from: Role,
+  to: Pick<ProbeEndpoint, 'role' | 'secondFamily'>,
+): readonly RequiredPort[] =>
+  clusterPorts(spec, to.role)
+    .filter(({ isOptional, isPodNetwork = false }) => !isOptional && (isPodNetwork || !to.secondFamily))
     .filter((opening) => opening.from === 'nodes' || from === 'server')
     .flatMap(({ proto, ports, why }) => ports.map((port) => ({ proto, port: Number(port), why })))
     .slice(0, PATH_PROBE_LIMITS.ports)

@@ -30,6 +30,9 @@ const JOIN_PORT_PURPOSES: ReadonlySet<string> = new Set([
   formatMessage(createMessage('port.etcd')),
 ])
 
+const labelOf = ({ name, secondFamily }: ProbeEndpoint): string =>
+  secondFamily === undefined ? name : `${name} (${secondFamily})`
+
 const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
   path.ports.flatMap(({ proto, port, state, for: what }) =>
     state === 'closed' || state === 'silent'
@@ -37,7 +40,7 @@ const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
           {
             level: JOIN_PORT_PURPOSES.has(what) && to.role === 'server' ? 'fatal' : 'asks',
             said: createMessage(state === 'closed' ? 'finding.port-closed' : 'finding.port-silent', {
-              host: to.name,
+              host: labelOf(to),
               port: `${String(port)}/${proto}`,
               what,
               others: '',
@@ -51,7 +54,7 @@ const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
 const lossProblems = ({ to, path }: ProbedPath): readonly PathProblem[] => {
   const { sent = 0, lost = 0 } = path.underlay ?? path.overlay ?? {}
   const message = createMessage('finding.path-loss', {
-    host: to.name,
+    host: labelOf(to),
     percent: Math.round((100 * lost) / sent),
     others: '',
   })
@@ -65,7 +68,7 @@ const underlayProblems = (
   if (underlay === null || underlay.pathMtu === 0 || underlay.pathMtu >= underlay.mtu) return []
   const { overhead } = podNetworkOf(spec)
   const { mtu, pathMtu } = underlay
-  const args = { host: to.name, mtu, pathMtu, podMtu: mtu - overhead, overhead, others: '' }
+  const args = { host: labelOf(to), mtu, pathMtu, podMtu: mtu - overhead, overhead, others: '' }
   return [{ level: 'asks', said: createMessage('finding.path-mtu', args) }]
 }
 
@@ -75,7 +78,7 @@ const overlayProblems = (
 ): readonly PathProblem[] => {
   if (overlay === null) return []
   const { overhead, ports } = podNetworkOf(spec)
-  const [args, { mtu, pathMtu }] = [{ host: to.name, others: '' }, overlay]
+  const [args, { mtu, pathMtu }] = [{ host: labelOf(to), others: '' }, overlay]
   if (pathMtu === 0) {
     const port = ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`
     return [{ level: 'fatal', said: createMessage('finding.overlay-cut', { ...args, port }) }]
@@ -94,8 +97,8 @@ const isCut = ({ path }: ProbedPath): boolean => path.overlay?.pathMtu === 0
  * more broken links.
  */
 const orientTowardsCause = (all: readonly ProbedPath[]): ((one: ProbedPath) => ProbedPath) => {
-  const cuts = Map.groupBy(all.filter(isCut), ({ to }) => to.id)
-  const count = ({ id }: ProbeEndpoint): number => cuts.get(id)?.length ?? 0
+  const cuts = Map.groupBy(all.filter(isCut), ({ to }) => labelOf(to))
+  const count = (end: ProbeEndpoint): number => cuts.get(labelOf(end))?.length ?? 0
   return (one) =>
     isCut(one) && count(one.from) > count(one.to) ? { ...one, from: one.to, to: one.from } : one
 }

@@ -10,6 +10,7 @@ import {
 } from '../../core/planner/firewall/firewall-state.ts'
 import { MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../core/planner/cluster-state/members.ts'
+import { areApart, externalAddressOf } from '../../core/planner/cluster-state/peer-address.ts'
 import { type FirewallTrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
 import { isCloned } from '../../state/fleet-state.ts'
 import { outsideLock } from '../../system/lock.ts'
@@ -160,17 +161,19 @@ const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext):
   const own = member.measured?.value.addresses.find(
     ({ iface, ip }) => outside.includes(iface) && !ip.startsWith('fe80:'),
   )
-  return (resolved.external?.[member.id] ?? own)?.ip
+  const external = resolved.node[member.id]?.externalIps?.[0] ?? resolved.external?.[member.id]?.ip
+  return external ?? own?.ip
 }
 
 /**
  * Returns the address to probe: normally the host's node address. A retry from outside the cluster uses the
- * external address, because there may be no route into the node network.
+ * external address, because there may be no route into the node network. So does a member at another site.
  */
 const addressFor = (scope: TrialContext, prober: FirewallProber, again: boolean): string => {
-  const { node } = scope.input.settled
-  const outside = again && !Object.hasOwn(node, prober) ? outsideAddress(scope) : undefined
-  return outside ?? node[scope.member.id]?.ip ?? ''
+  const [{ settled }, { id }] = [scope.input, scope.member]
+  const own = settled.node[id]?.ip ?? ''
+  if (!Object.hasOwn(settled.node, prober)) return (again ? outsideAddress(scope) : undefined) ?? own
+  return (areApart(settled, id, prober as HostId) ? externalAddressOf(settled, id, own) : undefined) ?? own
 }
 
 const sendProbe = (
@@ -183,10 +186,13 @@ const sendProbe = (
   if (prober === 'coordinator') probeFromCoordinator(context, { id, host: member.id, ip, ports })
   else if (prober !== 'operator') {
     const targets = ports.map((port) => ({ host: member.id, ip, port }))
+    // The way to another site may lead through another interface than that of the node address.
+    const { settled } = scope.input
+    const isApart = Object.hasOwn(settled.node, prober) && areApart(settled, member.id, prober)
     context
       .hub()
       .session(prober)
-      ?.send('probe', { id, from, targets, tries: 3 })
+      ?.send('probe', { id, from: isApart ? null : from, targets, tries: 3 })
       .catch((error: unknown) => {
         context.log.warn({ host: prober, error }, "couldn't ask a host to test the new firewall rules")
       })

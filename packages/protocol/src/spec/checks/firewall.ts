@@ -1,10 +1,11 @@
 import { resolvePortEntry } from '../../firewall/port-names.ts'
 import { cidrStringsOverlap, parseCidr } from '../../net/cidr.ts'
+import { splitCommaList } from '../../net/comma-list.ts'
 import { mergeCidrs } from '../../net/merge-cidrs.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { otherCniOf } from '../cni.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
-import { flannelBackendPath, podNetworkOf } from '../pod-network.ts'
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
 
@@ -13,9 +14,6 @@ type Firewall = NonNullable<ClusterSpec['firewall']>
  * registry. WireGuard isn't listed, because it ignores peers without a key.
  */
 const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
-
-/** With these flannel backends, pod traffic isn't encapsulated and can't be told apart from outside traffic. */
-const UNENCAPSULATED_BACKENDS: readonly unknown[] = ['host-gw', 'none']
 
 const boundsOf = (port: number | string): readonly [first: number, last: number] => {
   const [first = 0, last = first] = String(port).split('-').map(Number)
@@ -36,7 +34,8 @@ const checkAdmins = ({ firewall, network }: ClusterSpec): readonly SpecIssue[] =
     if (cidr === null) return []
     if (cidr.base !== cidr.address) return [{ path, value: text, reason: ambiguousCidrMessage(text) }]
     const own = (['pods', 'services'] as const).find(
-      (field) => cidrStringsOverlap(text, network[field]) && cidr.prefix > 0,
+      (field) =>
+        splitCommaList(network[field]).some((range) => cidrStringsOverlap(text, range)) && cidr.prefix > 0,
     )
     if (own !== undefined)
       return [
@@ -50,21 +49,23 @@ const checkAdmins = ({ firewall, network }: ClusterSpec): readonly SpecIssue[] =
   })
 
 const portError = (
+  spec: ClusterSpec,
   port: number | string,
   { proto, to }: Pick<Firewall['expose'][number], 'proto' | 'to'>,
 ): string | null => {
   const [first, last] = boundsOf(port)
   if (last > 65_535 || last < first) return 'must be a port from 1 to 65535, or a range such as 8000-8100'
-  const own = NEVER_OPEN[proto].find((one) => first <= one && one <= last)
+  const tunnels = proto === 'udp' ? (otherCniOf(spec)?.known?.tunnelPorts ?? []) : []
+  const own = [...NEVER_OPEN[proto], ...tunnels].find((one) => first <= one && one <= last)
   if (to !== 'anyone' || own === undefined) return null
   return `would open ${String(own)}/${proto} to anyone, who could then take over nodes or read their traffic: remove it, nodes can reach it anyway`
 }
 
-const checkExposed = ({ firewall }: ClusterSpec): readonly SpecIssue[] =>
-  (firewall?.expose ?? []).flatMap((exposed, at) =>
+const checkExposed = (spec: ClusterSpec): readonly SpecIssue[] =>
+  (spec.firewall?.expose ?? []).flatMap((exposed, at) =>
     exposed.ports.flatMap((port, index) => {
       const reason = resolvePortEntry(port, exposed.proto)
-        .flatMap(({ proto, ports }) => ports.map((one) => portError(one, { proto, to: exposed.to })))
+        .flatMap(({ proto, ports }) => ports.map((one) => portError(spec, one, { proto, to: exposed.to })))
         .find((one) => one !== null)
       return reason === undefined
         ? []
@@ -76,31 +77,14 @@ const checkNodePorts = (spec: ClusterSpec): readonly SpecIssue[] => {
   const range = k3sOptionsFor(spec, 'server')['service-node-port-range']
   if (spec.firewall?.nodePorts !== 'anyone' || range === undefined) return []
   const reason = (['tcp', 'udp'] as const)
-    .map((proto) => portError(String(range), { proto, to: 'anyone' }))
+    .map((proto) => portError(spec, String(range), { proto, to: 'anyone' }))
     .find((one) => one !== null)
   return reason === undefined ? [] : [{ path: ['firewall', 'nodePorts'], value: 'anyone', reason }]
 }
 
-const checkBackend = (spec: ClusterSpec): readonly SpecIssue[] => {
-  const { backend } = podNetworkOf(spec)
-  if (spec.firewall === undefined || !UNENCAPSULATED_BACKENDS.includes(backend)) return []
-  return [
-    {
-      path: flannelBackendPath(spec),
-      value: backend,
-      reason:
-        "can't be used with firewall: traffic from pods on other nodes would arrive unencapsulated and be blocked as foreign; use vxlan or wireguard-native",
-    },
-  ]
-}
-
-/**
- * Rejects firewall networks and ports that are invalid or would expose the cluster, and pod networks that
- * don't work with a firewall.
- */
+/** Rejects firewall networks and ports that are invalid or would expose the cluster. */
 export const checkFirewallSpec = (spec: ClusterSpec): readonly SpecIssue[] => [
   ...checkAdmins(spec),
   ...checkExposed(spec),
   ...checkNodePorts(spec),
-  ...checkBackend(spec),
 ]

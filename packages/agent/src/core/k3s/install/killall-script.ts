@@ -1,4 +1,5 @@
 import { K3S_LAYOUT } from '@drover/protocol'
+import { CALICO_FOLDER, CALICO_ROUTE_FLUSHES, CILIUM_BPF_LINKS, CNI_LINK_PATTERN } from './cni-leftovers.ts'
 import {
   IPTABLES_COMMANDS,
   NOOP_NFT_LINE_PATTERN,
@@ -30,6 +31,16 @@ nft list tables 2>/dev/null | grep -xE 'table (${K3S_NFT_TABLES.join('|')})' |
     while read -r _ family table; do nft delete table "$family" "$table"; done
 `
 
+const indent = (code: string): string => code.trimEnd().replaceAll(/^/gm, '    ')
+
+const REMOVE_OTHER_CNI = `rm -rf ${CILIUM_BPF_LINKS}
+for path in /sys/class/net/*; do echo "\${path##*/}"; done | grep -xE '${CNI_LINK_PATTERN}' |
+    while read -r link; do ip link delete "$link" 2>/dev/null; done
+if [ -d ${CALICO_FOLDER} ]; then
+${indent(CALICO_ROUTE_FLUSHES.map((args) => `ip ${args.join(' ')} 2>/dev/null`).join('\n'))}
+fi
+`
+
 /**
  * Renders k3s-killall.sh, a POSIX sh reimplementation of the k3s installer's script. It stops the units,
  * kills remaining containers, unmounts their volumes, and removes interfaces and netfilter rules. Data and
@@ -47,6 +58,13 @@ PATH=$PATH:/usr/sbin:/sbin:$DATA/data/current/bin/aux
 for unit in /etc/systemd/system/k3s*.service; do
     if [ -e "$unit" ]; then systemctl stop "$(basename "$unit")"; fi
 done
+
+# Removes the links of Cilium and Calico, and the packet rules of k3s and its CNI.
+clear_packet_path() {
+${indent(`${REMOVE_OTHER_CNI}${REMOVE_NETFILTER_RULES}`)}
+}
+# First, because a CNI's rules can cut the host off once its pods are dead.
+clear_packet_path
 
 # The pids of all containerd shims of k3s, and of all processes below them. Its data folder may be a link. A k3s
 # in a container (k3d) has the same paths, but sees other processes than this script does.
@@ -81,4 +99,6 @@ for link in cni0 flannel.1 flannel-v6.1 kube-ipvs0 flannel-wg flannel-wg-v6; do
 done
 for name in cache flannel networks results; do rm -rf "/var/lib/cni/$name"; done
 
-${REMOVE_NETFILTER_RULES}`
+# Again, because the CNI's pods may have restored something before they died.
+clear_packet_path
+`

@@ -6,9 +6,10 @@ import {
   k3sUnitFileOf,
   VIP_SETTINGS,
 } from '@drover/protocol'
+import { CNI_FILES, isCniLink } from './cni-leftovers.ts'
 
 /** The network interfaces created by k3s, flannel and Drover's dummy default route. */
-export const K3S_INTERFACES = [
+const K3S_INTERFACES: readonly string[] = [
   'cni0',
   'flannel.1',
   'flannel-v6.1',
@@ -16,7 +17,10 @@ export const K3S_INTERFACES = [
   'flannel-wg',
   'flannel-wg-v6',
   FALLBACK_ROUTE.link,
-] as const
+]
+
+/** True for a link that k3s, its CNI or Drover created. */
+export const isK3sLink = (name: string): boolean => K3S_INTERFACES.includes(name) || isCniLink(name)
 
 /**
  * Folders that only k3s writes to. Uninstall deletes them, except for anything that the user mounted or
@@ -51,7 +55,7 @@ export const K3S_RELEASE_PATHS: readonly string[] = [
   DROVER_LAYOUT.installed,
 ]
 
-/** Files that Drover or k3s wrote to folders that also hold the user's files. */
+/** Files that Drover, k3s or its CNI wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
   K3S_LAYOUT.dropIn,
   K3S_LAYOUT.adopted,
@@ -69,6 +73,7 @@ export const K3S_FILES = [
   FALLBACK_ROUTE.unitFile,
   VIP_SETTINGS.unitFile,
   VIP_SETTINGS.config,
+  ...CNI_FILES,
   K3S_LAYOUT.nextBinary,
   K3S_LAYOUT.binary,
 ] as const

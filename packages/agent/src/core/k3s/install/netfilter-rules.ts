@@ -1,8 +1,13 @@
-/** An extended regular expression that matches k3s's rules and chains in iptables-save output. */
-export const K3S_RULE_PATTERN = 'KUBE-|CNI-|[Ff][Ll][Aa][Nn][Nn][Ee][Ll]'
+import { CNI_NFT_TABLES, CNI_RULE_PATTERN } from './cni-leftovers.ts'
+
+/**
+ * An extended regular expression that matches the rules and chains of k3s and its CNI in iptables-save
+ * output.
+ */
+export const K3S_RULE_PATTERN = `KUBE-|CNI-|[Ff][Ll][Aa][Nn][Nn][Ee][Ll]|${CNI_RULE_PATTERN}`
 const K3S_RULE_REGEX = new RegExp(K3S_RULE_PATTERN)
 
-/** The nftables tables owned by k3s components: kube-proxy, flannel and the CNI host port plugin. */
+/** The nftables tables owned by k3s components: kube-proxy, the CNI and its host port plugin. */
 export const K3S_NFT_TABLES = [
   'ip kube-proxy',
   'ip6 kube-proxy',
@@ -10,6 +15,7 @@ export const K3S_NFT_TABLES = [
   'ip6 flannel-ipv6',
   'ip cni_hostport',
   'ip6 cni_hostport',
+  ...CNI_NFT_TABLES,
 ] as const
 
 /** The iptables commands to try: the host's default first, then the nft and legacy variants. */
@@ -34,7 +40,7 @@ export const withoutK3sRules = (saved: string): string =>
     .join('\n')
 
 /** The nftables tables that iptables creates on demand when k3s uses it. */
-export const IPTABLES_TABLES = ['filter', 'nat', 'mangle'] as const
+export const IPTABLES_TABLES = ['filter', 'nat', 'mangle', 'raw'] as const
 
 /** Matches the lines of an nft table listing that have no effect, such as empty chains with an accept policy. */
 export const NOOP_NFT_LINE_PATTERN = String.raw`^[[:space:]]*(#.*|\}|(table|chain) .*\{|type .* policy accept;)?$`

@@ -1,9 +1,17 @@
-import { type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import {
+  type Finding,
+  type PlannerInput,
+  type Message,
+  cidrContains,
+  createMessage,
+  parseCidr,
+} from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { blockedSshSessions } from './blocked-ssh-sessions.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { isFirewallConfirmed, desiredFirewallOf } from './firewall-state.ts'
 import { hasProber } from './probers.ts'
+import { externalAddressOf } from '../cluster-state/peer-address.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 
 /** The maximum number of interfaces in a ruleset. */
@@ -66,12 +74,30 @@ const firewallBlockers = (
   return message.flatMap((one) => (one === null ? [] : [one]))
 }
 
+const PRIVATE_NETWORKS = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  'fc00::/7',
+].flatMap((text) => parseCidr(text) ?? [])
+
+/** A remote agent with a private address arrives from a NAT address, which only the spec can name. */
+const checkNatAddress = ({ settled }: PlannerInput, { id, name: host }: Member): readonly Finding[] => {
+  const { ip = '', remote } = settled.node[id] ?? {}
+  const isHidden = remote === true && PRIVATE_NETWORKS.some((network) => cidrContains(network, ip))
+  return isHidden && externalAddressOf(settled, id, ip) === undefined
+    ? [finding('fatal', createMessage('finding.firewall-nat', { host, ip }), [id])]
+    : []
+}
+
 const checkHostFirewall = (input: PlannerInput, member: Member): readonly Finding[] => {
   if (desiredFirewallOf(input, member) === null) return []
   const guarded = input.settled.firewall?.hosts[member.id]?.guarded ?? []
   const open = unfilteredInterfaces(member, guarded)
   return [
     ...firewallBlockers(input, member, guarded).map((message) => finding('fatal', message, [member.id])),
+    ...checkNatAddress(input, member),
     ...(open.length === 0
       ? []
       : [

@@ -7,10 +7,15 @@ import {
   type Message,
   createMessage,
 } from '@drover/protocol'
-import { knownAddon, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { knownAddon, k3sOptionsFor, otherCniOf, podNetworkOf } from '@drover/protocol/spec'
 
 /** Ports that the firewall allows, with their purpose. */
-export type PortOpening = AllowRule & { readonly why: Message; readonly isPodNetwork?: true }
+export type PortOpening = AllowRule & {
+  readonly why: Message
+  readonly isPodNetwork?: true
+  /** Only some modes of the CNI use these ports, so it isn't a fault if they are blocked elsewhere. */
+  readonly isOptional?: true
+}
 
 const KUBELET_PORT = 10_250
 const API_PORT = 6_443
@@ -32,6 +37,17 @@ const addonPorts = (spec: ClusterSpec): readonly PortOpening[] =>
       return toNodes(proto, mine, createMessage('port.addon', { addon: addon.name }))
     }),
   )
+
+const cniPorts = (spec: ClusterSpec): readonly PortOpening[] => {
+  const { title: cni = '', ports: all = [] } = otherCniOf(spec)?.known ?? {}
+  return all.map(({ use, proto, ports }) => ({
+    from: 'nodes',
+    proto,
+    ports: [...ports],
+    why: createMessage('port.cni', { cni, use }),
+    isOptional: true,
+  }))
+}
 
 /**
  * Returns the ports between nodes from k3s's table of inbound rules: etcd and the API on servers, the kubelet
@@ -60,6 +76,7 @@ export const clusterPorts = (spec: ClusterSpec, role: Role): readonly PortOpenin
       ...opening,
       isPodNetwork: true as const,
     })),
+    ...cniPorts(spec),
     ...toNodes('tcp', registry ? [REGISTRY_PORT] : [], createMessage('port.registry')),
     ...addonPorts(spec),
   ]

@@ -5,7 +5,7 @@ import type { HostMeasurements } from '@drover/protocol'
  * another access control.
  */
 const VIRTUAL_INTERFACES =
-  /^(?:lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|lxc|cilium|nodelocaldns|dummy|ifb|drover|tailscale|zt|wg|tun|tap|ppp)/
+  /^(?:lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|.*\.cali(?:co)?$|lxc|cilium|nodelocaldns|dummy|ifb|drover|tailscale|zt|wg|tun|tap|ppp)/
 
 /**
  * Returns the sorted interfaces that the firewall filters: all that have an address, except loopback and

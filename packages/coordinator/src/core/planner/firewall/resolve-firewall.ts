@@ -1,4 +1,5 @@
 import {
+  type ClusterSpec,
   type HostId,
   type HostView,
   type PlannerInput,
@@ -9,7 +10,10 @@ import {
   type ResolvedConfig,
   type ResolvedFirewall,
   type FirewallProber,
+  subtractPorts,
 } from '@drover/protocol'
+import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { portOpeningsOf } from './openings.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import type { CoordinatorAddress, ResolveInput } from '../resolve/resolve-input.ts'
 
@@ -32,7 +36,7 @@ const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | 
     : null
 
 type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
-type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
+type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node' | 'external'>
 
 /**
  * Returns the machines outside the cluster that are in an admin network, and so can test SSH access through a
@@ -80,6 +84,20 @@ const resolveProbers = (
   return isHost ? { witnesses } : { witnesses: ['operator'], operator }
 }
 
+/** True if flannel's packets come from the members' external addresses, and only members may send them. */
+const isTunnelExternal = (spec: ClusterSpec): boolean => {
+  if (String(k3sOptionsFor(spec, 'server')['flannel-external-ip']) !== 'true') return false
+  const open = portOpeningsOf(spec, 'agent').filter(({ from, proto }) => from === 'anyone' && proto === 'udp')
+  const [port] = podNetworkOf(spec).ports
+  return (
+    port !== undefined &&
+    subtractPorts(
+      [port],
+      open.flatMap(({ ports }) => ports),
+    ).length > 0
+  )
+}
+
 /**
  * Returns the interfaces on which cluster traffic isn't trusted. If the spec has an external network or the
  * node interface is a VPN, these are all filtered interfaces except the node interface. Also returns the
@@ -113,6 +131,19 @@ const flushedOf = (
     ? { isFlushed: true }
     : {}
 
+/** Members count as nodes on the external interfaces only if cluster traffic has to arrive there. */
+const externalAccessOf = (
+  { spec }: ResolveInput,
+  { node, external }: ResolvedNodes,
+  { id, outside }: { readonly id: HostId; readonly outside: readonly string[] | undefined },
+): Pick<HostFirewallConfig, 'outside' | 'externalIp'> => {
+  if (outside === undefined) return {}
+  const externalIp = external?.[id]?.ip
+  if (!isTunnelExternal(spec) && !Object.values(node).some(({ remote }) => remote === true))
+    return { outside }
+  return externalIp === undefined ? {} : { externalIp }
+}
+
 const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFirewallConfig | null => {
   const host = input.view.hosts[id]
   const iface = nodes.node[id]?.iface
@@ -120,10 +151,12 @@ const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFire
   if (host?.measured === undefined || iface === undefined) return before
   const kept = before === null ? [] : before.guarded
   const guarded = [...new Set([...kept, ...filteredInterfaces(host.measured.value, iface)])].toSorted()
+  const { outside, ...vpn } = externalInterfacesOf(input, host, { guarded, iface })
   return {
     guarded,
     coordinator: coordinatorOn(input, host),
-    ...externalInterfacesOf(input, host, { guarded, iface }),
+    ...vpn,
+    ...externalAccessOf(input, nodes, { id, outside }),
     ...flushedOf(input, host, before),
   }
 }

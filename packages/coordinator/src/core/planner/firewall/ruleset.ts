@@ -12,6 +12,7 @@ import {
   type Ruleset,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { otherCniOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
 import { essentialTcpPorts } from './cluster-ports.ts'
 import { hostPortOpenings, portOpeningsOf } from './openings.ts'
 
@@ -39,10 +40,16 @@ type CachedFirewalls = {
  */
 const FIREWALL_CACHE = new WeakMap<ResolvedConfig, CachedFirewalls>()
 
+/** Returns every address that a member's traffic may come from. */
+const sourceAddressesOf = ({ node, firewall }: ResolvedConfig, id: HostId): readonly string[] => {
+  const { ip, secondIp, externalIps = [] } = node[id] ?? {}
+  return [ip, secondIp, ...externalIps, firewall?.hosts[id]?.externalIp].filter((one) => one !== undefined)
+}
+
 const addressesOf = (resolved: ResolvedConfig, only?: Role): string[] =>
   (Object.keys(resolved.roles) as HostId[])
     .filter((id) => only === undefined || resolved.roles[id] === only)
-    .flatMap((id) => resolved.node[id]?.ip ?? [])
+    .flatMap((id) => sourceAddressesOf(resolved, id))
 
 const MEMBERS_CACHE = new WeakMap<ResolvedConfig, MemberAddresses>()
 
@@ -57,6 +64,15 @@ export const firewallMembersOf = (resolved: ResolvedConfig): MemberAddresses => 
   const made = { list, ref: toMemberListDigest(list) }
   MEMBERS_CACHE.set(resolved, made)
   return made
+}
+
+/** Whether another CNI uses a tunnel depends on settings that Drover can't see, so both ways are allowed. */
+const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> => {
+  const protocols = otherCniOf(spec)?.known?.protocols
+  return {
+    ...(podNetworkOf(spec).ports.length === 0 ? { routed: splitCommaList(spec.network.pods) } : {}),
+    ...(protocols === undefined ? {} : { protocols: [...protocols] }),
+  }
 }
 
 const buildDesiredFirewall = (
@@ -79,7 +95,8 @@ const buildDesiredFirewall = (
       proto,
       ports,
     })),
-    overlay: [network.pods, network.services],
+    overlay: [network.pods, network.services].flatMap(splitCommaList),
+    ...podTrafficOf(spec),
     ...(host.outside === undefined ? {} : { outside: [...host.outside] }),
     ...(role === 'server' && spec.vip?.by === 'keepalived' ? { vrrp: true } : {}),
   })

@@ -23,13 +23,8 @@ import {
 import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import {
-  waitForApi,
-  waitForMatchingCa,
-  waitEtcdVote,
-  waitNodeReady,
-  waitForPrerequisites,
-} from '../waits/wait.ts'
+import { waitForApi, waitForMatchingCa, waitEtcdVote, waitForPrerequisites } from '../waits/wait.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
 import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
@@ -160,7 +155,7 @@ const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
     (server) =>
       server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
   )
-  const result = decideForEachMember(input, late, (server) => ({ wait: waitNodeReady(server) }))
+  const result = decideForEachMember(input, late, (server) => ({ wait: waitNodeReadyOrCni(input, server) }))
   return result.kind === 'done' ? [] : result.waits
 }
 

@@ -12,11 +12,11 @@ import { startK3sAction } from '../actions/start-action.ts'
 import {
   waitForApi,
   waitForMatchingCa,
-  waitNodeReady,
   waitForServerRestart,
   waitForPrerequisites,
   waitForVip,
 } from '../waits/wait.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
 
 const isUp = (member: Member): boolean =>
   isRunningCurrentConfig(member) &&
@@ -30,7 +30,7 @@ const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
 const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
   if (isUp(agent) || restartPhaseOf(input, agent) === 'rolling') return null
   if (isRunningCurrentConfig(agent))
-    return isOnlyOffline(input, agent) ? null : { wait: waitNodeReady(agent) }
+    return isOnlyOffline(input, agent) ? null : { wait: waitNodeReadyOrCni(input, agent) }
   const caWait = agent.own.k3s?.wasActive === true ? null : waitForMatchingCa(input)
   if (caWait !== null) return { wait: caWait }
   const server = serverToRestartFirst(input, agent)

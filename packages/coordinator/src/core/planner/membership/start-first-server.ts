@@ -11,10 +11,10 @@ import {
   waitForApi,
   waitForMembershipRecord,
   waitEtcdVote,
-  waitNodeReady,
   waitForPrerequisites,
   waitIfUnreachable,
 } from '../waits/wait.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { needsRepair } from '../cluster-state/restart-reason.ts'
 
@@ -36,7 +36,7 @@ const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
   if (isOnEtcd(input)) return firstServer.membership === 'voter' ? [] : [waitEtcdVote(firstServer)]
   return firstServer.external.node === 'ready' || firstServer.external.node === 'cordoned'
     ? []
-    : [waitNodeReady(firstServer)]
+    : [waitNodeReadyOrCni(input, firstServer)]
 }
 
 /** Once there are other etcd members, the first server is started and awaited like any of them. */

@@ -28,6 +28,10 @@ export const WAIT_LIMITS_MS = {
   prepared: minutes(40),
   api: minutes(10),
   node: minutes(5),
+  /** A CNI's images are large. Longer than an add-on's default limit, whose message says more. */
+  cni: minutes(20),
+  /** In effect no limit, for what the operator was asked to do. */
+  operator: minutes(365 * 24 * 60),
   member: minutes(7),
   quorum: minutes(10),
   /**

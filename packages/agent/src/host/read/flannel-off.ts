@@ -1,0 +1,13 @@
+import { K3S_LAYOUT } from '@drover/protocol'
+import type { HostReader } from '../host.ts'
+import { absolutePath } from '../path.ts'
+
+/** k3s writes this file at each start. */
+export const CONTAINERD_CONFIG = absolutePath(`${K3S_LAYOUT.data}/agent/etc/containerd/config.toml`)
+
+/**
+ * True if k3s was last started with `flannel-backend: none`. An agent has no such setting, but only with
+ * flannel does k3s point containerd at a CNI folder of its own.
+ */
+export const isFlannelOff = async ({ files }: HostReader): Promise<boolean> =>
+  (await files.text(CONTAINERD_CONFIG))?.includes('/agent/etc/cni/net.d') === false
