@@ -70,6 +70,7 @@ type WaitKind =
   | 'ca'
   | 'claim'
   | 'clone'
+  | 'cni'
   | 'etcd-vote'
   | 'finding'
   | 'firewall-probe'
@@ -267,6 +268,7 @@ export type ResolvedFirewall = {
    * - `coordinator`: the coordinator's port if it runs on this host, else null.
    * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
+   * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
    * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<
@@ -278,6 +280,7 @@ export type ResolvedFirewall = {
         readonly outside?: readonly string[]
         readonly isFlushed?: true
         readonly vpnPort?: number
+        readonly externalIp?: string
       }
     >
   >

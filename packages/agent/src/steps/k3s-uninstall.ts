@@ -3,7 +3,7 @@ import {
   K3S_FILES,
   K3S_FOLDERS,
   FOLDERS_KEPT_FOR_REJOIN,
-  K3S_INTERFACES,
+  isK3sLink,
   K3S_MARKER_FILES,
   K3S_RELEASE_PATHS,
   FOLDERS_REMOVED_IF_EMPTY,
@@ -24,6 +24,7 @@ import {
   findK3sProcessesAndMounts,
 } from './k3s/k3s-leftovers.ts'
 import { removeK3sPacketRules } from './network/packet-rules.ts'
+import { removeCniFromNetwork } from './network/remove-cni.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
 import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 import { restoreSysctls } from './shared/restore-sysctls.ts'
@@ -134,7 +135,7 @@ const removeLinks = async (host: HostWriter): Promise<readonly string[]> => {
   const spaces = (await host.files.list(absolutePath('/run/netns'))) ?? []
   for (const name of spaces.filter((one) => one.startsWith('cni-')))
     await host.tools.change('ip', ['netns', 'delete', name])
-  const links = (await listNetworkLinks(host)).filter((name) => K3S_INTERFACES.some((one) => one === name))
+  const links = (await listNetworkLinks(host)).filter(isK3sLink)
   for (const name of links) await host.tools.change('ip', ['link', 'delete', name])
   return links.map((name) => `link ${name}`)
 }
@@ -176,12 +177,16 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   await stopUnits(host, context)
   const locations = await readK3sDirLocations(host)
   const shared = await readKubeVipAddress(host)
+  const cni = await removeCniFromNetwork(host)
   const killed = await killAll(host, context, locations)
+  // Again, because the CNI's pods may have restored something before they died.
+  if (cni.length > 0) await removeCniFromNetwork(host)
   // Remove the virtual IP from this host, because the killed kube-vip pod can't release it.
   if (shared !== null) await host.tools.change('ip', ['-4', 'address', 'flush', 'to', `${shared}/32`])
   await stopSlice(host)
   const points = await unmountAll(host, locations)
   const network = [
+    ...cni,
     ...(await removeLinks(host)),
     ...(await removePodRoutes(host)),
     ...(await removeK3sPacketRules(host)),

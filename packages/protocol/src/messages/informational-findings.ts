@@ -8,6 +8,7 @@ const NO_ACTION = 'nothing to do'
  */
 export const INFORMATIONAL_REMEDIES = {
   'finding.certificates-renewed': NO_ACTION,
+  'finding.cni-addon': NO_ACTION,
   'finding.even.meant': NO_ACTION,
   'finding.goes-back': NO_ACTION,
   'finding.other-first': NO_ACTION,

@@ -7,6 +7,7 @@ import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { BUILT_IN_ADDON_FIXES } from './catalog/built-in-addon-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
+import { CNI_FIXES } from './catalog/cni-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
@@ -33,6 +34,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...COMPATIBILITY_FIXES,
   ...DRIFT_FIXES,
   ...ENROLMENT_FIXES,
+  ...CNI_FIXES,
   ...NETWORK_FIXES,
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,

@@ -43,6 +43,10 @@ export const NetworkSpecSchema = z.strictObject({
       'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
     )
     .optional(),
+  cni: z
+    .enum(['cilium', 'calico', 'other'])
+    .describe('the CNI that replaces flannel, whose ports the firewall opens; default: that of the add-ons')
+    .optional(),
   pods: cidrs
     .default(DEFAULT_NETWORK_RANGES[4].pods)
     .describe("CIDR of pods, or one of each IP family for dual stack; it can't be changed later"),

@@ -76,7 +76,12 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
   'firewall.stage': {
     ...BASE,
-    required: { 'ruleset.outside': Capability.firewallInterfaces, 'ruleset.vrrp': Capability.addons },
+    required: {
+      'ruleset.outside': Capability.firewallInterfaces,
+      'ruleset.vrrp': Capability.addons,
+      'ruleset.routed': Capability.otherCni,
+      'ruleset.protocols': Capability.otherCni,
+    },
   },
   'firewall.commit': BASE,
   'firewall.members': BASE,

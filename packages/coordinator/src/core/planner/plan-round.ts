@@ -9,6 +9,7 @@ import { awaitLateReports } from './membership/await-late-reports.ts'
 import { awaitQuorum } from './membership/await-quorum.ts'
 import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
 import { changeRoles } from './membership/change-roles.ts'
+import { withoutWaitsBehindCni } from './cni/await-cni.ts'
 import { commitFirewall } from './firewall/commit-firewall.ts'
 import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
 import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
@@ -135,7 +136,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
-    waits,
+    waits: withoutWaitsBehindCni(input, waits),
     findings: [...before, ...checkAgentCapabilities(input, actions), ...checkInvariants(input, actions)],
   }
 }

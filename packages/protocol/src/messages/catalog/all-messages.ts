@@ -5,6 +5,7 @@ import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { ROLE_AND_ADDRESS_MESSAGES } from './choice-messages.ts'
+import { CNI_MESSAGES } from './cni-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { DRILL_MESSAGES } from './drill-messages.ts'
@@ -50,6 +51,7 @@ export const MESSAGES = {
   ...DRILL_MESSAGES,
   ...NETWORK_MESSAGES,
   ...NODE_MESSAGES,
+  ...CNI_MESSAGES,
   ...PORT_MESSAGES,
   ...HOST_CHECK_MESSAGES,
   ...RECOVERY_KEY_MESSAGES,

@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { checkAddons } from './addons.ts'
+import { checkCni } from './cni.ts'
 import { checkFirewallSpec } from './firewall.ts'
 import { checkHostSelection } from './hosts.ts'
 import { checkLabels } from './labels.ts'
@@ -22,6 +23,7 @@ const CHECKS: readonly SpecCheck[] = [
   checkNetwork,
   checkApiEndpointAndSans,
   checkVip,
+  checkCni,
   checkFirewallSpec,
   checkOptions,
   checkTimeZones,

@@ -4,6 +4,7 @@ import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
 import { checkSpec } from '../checks/check-spec.ts'
 import { formatValue, locateIssues, type YamlSource } from '../errors/spec-error.ts'
+import { cniWarningsOf } from '../checks/cni.ts'
 import { specWarningsOf } from '../checks/spec-warnings.ts'
 import { findSecrets } from './find-secrets.ts'
 import { normalizeSpec } from '../normalize/normalize-spec.ts'
@@ -64,6 +65,7 @@ const validate = (
           ...(release === null ? [] : [release.note]),
           ...normalizationNotes(source, understood),
           ...specWarningsOf(parsed.data),
+          ...cniWarningsOf(parsed.data),
         ],
         versionWord: release?.word ?? null,
       }

@@ -8,6 +8,7 @@ import {
   k3sUnitOf,
   VIP_SETTINGS,
 } from '@drover/protocol'
+import { CNI_FILES } from './cni-leftovers.ts'
 import { FOLDERS_REMOVED_IF_EMPTY } from './leftovers.ts'
 import { DROVER_FILE_HEADER } from './unit.ts'
 import { WIPE_SHELL_FUNCTIONS, WIPED_FOLDERS } from './wipe-script.ts'
@@ -49,6 +50,7 @@ done
 for folder in ${WIPED_FOLDERS}; do wipe "$folder"; done
 rm -f ${K3S_LAYOUT.dropIn} ${K3S_LAYOUT.adopted} ${K3S_LAYOUT.serverToken} ${K3S_LAYOUT.agentToken} ${K3S_LAYOUT.kubeconfig}
 rm -f ${K3S_LAYOUT.released} ${K3S_LAYOUT.releasedServerToken} ${K3S_LAYOUT.releasedAgentToken}
+rm -f ${CNI_FILES.join(' ')}
 rmdir ${FOLDERS_REMOVED_IF_EMPTY.join(' ')} 2>/dev/null
 if [ -e ${DROVER_LAYOUT.sysctlBefore} ]; then
     tr -d '{} "' <${DROVER_LAYOUT.sysctlBefore} | tr , '\\n' | while IFS=: read -r name value; do

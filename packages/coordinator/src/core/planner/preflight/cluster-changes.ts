@@ -36,7 +36,7 @@ const checkFlannelBackend = (
   wanted: ReadonlyMap<string, string>,
 ): readonly Finding[] => {
   const [before, after] = [backendOf(was), backendOf(wanted)]
-  return before === after
+  return before === after || [before, after].includes('none')
     ? []
     : [finding('note', createMessage('finding.flannel-backend', { was: before, wanted: after }))]
 }

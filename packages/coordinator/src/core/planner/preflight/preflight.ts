@@ -4,6 +4,7 @@ import { checkAddonPlacement } from '../addons/check-placement.ts'
 import { checkAdoption } from '../adoption/check-adoption.ts'
 import { checkClonedHost } from './cloned-host.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
+import { checkCniNeeded } from '../cni/check-cni.ts'
 import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
 import { checkUfwOrFirewalld } from '../firewall/check-front-end.ts'
 import { checkDeletionSkippedHosts } from './check-skipped-hosts.ts'
@@ -51,6 +52,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkImmutableSettings(input),
     ...checkUnknownNodeNames(input),
     ...checkUpgrade(input),
+    ...checkCniNeeded(input),
     ...checkFirewallRequirements(input),
     ...checkAddonRequirements(input),
     ...checkAddonPlacement(input),

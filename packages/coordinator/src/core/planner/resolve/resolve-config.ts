@@ -20,6 +20,7 @@ import { resolveFirewall } from '../firewall/resolve-firewall.ts'
 import type { ResolveInput } from './resolve-input.ts'
 import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
 import { checkAnnouncedAddresses } from '../vip/check-announced-addresses.ts'
+import { checkCniChange } from '../cni/check-cni.ts'
 import { checkFirewallPortChanges } from '../firewall/check-port-changes.ts'
 import { checkAddonChanges } from '../addons/check-addon-changes.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
@@ -252,6 +253,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkAnnouncedAddresses(input, resolved),
     ...checkAddonChanges(input),
     ...checkFirewallPortChanges(input, resolved),
+    ...checkCniChange(input),
     ...checkLeavingHosts(input, resolved),
     ...checkRemovedAddons(input),
     ...assigned.findings,
