@@ -11,9 +11,11 @@ import { blockingTaintsOf } from './taints.ts'
 const MAX_REPLICAS = 3
 
 /** Counts the hosts that have neither their role's taint nor one of their own. */
-const schedulableHostCount = ({ spec, settled: resolved }: ApprovedConfig): number => {
+const schedulableHostCount = ({ spec, settled: resolved }: ApprovedConfig, revision: number): number => {
   const groups = { server: spec.servers, agent: spec.agents }
   const isTainted = (role: Role): boolean => blockingTaintsOf(groups[role]).length > 0
+  if (revision < 1)
+    return Object.values(resolved.roles).filter((role) => role === 'agent' || !isTainted(role)).length
   const counted = (['server', 'agent'] as const).flatMap((role) =>
     isTainted(role) ? (groups[role]?.names ?? []) : [],
   )
@@ -28,7 +30,10 @@ const schedulableHostCount = ({ spec, settled: resolved }: ApprovedConfig): numb
  * unless it is disabled.
  */
 export const renderLonghorn: AddonRenderer = (addon, approved) => {
-  const replicas = Math.min(MAX_REPLICAS, Math.max(1, schedulableHostCount(approved)))
+  const replicas = Math.min(
+    MAX_REPLICAS,
+    Math.max(1, schedulableHostCount(approved, addon.resolved.revision)),
+  )
   const disabled = disabledComponentsOf(approved.spec)
   return [
     helmChartFile(addon, ADDON_CHARTS.longhorn, {

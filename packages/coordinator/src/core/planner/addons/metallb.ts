@@ -22,7 +22,7 @@ export const renderMetallb: AddonRenderer = (addon, { settled: resolved }) => [
             kind: 'IPAddressPool',
             metadata: { name: 'drover', namespace: NAMESPACE },
             // Some clients drop packets for addresses that end in .0 or .255, and in a /24 those aren't hosts.
-            spec: { addresses: addon.pool, avoidBuggyIPs: true },
+            spec: { addresses: addon.pool, ...(addon.resolved.revision >= 1 && { avoidBuggyIPs: true }) },
           },
           {
             apiVersion: 'metallb.io/v1beta1',

@@ -1,8 +1,8 @@
-import { k3sAddonName, ADDON_CHARTS } from '@drover/protocol'
+import { k3sAddonName, ADDON_CHARTS, type ChartValues, type ClusterSpec } from '@drover/protocol'
 import { isLonghornBefore } from '@drover/protocol/spec'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
 import { grafanaDashboardOf, prometheusRulesOf } from './grafana-dashboard.ts'
-import type { AddonRenderer } from './addon-file.ts'
+import type { AddonRenderer, ChartAddon } from './addon-file.ts'
 
 const VOLUME = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
 
@@ -21,6 +21,21 @@ const KUBELET_RELABELINGS = [
   },
 ]
 
+const valuesOf = ({ name, resolved: { revision } }: ChartAddon, spec: ClusterSpec): ChartValues => {
+  if (revision < 1)
+    return { prometheus: { prometheusSpec: { storageSpec: { volumeClaimTemplate: { spec: VOLUME } } } } }
+  const volume = isLonghornBefore(spec, name) ? { ...VOLUME, storageClassName: 'longhorn' } : VOLUME
+  return {
+    prometheus: {
+      prometheusSpec: {
+        retentionSize: RETENTION_SIZE,
+        storageSpec: { volumeClaimTemplate: { spec: volume } },
+      },
+    },
+    kubelet: { serviceMonitor: { metricRelabelings: KUBELET_RELABELINGS } },
+  }
+}
+
 const metadataWith = (labels: object): object => ({
   name: 'drover',
   namespace: ADDON_CHARTS.monitoring.space,
@@ -29,19 +44,7 @@ const metadataWith = (labels: object): object => ({
 
 /** Renders Prometheus and Grafana, with k3s-specific alerts and a dashboard that they discover by label. */
 export const renderMonitoring: AddonRenderer = (addon, { spec }) => [
-  helmChartFile(addon, ADDON_CHARTS.monitoring, {
-    prometheus: {
-      prometheusSpec: {
-        retentionSize: RETENTION_SIZE,
-        storageSpec: {
-          volumeClaimTemplate: {
-            spec: isLonghornBefore(spec, addon.name) ? { ...VOLUME, storageClassName: 'longhorn' } : VOLUME,
-          },
-        },
-      },
-    },
-    kubelet: { serviceMonitor: { metricRelabelings: KUBELET_RELABELINGS } },
-  }),
+  helmChartFile(addon, ADDON_CHARTS.monitoring, valuesOf(addon, spec)),
   dependentObjectsFile(
     addon,
     'board',

@@ -31,7 +31,7 @@ export const isTraefikBoundToRole = (spec: ClusterSpec): boolean =>
   isOpenOn(spec, 'server') !== isOpenOn(spec, 'agent')
 
 /** Runs Traefik on the only role for which its ports are open, despite that role's taints. */
-const placementOf = (spec: ClusterSpec): ChartValues => {
+const placementOf = (spec: ClusterSpec, revision: number): ChartValues => {
   if (!isTraefikBoundToRole(spec)) return {}
   const isOnServers = isOpenOn(spec, 'server')
   const tolerations = blockingTaintsOf(isOnServers ? spec.servers : spec.agents).map(({ key, effect }) => ({
@@ -46,7 +46,7 @@ const placementOf = (spec: ClusterSpec): ChartValues => {
   const nodeSelectorTerms = [{ matchExpressions: [isServer] }]
   return {
     affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
-    ...(tolerations.length > 0 ? { tolerations } : {}),
+    ...(revision >= 1 && tolerations.length > 0 ? { tolerations } : {}),
   }
 }
 
@@ -54,6 +54,6 @@ const placementOf = (spec: ClusterSpec): ChartValues => {
 export const renderTraefik: AddonRenderer = (addon, { spec }) => [
   helmChartFile(addon, ADDON_CHARTS.traefik, {
     ...(hasLoadBalancer(spec) ? LOAD_BALANCER_VALUES : HOST_PORT_VALUES),
-    ...placementOf(spec),
+    ...placementOf(spec, addon.resolved.revision),
   }),
 ]
