@@ -11,8 +11,11 @@ export const ROTATABLE_CREDENTIALS = [
 
 export type RotatableCredential = (typeof ROTATABLE_CREDENTIALS)[number]
 
-/** How many times each kind of credential has been rotated in a cluster. A missing key means never. */
-export type RotationCounts = { readonly [K in RotatableCredential]?: number }
+/**
+ * How many times each kind of credential has been rotated in a cluster. A missing key means never.
+ * `encryption` is 1 if the encryption of Secrets was turned on after the cluster's first start.
+ */
+export type RotationCounts = { readonly [K in RotatableCredential | 'encryption']?: number }
 
 /** Rotating the encryption keys takes this many datastore changes, and all servers restart after each one. */
 export const KEY_ROTATION_STAGES = 3

@@ -13,6 +13,7 @@ describe('parseHostPolicy', () => {
     ['a list that is a text', { version: 1, deny_types: 'k3s.start' }],
     ['a step that does not exist', { version: 1, deny_types: ['k3s.strat'] }],
     ['a step that does not exist among the allowed', { version: 1, allow_types: ['k3s.strat'] }],
+    ['an option that does not exist', { version: 1, deny_options: ['dokcer'] }],
     ['a class that does not exist', { version: 1, classes: { destructive: 'deny' } }],
   ])('parseHostPolicy marks the policy file as broken when given %s', (_name, value) => {
     expect(parseHostPolicy(value).is).toBe('broken')

@@ -1,4 +1,5 @@
 import { type ErrorCode, isStepKind, type StepClass } from '@drover/protocol'
+import { deniedOptionsIn, isDeniableName, type StepSettings } from '@drover/protocol/options'
 import * as z from 'zod'
 
 const CLASSES: readonly StepClass[] = ['observe', 'prepare', 'disrupt', 'membership', 'destroy']
@@ -8,6 +9,7 @@ const PolicySchema = z.strictObject({
   classes: z.record(z.string(), z.string()).optional(),
   allow_types: z.array(z.string()).optional(),
   deny_types: z.array(z.string()).optional(),
+  deny_options: z.array(z.string().max(200)).max(256).optional(),
 })
 /** The host's local policy, which limits the steps that the coordinator may run there. */
 export type HostPolicy = z.infer<typeof PolicySchema>
@@ -18,7 +20,10 @@ export type PolicyFile =
   | { readonly is: 'policy'; readonly policy: HostPolicy }
   | { readonly is: 'broken'; readonly why: string }
 
-const findUnknownName = ({ allow_types = [], deny_types = [], classes = {} }: HostPolicy): string | null => {
+const findUnknownName = (policy: HostPolicy): string | null => {
+  const { allow_types = [], deny_types = [], classes = {} } = policy
+  const option = policy.deny_options?.find((name) => !isDeniableName(name))
+  if (option !== undefined) return `there is no k3s option called ${option} that a spec can set`
   const kind = [...allow_types, ...deny_types].find((name) => !isStepKind(name))
   if (kind !== undefined) return `there is no step called ${kind}`
   const unknownClass = Object.keys(classes).find((name) => !CLASSES.some((one) => one === name))
@@ -26,8 +31,8 @@ const findUnknownName = ({ allow_types = [], deny_types = [], classes = {} }: Ho
 }
 
 /**
- * Validates the contents of /etc/drover/policy.json. An unknown step kind or class marks the file as broken,
- * so that a typo can't allow anything.
+ * Validates the contents of /etc/drover/policy.json. An unknown step kind, class or option marks the file as
+ * broken, so that a typo can't allow anything.
  */
 export const parseHostPolicy = (value: unknown): PolicyFile => {
   const read = PolicySchema.safeParse(value)
@@ -48,6 +53,16 @@ export type PolicyRequest = {
   readonly class: StepClass
   readonly file: PolicyFile
   readonly veto: boolean
+  /** What the step writes for k3s, if anything. */
+  readonly settings?: StepSettings | null
+}
+
+const deniedOptionsReason = (
+  { settings }: PolicyRequest,
+  { deny_options = [] }: HostPolicy,
+): string | null => {
+  const denied = settings ? deniedOptionsIn(deny_options, settings) : []
+  return denied.length === 0 ? null : `deny_options denies ${denied.join(', ')}`
 }
 
 const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null => {
@@ -75,6 +90,6 @@ export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
       ? { code: 'order.policy', message: `/etc/drover/policy.json can't be trusted: ${request.file.why}` }
       : null
   }
-  const why = denialReason(request, request.file.policy)
+  const why = denialReason(request, request.file.policy) ?? deniedOptionsReason(request, request.file.policy)
   return why === null ? null : { code: 'order.policy', message: `/etc/drover/policy.json: ${why}` }
 }

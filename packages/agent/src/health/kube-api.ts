@@ -4,12 +4,12 @@ import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader } from '../host/host.ts'
 import type { LoopbackRequest, LoopbackResponse } from '../host/loopback.ts'
 import { absolutePath } from '../host/path.ts'
+import { readKubeletApiUrl } from '../host/read/kubelet-api.ts'
 import { type KubeNode, NodeSchema } from './kube-objects.ts'
 import type { HealthProbes } from './probes.ts'
 
 /** The folder with the files of k3s's agent part, which servers have too. */
 export const AGENT_FOLDER = `${K3S_LAYOUT.data}/agent`
-export const KUBELET_KUBECONFIG = absolutePath(`${AGENT_FOLDER}/kubelet.kubeconfig`)
 
 const credentials = (folder: string, name: string) => ({
   ca: absolutePath(`${folder}/server-ca.crt`),
@@ -42,15 +42,8 @@ export type KubeApi = {
   readonly getNode: (name: string) => Promise<KubeNode | null>
 }
 
-/** An agent uses k3s's local load balancer, unless `disable-apiserver-lb` is set. */
-const readApiUrl = async (host: HostReader, role: Role): Promise<string> => {
-  if (role === 'server') return 'https://127.0.0.1:6443'
-  const kubeconfig = (await host.files.text(KUBELET_KUBECONFIG)) ?? ''
-  return /^\s*server: (https:\/\/\S+?)\/?$/m.exec(kubeconfig)?.[1] ?? 'https://127.0.0.1:6444'
-}
-
 export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: Role): Promise<KubeApi> => {
-  const url = await readApiUrl(host, role)
+  const url = await readKubeletApiUrl(host, role)
   const send: KubeApi['send'] = (path, options) =>
     probes.request({
       ...API_CREDENTIALS[role],

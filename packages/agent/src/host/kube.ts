@@ -1,4 +1,4 @@
-import { DRAINED_LABEL, K3S_LAYOUT, type Role } from '@drover/protocol'
+import { DRAINED_LABEL, K3S_LAYOUT } from '@drover/protocol'
 import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
 import { type HostSubsystem } from './subsystem.ts'
@@ -11,14 +11,12 @@ import type { RunResult } from './tools.ts'
  */
 export type NodeCordonState = { readonly is: 'absent' | 'open' | 'cordoned'; readonly isDrained: boolean }
 
-/** The k3s client certificate and local port to use for the Kubernetes API. Agent nodes reach the API on port 6444. */
-export type KubeIdentity = { readonly who: 'admin' | 'kubelet'; readonly port: 6443 | 6444 }
-
-/** Returns the API identity of this host's kubelet. */
-export const kubeletIdentity = (role: Role): KubeIdentity => ({
-  who: 'kubelet',
-  port: role === 'server' ? 6443 : 6444,
-})
+/** The k3s client certificate and port for the Kubernetes API, and its address if that isn't 127.0.0.1. */
+export type KubeIdentity = {
+  readonly who: 'admin' | 'kubelet'
+  readonly port: number
+  readonly address?: string
+}
 
 /** The kubelet's client certificate, which contains the Node name. */
 export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.crt`)
@@ -128,16 +126,19 @@ const cordonStateOf = (answer: LoopbackResponse | null): NodeCordonState | null 
   return { is, isDrained: DRAINED_LABEL_PATTERN.test(answer.body) }
 }
 
-/** Creates a reader that queries the API server and the kubelet over loopback. */
-export const createKubeReader = (loopback: LoopbackClient): KubeReader => {
+/**
+ * Creates a reader that queries the API server and the kubelet over loopback. `asKubelet` may also reach a
+ * server.
+ */
+export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback): KubeReader => {
   const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>
     loopback({ ...AS_ADMIN, url: `https://127.0.0.1:6443${path}` })
   return {
     getAsAdmin,
-    get: ({ who, port }, path, isTable = false) =>
-      loopback({
+    get: ({ who, port, address = '127.0.0.1' }, path, isTable = false) =>
+      (who === 'admin' ? loopback : asKubelet)({
         ...(who === 'admin' ? AS_ADMIN : AS_KUBELET),
-        url: `https://127.0.0.1:${String(port)}${path}`,
+        url: `https://${address}:${String(port)}${path}`,
         maxBytes: MAX_LIST_BYTES,
         ...(isTable ? { accept: TABLE_ACCEPT_HEADER } : {}),
       }),

@@ -148,6 +148,18 @@ describe('acceptOrder', () => {
     expect(await accept()).toMatchObject({ ok: false, code: 'order.policy' })
   })
 
+  it('refuses an order with an option that policy.json denies, and names it', async () => {
+    const order = orderForCase('k3s.config')
+    const { config } = order.params as { config: object }
+    const params = { ...order.params, config: { ...config, 'kubelet-arg': ['max-pods=9', 'Root_Dir=/srv'] } }
+    policy({ version: 1, deny_options: ['*'] })
+    expect(await accept()).toMatchObject({ ok: true })
+    expect(await accept({ params } as Partial<Order>)).toMatchObject({
+      code: 'order.policy',
+      message: '/etc/drover/policy.json: deny_options denies kubelet-arg:root-dir',
+    })
+  })
+
   it('accepts an order that policy.json does not deny', async () => {
     policy({ version: 1, deny_types: ['k3s.uninstall'] })
     expect(await accept()).toMatchObject({ ok: true })

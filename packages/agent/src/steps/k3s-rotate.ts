@@ -6,6 +6,7 @@ import { absolutePath } from '../host/path.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-markers.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
+import { advanceEncryption } from './rotation/enable-encryption.ts'
 import { advanceEncryptionKeyRotation } from './rotation/encryption-keys.ts'
 import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
@@ -109,6 +110,7 @@ export const k3sRotateStep: StepModule<'k3s.rotate'> = {
         : (await readCredentialsMarker(host)).earlier
     if (what === 'ca') await rotateCa(host, to)
     if (what === 'encryption-keys') await advanceEncryptionKeyRotation(host, context, to)
+    if (what === 'encryption') await advanceEncryption(host, context, to)
     // Record the credential's new generation last, because that marks the rotation as complete.
     const { held } = await readCredentialsMarker(host)
     await host.files.write(

@@ -1,5 +1,5 @@
-import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { userSecretSealContext, RequestIdSchema, type TypedOrder } from '@drover/protocol'
+import { appendFileSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { K3S_LAYOUT, userSecretSealContext, RequestIdSchema, type TypedOrder } from '@drover/protocol'
 import { fromBase64Url, generateEncryptionKeyPair, unsealSecret, toBase64Url } from '@drover/protocol/node'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -26,6 +26,14 @@ describe('kubeconfig.read', () => {
     const other = userSecretSealContext(order().cluster, RequestIdSchema.parse('req-bbbbbbbbbbbbbbbb'))
     expect(await unsealSecret(sealed, other, pair.secret)).toEqual({ ok: false, reason: 'context' })
     expect(readFileSync(`${root}${FILE}`, 'utf8')).toContain('https://127.0.0.1:6443')
+  })
+
+  it('the kubeconfig is read from where write-kubeconfig puts it', async () => {
+    const root = await fresh('kubeconfig.read')
+    renameSync(`${root}${FILE}`, `${root}/etc/admin.yaml`)
+    symlinkSync('/etc/admin.yaml', `${root}${FILE}`)
+    appendFileSync(`${root}${K3S_LAYOUT.dropIn}`, 'write-kubeconfig: "/etc/admin.yaml"\n')
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
   })
 
   it.each([

@@ -3,21 +3,30 @@ import { type KubeconfigCredentials, renderKubeconfig } from '@drover/protocol/k
 import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { parseAdminKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
+import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'kubeconfig.read'>
 
+/** With `write-kubeconfig`, k3s leaves only a link in the usual place. */
+const readKubeconfigPath = async (host: HostReader): Promise<AbsolutePath> => {
+  const config = (await host.files.text(HOST_PATHS.dropIn)) ?? ''
+  const path = /^write-kubeconfig: "((?:\/(?!\.\.?[/"])[^/"\\]+)+)"$/m.exec(config)?.[1]
+  const moved = path === undefined ? null : absolutePath(path)
+  return moved !== null && (await host.files.has(moved)) ? moved : HOST_PATHS.kubeconfig
+}
+
 export const readAdminKubeconfig = async (host: HostReader): Promise<KubeconfigCredentials> => {
-  const stat = await host.files.stat(HOST_PATHS.kubeconfig)
+  const path = await readKubeconfigPath(host)
+  const stat = await host.files.stat(path)
   if (stat?.kind !== 'file')
     throw new DroverError(
       'kubeconfig.unsafe',
-      `${HOST_PATHS.kubeconfig} is ${stat === null ? 'missing' : 'not a regular file'}`,
+      `${path} is ${stat === null ? 'missing' : 'not a regular file'}`,
     )
-  const admin = parseAdminKubeconfig((await host.files.text(HOST_PATHS.kubeconfig)) ?? '')
-  if (admin === null)
-    throw new DroverError('kubeconfig.unsafe', `${HOST_PATHS.kubeconfig} doesn't look the way k3s writes it`)
+  const admin = parseAdminKubeconfig((await host.files.text(path)) ?? '')
+  if (admin === null) throw new DroverError('kubeconfig.unsafe', `${path} doesn't look the way k3s writes it`)
   return admin
 }
 

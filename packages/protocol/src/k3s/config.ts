@@ -3,7 +3,7 @@ import * as z from 'zod'
 const word = z
   .string()
   .min(1)
-  .max(512)
+  .max(4096)
   .regex(
     /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}-][^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]*$/u,
     "can't start with a dash or contain control characters",

@@ -1,12 +1,18 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
-import { KEY_ROTATION_STAGES } from '../rotation.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
-const MESSAGE_CODES = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const
-const KEY_STEPS = ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.rotate.key-3'] as const
+/** The description of each stage of each kind of rotation. */
+const STAGES = {
+  'server-token': ['step.k3s.rotate.server-token'],
+  ca: ['step.k3s.rotate.ca'],
+  'encryption-keys': ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.rotate.key-3'],
+  encryption: ['step.k3s.rotate.encryption-1', 'step.k3s.rotate.encryption-2'],
+} as const
+
+const ENCRYPTION_CONFIG = `${K3S_LAYOUT.data}/server/cred/encryption-config.json`
 
 /**
  * The files on the server that each kind of rotation changes immediately. A CA rotation changes none, because
@@ -15,7 +21,8 @@ const KEY_STEPS = ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.r
 const CHANGED_FILES = {
   'server-token': [K3S_LAYOUT.serverToken],
   ca: [],
-  'encryption-keys': [`${K3S_LAYOUT.data}/server/cred/encryption-config.json`],
+  'encryption-keys': [ENCRYPTION_CONFIG],
+  encryption: [ENCRYPTION_CONFIG],
 } as const
 
 /** Rotates a token or key that the datastore holds for all servers. The step runs on one running server. */
@@ -27,7 +34,7 @@ export const k3sRotateStep = defineStep({
     z.strictObject({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
-      what: z.enum(['server-token', 'ca', 'encryption-keys']),
+      what: z.enum(['server-token', 'ca', 'encryption-keys', 'encryption']),
       to: z
         .int()
         .min(0)
@@ -37,14 +44,7 @@ export const k3sRotateStep = defineStep({
   class: () => 'disrupt',
   consent: 'allow',
   describe: ({ cluster, what, to }) =>
-    createMessage(
-      what === 'encryption-keys'
-        ? (KEY_STEPS[(to - 1) % KEY_ROTATION_STAGES] ?? KEY_STEPS[0])
-        : MESSAGE_CODES[what],
-      {
-        cluster,
-      },
-    ),
+    createMessage(STAGES[what][(to - 1) % STAGES[what].length] ?? STAGES[what][0], { cluster }),
   touches: ({ what }) => [
     ...CHANGED_FILES[what].map((name) => ({ what: 'file', name, how: 'changed' }) as const),
     { what: 'file', name: DROVER_LAYOUT.held, how: 'changed' },

@@ -5,7 +5,8 @@ import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isFlannelOff } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed } from '../check.ts'
-import { AGENT_FOLDER, KUBELET_KUBECONFIG } from '../kube-api.ts'
+import { KUBELET_KUBECONFIG } from '../../host/read/kubelet-api.ts'
+import { AGENT_FOLDER } from '../kube-api.ts'
 
 const NET_CONF = absolutePath(`${AGENT_FOLDER}/etc/flannel/net-conf.json`)
 const SUBNET_ENV = absolutePath('/run/flannel/subnet.env')

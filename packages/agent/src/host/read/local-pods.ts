@@ -2,7 +2,8 @@ import { X509Certificate } from 'node:crypto'
 import type { Role } from '@drover/protocol'
 import { type ListedPod, parsePodList } from '../../core/parse/kubernetes/pod-list.ts'
 import type { HostReader } from '../host.ts'
-import { kubeletIdentity, KUBELET_CERTIFICATE } from '../kube.ts'
+import { KUBELET_CERTIFICATE } from '../kube.ts'
+import { readKubeletIdentity } from './kubelet-api.ts'
 
 /** Returns the Node name in a kubelet client certificate, or null if the text isn't one. */
 export const nodeNameFromCertificate = (certificate: string): string | null => {
@@ -19,6 +20,6 @@ export const readLocalPods = async (host: HostReader, role: Role): Promise<reado
   if (node === null) return null
   const selector = `spec.nodeName=${node},spec.restartPolicy=Always`
   const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(selector)}` as const
-  const response = await host.kube.get(kubeletIdentity(role), path, true)
+  const response = await host.kube.get(await readKubeletIdentity(host, role), path, true)
   return response?.status === 200 ? parsePodList(response.body) : null
 }

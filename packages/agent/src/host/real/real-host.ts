@@ -11,7 +11,7 @@ import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
 import { saveEtcdSnapshot } from './save-etcd-snapshot.ts'
 import { downloadFile } from './download.ts'
 import { runProgram, toolPath } from './exec.ts'
-import { createLoopbackClient } from './loopback.ts'
+import { createHttpClient, createLoopbackClient } from './loopback.ts'
 import { probeEtcdPeer } from './probe-etcd-peer.ts'
 import { killProcess, readMounts, readProcesses } from './processes.ts'
 import { createFileReader } from './read-files.ts'
@@ -52,7 +52,7 @@ export const createRealHost = (signal: AbortSignal = new AbortController().signa
       copy: (wanted) => saveEtcdSnapshot(ETCD_SNAPSHOT_REQUEST, wanted, signal),
     },
     kube: {
-      ...createKubeReader(loopback),
+      ...createKubeReader(loopback, createHttpClient(10_000)),
       kubectl: (args, timeoutMs) =>
         runProgram({ file: K3S_LAYOUT.binary, args: ['kubectl', ...args], timeoutMs }),
       change: (change) => loopback(buildChangeRequest(change)),

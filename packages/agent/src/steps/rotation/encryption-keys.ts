@@ -20,19 +20,20 @@ const UNKNOWN_STATUS = { stage: 'no stage', hashmatch: false }
 
 const POLL_INTERVAL_MS = 2000
 
-const describeResponse = (answer: LoopbackResponse | null): string =>
+export type StageContext = Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>
+
+export const describeResponse = (answer: LoopbackResponse | null): string =>
   answer === null ? 'no answer' : `${String(answer.status)} ${answer.body}`
 
 /**
  * Runs one stage of k3s's secrets encryption key rotation. k3s refuses until all servers have picked up the
  * previous stage, and re-encrypts in the background, so progress is taken from the stage it reports.
  */
-export const advanceEncryptionKeyRotation = async (
+export const runEncryptionStage = async (
   host: HostWriter,
-  { signal, reportProgress }: Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>,
-  to: number,
+  { signal, reportProgress }: StageContext,
+  { stage, done }: { readonly stage: string; readonly done: readonly string[] },
 ): Promise<void> => {
-  const { stage, done } = ROTATION_STAGES[(to - 1) % KEY_ROTATION_STAGES] ?? ROTATION_STAGES[0]
   const token = await readServerToken(host)
   const watch = await watchReencryption(host, { signal, reportProgress })
   let last = ''
@@ -43,7 +44,7 @@ export const advanceEncryptionKeyRotation = async (
       })
     const answer = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
     const status = parseJsonAs(StatusSchema, answer?.body ?? '') ?? UNKNOWN_STATUS
-    if (done.some((one) => one === status.stage)) return true
+    if (done.includes(status.stage)) return true
     if (status.stage === 'reencrypt_active') await watch()
     else if (status.hashmatch)
       last = describeResponse(
@@ -53,3 +54,10 @@ export const advanceEncryptionKeyRotation = async (
     return false
   })
 }
+
+export const advanceEncryptionKeyRotation = (
+  host: HostWriter,
+  context: StageContext,
+  to: number,
+): Promise<void> =>
+  runEncryptionStage(host, context, ROTATION_STAGES[(to - 1) % KEY_ROTATION_STAGES] ?? ROTATION_STAGES[0])

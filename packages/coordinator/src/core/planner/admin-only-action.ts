@@ -18,8 +18,9 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
  * of the plan that is missing from `requests` could be of any kind, so it needs an admin.
  */
 export const adminOnlyActionOf = (
-  plan: Pick<Plan, 'requests'>,
+  plan: Pick<Plan, 'requests' | 'adminOnly'>,
   requests: readonly Pick<Request, 'kind'>[],
 ): string | null =>
   requests.map(({ kind }) => ADMIN_ONLY[kind]).find((action) => action !== null) ??
+  (plan.adminOnly === undefined ? null : `approve a change of ${plan.adminOnly}`) ??
   (requests.length < plan.requests.length ? 'execute this plan' : null)

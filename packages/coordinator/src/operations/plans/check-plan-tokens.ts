@@ -118,7 +118,8 @@ const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): 
   const stored = state.clusters.get(cluster)?.settled
   if (stored?.incarnation !== resolved.incarnation) return false
   return Object.entries(stored.rotated ?? {}).some(
-    ([kind, count]) => count > (resolved.rotated?.[kind as RotatableCredential] ?? 0),
+    ([kind, count]) =>
+      kind !== 'encryption' && count > (resolved.rotated?.[kind as RotatableCredential] ?? 0),
   )
 }
 

@@ -2,6 +2,7 @@ import { DroverError, type Finding, type HostId, createMessage, type Snapshot } 
 import { commit } from '../../context/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
+import { withEncryptionOfSnapshot } from '../../core/planner/encryption/restore-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -15,6 +16,7 @@ import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
 import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { type RequestToPlan, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
+import { wasEncryptedAt } from './restore-encryption.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
 
@@ -69,13 +71,18 @@ export const planSnapshotRestore = async (
   assertNoActiveRun(context, cluster)
   // Prepare outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a k3s
   // release.
-  const { target, asked } = await (options.onto === undefined
+  const { target, asked, snapshot } = await (options.onto === undefined
     ? restoreInPlace(context, cluster, options)
     : restoreOnto(context, cluster, { ...options, onto: options.onto }))
+  const { findings, ...config } = withEncryptionOfSnapshot(
+    target,
+    await wasEncryptedAt(context, cluster, snapshot),
+  )
   return context.withLock(() => {
     assertNoActiveRun(context, cluster)
     requireBackup(context, asked.params.fetch)
-    return storeAndPlanRequest(context, target, asked)
+    const all = [...(asked.findings ?? []), ...findings]
+    return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, findings: all })
   })
 }
 
@@ -90,7 +97,11 @@ const requireBackup = ({ state }: Deps, backup: Snapshot | undefined): void => {
 }
 
 /** A restore request, and the cluster's spec and config while it is executed. */
-type PreparedRestore = { readonly target: ClusterRow; readonly asked: RequestToPlan<'restore'> }
+type PreparedRestore = {
+  readonly target: ClusterRow
+  readonly asked: RequestToPlan<'restore'>
+  readonly snapshot: Snapshot
+}
 
 const restoreInPlace = async (
   context: Deps,
@@ -126,6 +137,7 @@ const restoreInPlace = async (
   return {
     target: { ...cluster, spec: base.spec, settled: resolved },
     asked: { kind: 'restore', params, by: options.by, findings },
+    snapshot,
   }
 }
 
@@ -174,5 +186,5 @@ const restoreOnto = async (
   const { params, spec, settled: resolved } = prepared
   const findings = [...restoreFindings(context, prepared.chosen, options), ...prepared.findings]
   const asked = { kind: 'restore', params, by: options.by, findings, hosts: 'all' } as const
-  return { target: { ...cluster, spec, settled: resolved }, asked }
+  return { target: { ...cluster, spec, settled: resolved }, asked, snapshot: prepared.chosen.snapshot }
 }

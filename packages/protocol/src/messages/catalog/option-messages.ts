@@ -20,4 +20,46 @@ export const OPTION_MESSAGES = {
     'audit-log-path records nothing without a policy: add audit-policy-file to kube-apiserver-arg, and the policy to files',
   'spec.option.log-file':
     "with the option log, k3s writes nothing to the journal, so drover logs is empty and Drover can't say why k3s fails: add alsologtostderr: true",
+  'finding.option.needs-admin': 'only the role admin can approve this plan, because it changes {changes}',
+  'finding.option.denied': 'the policy of {host} denies {denied}',
+  'finding.option.node-ip': 'kubelet-arg gives {host} node-ip={value}, but its node address is {ip}',
+  'finding.option.bind-address':
+    '{host} would listen only on {value} (bind-address), but other hosts reach it at {ip}',
+  'finding.option.mismatch':
+    "k3s doesn't let a server join unless {option} is the same on all, but it is {value} on {host} and {otherValue} on {other}",
+  'agent-too-old.option': 'the k3s option {option}',
+  'finding.encryption.on': 'the encryption of Secrets is turned on for good, which restarts the server twice',
+  'finding.encryption.on-several':
+    "the encryption of Secrets is turned on for good, which restarts each server twice; during the second round, servers that haven't restarted yet can't read Secrets",
+  'finding.encryption.old-k3s': "k3s {have} can't turn on secrets-encryption in a running cluster",
+  'finding.encryption.off':
+    "secrets-encryption can't be turned off: k3s could no longer read the cluster's Secrets",
+  'finding.encryption.restored-off':
+    'the snapshot is from before secrets-encryption was turned on, so the restore turns it off',
+  'finding.encryption.restored-on':
+    "the snapshot's Secrets are encrypted, so the restore turns secrets-encryption on",
+  'step.k3s.rotate.encryption-1': 'prepare cluster {cluster} for the encryption of Secrets',
+  'step.k3s.rotate.encryption-2': 'create a key for cluster {cluster}, and encrypt all Secrets with it',
+  'why.k3s.rotate.encryption': 'the spec turns on secrets-encryption',
+  'why.snapshot.encryption':
+    'this snapshot lets you recover the data as it was before its Secrets were encrypted',
+} as const
+
+export const OPTION_FIXES = {
+  'finding.option.needs-admin': "apply it with an admin's token, or send the plan's id to an admin",
+  'finding.option.denied':
+    'remove that from the spec, or change deny_options in /etc/drover/policy.json on {host}',
+  'finding.option.node-ip':
+    'remove that argument, and choose the address with network.node or nodes.{host}.address',
+  'finding.option.bind-address':
+    'remove bind-address, or set nodes.{host}.options.bind-address to its node address',
+  'finding.option.mismatch':
+    'set {option} in the spec to the value that the running servers have in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
+  'finding.encryption.on': 'apply when the API may be away for a minute',
+  'finding.encryption.on-several': 'apply when no pods need to start for a few minutes',
+  'finding.encryption.old-k3s':
+    'upgrade first: apply the spec with k3s.version {from} or newer and without secrets-encryption, then add it',
+  'finding.encryption.off': 'put secrets-encryption: true back into serverOptions',
+  'finding.encryption.restored-off': 'to encrypt the Secrets again, apply your spec after the restore',
+  'finding.encryption.restored-on': 'add secrets-encryption: true to serverOptions in your spec file',
 } as const

@@ -21,6 +21,12 @@ it.each([
   },
 )
 
+it("an inherited option of one server counts as a difference, and its other options don't", () => {
+  const withOwn = (options: object) => buildSpec({ nodes: { one: { options } } })
+  expect(haveSameInheritedOptions(buildSpec(), withOwn({ 'disable-kube-proxy': true }))).toBe(false)
+  expect(haveSameInheritedOptions(buildSpec(), withOwn({ debug: true }))).toBe(true)
+})
+
 it('the counter that triggers agent restarts rises only when their inherited settings change', () => {
   const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
   const next = (

@@ -11,12 +11,19 @@ const INHERITED_OPTIONS = [
   'flannel-backend',
   'flannel-external-ip',
   'flannel-ipv6-masq',
+  'service-node-port-range',
   'supervisor-metrics',
   'system-default-registry',
 ] as const
 
 /** True if both specs have the same inherited options, so agents don't need a restart. */
 export const haveSameInheritedOptions = (one: ClusterSpec, other: ClusterSpec): boolean => {
-  const [a, b] = [k3sOptionsFor(one, 'server'), k3sOptionsFor(other, 'server')]
-  return INHERITED_OPTIONS.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
+  const hosts = Object.keys({ ...one.nodes, ...other.nodes }).filter(
+    (host) => (one.nodes?.[host]?.options ?? other.nodes?.[host]?.options) !== undefined,
+  )
+  // An agent asks any server, so the options of a single server count too.
+  return [undefined, ...hosts].every((host) => {
+    const [a, b] = [k3sOptionsFor(one, 'server', host), k3sOptionsFor(other, 'server', host)]
+    return INHERITED_OPTIONS.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
+  })
 }

@@ -1,5 +1,5 @@
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { runStateOf, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
+import { runStateOf, advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 
@@ -35,4 +35,21 @@ it.each([
   })
   expect(runStateOf(fixture.coordinator)).toBe(state)
   expect(await post(`${run}/${goOn}`, fixture.admin)).toMatchObject({ status: 200 })
+})
+
+it('an option that needs an admin is named in the plan, and needs none once it is approved', async () => {
+  const approve = ({ json }: { json: Record<string, unknown> }) =>
+    post(`forecasts/${String(json['id'])}/approve`, tokens.operator, { hash: json['hash'] })
+  const risky = `${SMALL_SPEC}\nserverOptions: { write-kubeconfig-mode: 644 }\n`
+  const plan = await fixture.forecast(risky)
+  expect(JSON.stringify(plan.json)).toContain('finding.option.needs-admin')
+  expect(await approve(plan)).toMatchObject({
+    status: 403,
+    json: { message: 'only the role admin can approve a change of write-kubeconfig-mode' },
+  })
+  await fixture.approve(plan)
+  await fixture.until('done')
+  await advanceOneSecond(fixture.coordinator, fixture.site)
+  const harmless = await fixture.forecast(`${risky}agentOptions: { kubelet-arg: [max-pods=50] }\n`)
+  expect(await approve(harmless)).toMatchObject({ status: 201 })
 })

@@ -4,7 +4,7 @@ import {
   KEY_ROTATION_STAGES,
   type PlannerInput,
   type Role,
-  type RotatableCredential,
+  type RotationCounts,
   type Message,
   type MessageCode,
   createMessage,
@@ -16,7 +16,7 @@ import type { RotationKind } from '../rotation/rotation-kind.ts'
 type CredentialInfo = { readonly roles: readonly Role[]; readonly name: MessageCode }
 
 /** The rotatable credentials that the cluster distributes to its hosts. */
-const CREDENTIALS: { readonly [K in Exclude<RotatableCredential, 'certificates'>]: CredentialInfo } = {
+const CREDENTIALS: { readonly [K in Exclude<keyof RotationCounts, 'certificates'>]: CredentialInfo } = {
   // Servers read the CAs from the datastore at startup, and agents get them with their certificates.
   ca: { roles: ['server'], name: 'rotation.ca' },
   // Servers join with this token, and it decrypts the datastore and its snapshots.
@@ -25,6 +25,8 @@ const CREDENTIALS: { readonly [K in Exclude<RotatableCredential, 'certificates'>
   'agent-token': { roles: ['server', 'agent'], name: 'rotation.agent-token' },
   // The keys that encrypt Secrets.
   'encryption-keys': { roles: ['server'], name: 'rotation.encryption-keys' },
+  // The first of those keys, in a cluster that was created without.
+  encryption: { roles: ['server'], name: 'rotation.encryption-keys' },
 }
 
 export type CredentialKind = keyof typeof CREDENTIALS
@@ -37,6 +39,7 @@ const CREDENTIAL_KINDS = Object.keys(CREDENTIALS) as readonly CredentialKind[]
 export const DATASTORE_CREDENTIALS = {
   ca: { stages: 1, why: createMessage('why.k3s.rotate.ca') },
   'server-token': { stages: 1, why: createMessage('why.k3s.rotate.server-token') },
+  encryption: { stages: 2, why: createMessage('why.k3s.rotate.encryption') },
   'encryption-keys': { stages: KEY_ROTATION_STAGES, why: createMessage('why.k3s.rotate.encryption-keys') },
 } as const satisfies { readonly [K in CredentialKind]?: { readonly stages: number; readonly why: Message } }
 

@@ -1,4 +1,6 @@
 import { type Finding, type PlannerInput, renderK3sConfig, createMessage } from '@drover/protocol'
+import { criticalValueOf } from '@drover/protocol/options'
+import { hasEncryptionFlag } from '../desired-state/secrets-encryption.ts'
 import { finding } from '../finding.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
@@ -10,7 +12,7 @@ const FIRST_START_ONLY: Readonly<Record<string, string>> = {
   'service-cidr': 'network.services',
   'cluster-dns': 'options.cluster-dns',
   'cluster-domain': 'options.cluster-domain',
-  'secrets-encryption': 'options.secrets-encryption',
+  'secrets-encryption-provider': 'options.secrets-encryption-provider',
 }
 
 /** Reads the values from the text of Drover's drop-in. List items are joined by commas. */
@@ -24,8 +26,14 @@ const settingsOf = (text: string): ReadonlyMap<string, string> =>
     ]),
   )
 
+/** A default that is written out is no change. */
+const effectiveValueOf = (settings: ReadonlyMap<string, string>, key: string): string => {
+  const value = settings.get(key)
+  return criticalValueOf(value === undefined ? {} : { [key]: value.replaceAll('"', '') }, key)
+}
+
 const backendOf = (settings: ReadonlyMap<string, string>): string =>
-  settings.get('flannel-backend') ?? 'vxlan'
+  effectiveValueOf(settings, 'flannel-backend')
 
 /**
  * Changing the flannel backend creates a new network, and hosts on the old one can't reach hosts on the new
@@ -46,11 +54,13 @@ export const checkImmutableSettings = (input: PlannerInput): readonly Finding[] 
   const seed = firstServerOf(input)
   if (seed?.own.k3s?.role !== 'server') return []
   if (!seed.own.k3s.wasActive || seed.own.config === null || isDropInChanged(seed)) return []
-  const was = settingsOf(seed.own.config.text)
+  const { text } = seed.own.config
+  const was = settingsOf(text)
   const wanted = settingsOf(renderK3sConfig(hostConfig(input, seed.id)))
   const fixed = Object.entries(FIRST_START_ONLY).flatMap(([key, field]) => {
     const before = was.get(key) ?? 'not set'
-    return before === (wanted.get(key) ?? 'not set')
+    const isUnused = key === 'secrets-encryption-provider' && !hasEncryptionFlag(text)
+    return isUnused || effectiveValueOf(was, key) === effectiveValueOf(wanted, key)
       ? []
       : [finding('fatal', createMessage('finding.immutable', { field, was: before }), [seed.id])]
   })

@@ -10,6 +10,8 @@ import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
+import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
+import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/restore-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, anyServerHasSnapshot, isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
@@ -63,8 +65,14 @@ const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOption
     : { name, why: createMessage('why.snapshot.first', { have, want }) }
 }
 
+const snapshotForEncryption = (input: PlannerInput): SnapshotOptions | null => {
+  if (!isEncryptionPending(input)) return null
+  const name = unusedSnapshotName(input, `${PRE_ENCRYPTION_SNAPSHOT}-${String(input.settled.incarnation)}`)
+  return anyServerHasSnapshot(input, name) ? null : { name, why: createMessage('why.snapshot.encryption') }
+}
+
 const requiredSnapshot = (input: PlannerInput, server: Member): SnapshotOptions | null =>
-  snapshotForUpgrade(input, server) ?? snapshotForRotation(input, server)
+  snapshotForUpgrade(input, server) ?? snapshotForRotation(input, server) ?? snapshotForEncryption(input)
 
 /**
  * Picks the server that takes the snapshot. By default it is the one about to restart; if that one isn't

@@ -1,0 +1,38 @@
+import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
+import { wantsEncryption } from '../desired-state/secrets-encryption.ts'
+import { finding } from '../finding.ts'
+
+/** The snapshot that is taken before encryption is turned on has this in front of its name. */
+export const PRE_ENCRYPTION_SNAPSHOT = 'before-secrets-encryption'
+
+type Config = { readonly spec: ClusterSpec; readonly settled: ResolvedConfig }
+
+const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec['options']) => others
+
+/**
+ * Turns `secrets-encryption` on or off, as it was when a snapshot was taken. On data without an encryption
+ * config, k3s would make a key that only one server's disk has, and that no later snapshot contains.
+ */
+export const withEncryptionOfSnapshot = (
+  { spec, settled }: Config,
+  wasEncrypted: boolean,
+): Config & { readonly findings: readonly Finding[] } => {
+  if (wantsEncryption(spec) === wasEncrypted) return { spec, settled, findings: [] }
+  const { rotated: { encryption: _count, ...counts } = {}, ...rest } = settled
+  const rotated = wasEncrypted ? { ...counts, encryption: 1 } : counts
+  const serverOptions = withoutEncryption(spec.serverOptions)
+  return {
+    spec: {
+      ...spec,
+      options: withoutEncryption(spec.options),
+      serverOptions: wasEncrypted ? { ...serverOptions, 'secrets-encryption': true } : serverOptions,
+    },
+    settled: Object.keys(rotated).length === 0 ? rest : { ...rest, rotated },
+    findings: [
+      finding(
+        'asks',
+        createMessage(wasEncrypted ? 'finding.encryption.restored-on' : 'finding.encryption.restored-off'),
+      ),
+    ],
+  }
+}
