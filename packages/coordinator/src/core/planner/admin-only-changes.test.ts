@@ -42,6 +42,6 @@ it.each([
   ],
   ['new files and registries', {}, { files, registries: { mirrors: {} } }, 'files, registries'],
   ['unchanged files', { files }, { files, options: { debug: true } }, undefined],
-])('%s needs an admin only for what is named', (_what, approved, next, named) => {
+])('%s needs an admin only for what is named', (...[, approved, next, named]) => {
   expect(adminOnly(approved, next)).toBe(named)
 })
