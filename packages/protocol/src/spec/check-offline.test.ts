@@ -21,9 +21,9 @@ describe('checkSpecOffline', () => {
   )
 
   it('names an alias as it was typed, never the placeholder release', () => {
-    expect(errorsOf(specOf('version: 1.30', 'servers: 1\noptions: { dbug: true }'))).toEqual([
+    expect(errorsOf(specOf('version: 1.30', 'servers: 1\noptions: { debug: 3 }'))).toEqual([
       '2 k3s.version: is older than v1.32.4+k3s1, the oldest version that Drover installs (1.30)',
-      '4 options.dbug: k3s 1.30 has no such option (null)',
+      '4 options.debug: must be true or false: type debug: true (3)',
     ])
     expect(checkSpecOffline(specOf('version: 1.99')).remarks).toEqual([
       { level: 'warning', message: expect.stringMatching(/^k3s 1.99 is newer than/) as string },

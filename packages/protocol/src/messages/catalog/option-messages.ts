@@ -19,7 +19,7 @@ export const OPTION_MESSAGES = {
   'spec.option.audit-without-policy':
     'audit-log-path records nothing without a policy: add audit-policy-file to kube-apiserver-arg, and the policy to files',
   'spec.option.log-file':
-    "with the option log, k3s writes nothing to the journal, so drover logs is empty and Drover can't say why k3s fails: add alsologtostderr: true",
+    "with the option log, k3s writes nothing to the journal, so Drover can't show its log or say why it fails: add alsologtostderr: true",
   'finding.option.needs-admin': 'only the role admin can approve this plan, because it changes {changes}',
   'finding.option.denied': 'the policy of {host} denies {denied}',
   'finding.option.node-ip': 'kubelet-arg gives {host} node-ip={value}, but its node address is {ip}',
@@ -31,7 +31,8 @@ export const OPTION_MESSAGES = {
   'finding.encryption.on': 'the encryption of Secrets is turned on for good, which restarts the server twice',
   'finding.encryption.on-several':
     "the encryption of Secrets is turned on for good, which restarts each server twice; during the second round, servers that haven't restarted yet can't read Secrets",
-  'finding.encryption.old-k3s': "k3s {have} can't turn on secrets-encryption in a running cluster",
+  'finding.encryption.old-k3s':
+    "k3s {have} can't turn on secrets-encryption in a running cluster; that needs {from} or newer",
   'finding.encryption.off':
     "secrets-encryption can't be turned off: k3s could no longer read the cluster's Secrets",
   'finding.encryption.restored-off':

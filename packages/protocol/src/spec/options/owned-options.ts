@@ -26,7 +26,10 @@ const OPTIONS = reasons(
   ['token token-file agent-token agent-token-file', TOKENS],
   ['server', owned('agents and additional servers join through the first server')],
   ['cluster-init', owned('use datastore: etcd')],
-  ['cluster-reset cluster-reset-restore-path', owned('to restore a snapshot, use drover restore')],
+  [
+    'cluster-reset cluster-reset-restore-path',
+    owned('to restore a snapshot, use drover restore CLUSTER --latest'),
+  ],
   ['disable-etcd disable-apiserver', unsupported('Drover needs the API and the datastore on every server')],
   ['datastore-endpoint datastore-cafile datastore-certfile datastore-keyfile kine-tls', DATASTORE],
   ['node-name with-node-id', NODE_NAME],
@@ -67,7 +70,7 @@ const ARGS: ReadonlyMap<string, Reasons> = new Map([
     reasons(
       ['etcd-servers etcd-servers-overrides etcd-prefix storage-backend', DATASTORE],
       ['etcd-cafile etcd-certfile etcd-keyfile', DATASTORE],
-      ['token-auth-file', owned('for access to the cluster, use drover kubeconfig or OIDC')],
+      ['token-auth-file', owned('for access to the cluster, use OIDC or drover kubeconfig CLUSTER')],
       ['client-ca-file', IDENTITY],
       ['advertise-address', ADDRESS],
       ['service-cluster-ip-range', SERVICES],

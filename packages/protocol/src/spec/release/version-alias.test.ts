@@ -68,11 +68,11 @@ describe('a spec with a resolved version alias', () => {
   })
 
   it('reports an unresolved alias together with the other errors', () => {
-    const text = version('latest').replace('disable', 'disabel')
+    const text = version('latest').replace('disable', 'tls-san')
     const { faults } = parseSpec(text, { word: 'latest', version: null, reason: 'nobody knows' })
     expect(faults.map(({ line, path, value }) => [line, path, value])).toEqual([
       [2, 'k3s.version', 'latest'],
-      [8, 'options.disabel', null],
+      [8, 'options.tls-san', null],
     ])
   })
 })
