@@ -14,7 +14,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
-  lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain}'],
+  lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain,options}'],
   firewall: ['test/lab/{firewall,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
   network: [
     'test/lab/{flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',

@@ -385,6 +385,8 @@ export type Plan = {
   readonly runnersUp: readonly Message[]
   /** For display only. Omitted in plans that were stored before 0.4.0. */
   readonly diffs?: PlanDiffs
+  /** The changes to the spec that only an admin may approve, as a list for people. Omitted if there are none. */
+  readonly adminOnly?: string
 }
 
 /** How many times an action was sent, succeeded and failed. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
-import { replaceHostInSpec } from '@drover/protocol/spec'
+import { moveHostSettings, replaceHostInSpec } from '@drover/protocol/spec'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -39,7 +39,7 @@ export const planHostReplacement = async (
       `${host.name} isn't in a cluster; if it's permanently lost, run drover remove host ${host.name}`,
     )
   assertNoActiveRun(context, cluster)
-  const spec = replaceHostInSpec(cluster.spec, host.name, other)
+  const spec = moveHostSettings(replaceHostInSpec(cluster.spec, host.name, other), host.name, other)
   await Promise.all([
     refreshHostsForSpec(context, spec, options.among),
     measureRoundTrips(context, spec, options.among),

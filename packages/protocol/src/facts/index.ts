@@ -4,6 +4,7 @@ import { backupCopiesFact } from './backup-copies.ts'
 import { k3sBinaryFact } from './binary.ts'
 import { clusterClaimFact } from './claim.ts'
 import { k3sConfigFact } from './config.ts'
+import { deniedOptionsFact } from './denied-options.ts'
 import { etcdFact } from './etcd.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
@@ -49,6 +50,7 @@ export const HOST_FACTS = {
   drift: driftFact,
   nodePassword: nodePasswordFact,
   backupCopies: backupCopiesFact,
+  deniedOptions: deniedOptionsFact,
 } as const
 
 type Facts = typeof HOST_FACTS

@@ -12,6 +12,7 @@ import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
+import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
@@ -30,6 +31,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BUILT_IN_ADDON_FIXES,
   ...BACKUP_HEALTH_FIXES,
   ...ADOPTION_FIXES,
+  ...OPTION_FIXES,
   ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...DRIFT_FIXES,

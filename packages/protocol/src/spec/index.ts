@@ -38,6 +38,7 @@ export {
   summarizeApprovedManifest,
   validateManifest,
 } from './manifests/manifest-summary.ts'
+export { moveHostSettings } from './move-host-settings.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export { haveSameInheritedOptions } from './options/inherited-options.ts'
 export type { K3sOption } from './options/option.ts'

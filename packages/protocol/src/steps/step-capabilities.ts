@@ -38,7 +38,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
       ca: Capability.caPinning,
     },
   },
-  'k3s.rotate': { min: Capability.rotation },
+  'k3s.rotate': { min: Capability.rotation, required: { 'what.encryption': Capability.anyOption } },
   'k3s.to-etcd': BASE,
   'etcd.promote': BASE,
   'node.drain': { ...BASE, required: { returns: Capability.upgradeDrain, force: Capability.upgradeDrain } },
@@ -91,8 +91,14 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
 
 type Step = { readonly kind: StepKind; readonly params: unknown }
 
+/** A path may end in one value of a parameter. */
 const valueAt = (params: unknown, path: string): unknown =>
-  path.split('.').reduce((value, key) => (value as Record<string, unknown> | undefined)?.[key], params)
+  path
+    .split('.')
+    .reduce(
+      (value, key) => (value === key ? value : (value as Record<string, unknown> | undefined)?.[key]),
+      params,
+    )
 
 /** The capability that an agent needs to run a step with these parameters. */
 export const requiredCapability = ({ kind, params }: Step): number => {

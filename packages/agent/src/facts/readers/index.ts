@@ -3,6 +3,7 @@ import { readBackupCopies } from './backup-copies.ts'
 import { createK3sBinaryReader, readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
 import { readK3sConfigFact } from './config.ts'
+import { readDeniedOptions } from './denied-options.ts'
 import { createDriftReader } from './drift.ts'
 import { readEtcdMemberFact } from './etcd.ts'
 import { readFirewall } from './firewall.ts'
@@ -49,6 +50,7 @@ export const FACT_READERS: FactReaders = {
   drift: createDriftReader(inspectBinary),
   nodePassword: readNodePassword,
   backupCopies: readBackupCopies,
+  deniedOptions: readDeniedOptions,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
 }

@@ -13,7 +13,7 @@ import {
   readK3sStartFlags,
 } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../host.ts'
-import { kubeletIdentity } from '../kube.ts'
+import { readKubeletIdentity } from './kubelet-api.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
 /** Returns a FileSource that follows symlinks, as k3s and systemd do. */
@@ -43,7 +43,7 @@ export const readRunningK3sSettings = async (
   role: Role,
   node: string,
 ): Promise<NodeSettings | null> => {
-  const response = await host.kube.get(kubeletIdentity(role), `/api/v1/nodes/${node}`)
+  const response = await host.kube.get(await readKubeletIdentity(host, role), `/api/v1/nodes/${node}`)
   const { ignored } = parseK3sCommand(k3sArgumentsOf(await readK3sService(fileSourceOf(host), role)))
   return parseNodeSettings(response?.body ?? '', ignored)
 }

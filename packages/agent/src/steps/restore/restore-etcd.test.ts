@@ -105,6 +105,7 @@ describe('k3s.restore on etcd', () => {
       '/usr/local/bin/k3s',
       'server',
       '--server=',
+      '--etcd-s3=false',
       '--cluster-reset',
       `--cluster-reset-restore-path=${FOLDER}/etcd.db`,
     ])

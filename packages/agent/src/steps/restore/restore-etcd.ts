@@ -54,6 +54,8 @@ const command = (binary: string, { params }: Context): readonly string[] => [
   binary,
   'server',
   '--server=',
+  // With `etcd-s3`, k3s would look for the snapshot in the bucket.
+  '--etcd-s3=false',
   '--cluster-reset',
   `--cluster-reset-restore-path=${snapshotFile({ name: params.snapshot, datastore: 'etcd' })}`,
 ]

@@ -1,5 +1,6 @@
 import type { Round, PlannerInput, Rule } from '@drover/protocol'
 import { checkAgentCapabilities } from './agent-too-old.ts'
+import { checkRefusedSettings } from './refused-settings.ts'
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from './requests.ts'
@@ -137,6 +138,11 @@ export const planRound = (rawInput: PlannerInput): Round => {
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
     waits: withoutWaitsBehindCni(input, waits),
-    findings: [...before, ...checkAgentCapabilities(input, actions), ...checkInvariants(input, actions)],
+    findings: [
+      ...before,
+      ...checkAgentCapabilities(input, actions),
+      ...checkRefusedSettings(input, actions),
+      ...checkInvariants(input, actions),
+    ],
   }
 }

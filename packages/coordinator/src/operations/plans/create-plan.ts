@@ -16,6 +16,7 @@ import {
 import type { PlanningDeps } from '../../context/context.ts'
 import { withDiffs } from '../../core/diff/with-diffs.ts'
 import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
+import { withAdminOnlyChanges } from '../../core/planner/admin-only-changes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-firewall.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
@@ -158,8 +159,10 @@ export const createPlan = async (
   return storePlan(context, plan, { ...options, base })
 }
 
-const planWithDiffs = ({ state }: Deps, input: PlannerInput, outcome: ResolveOutcome): Plan =>
-  withDiffs(buildPlan(input, outcome), input, state.clusters.get(input.spec.cluster))
+const planWithDiffs = ({ state }: Deps, input: PlannerInput, outcome: ResolveOutcome): Plan => {
+  const approved = state.clusters.get(input.spec.cluster)
+  return withAdminOnlyChanges(withDiffs(buildPlan(input, outcome), input, approved), approved?.spec)
+}
 
 const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
   [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {

@@ -119,6 +119,7 @@ export const STORED_PLAN: z.ZodType<Plan> = storedObjectSchema<Plan>({
   ),
   runnersUp: z.array(StoredMessageSchema),
   diffs: z.looseObject({ spec: diffs.nullable(), files: diffs }).optional(),
+  adminOnly: text.optional(),
 })
 
 export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>({

@@ -12,6 +12,7 @@ import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
 import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { desiredLabelsAndTaints } from './node-labels.ts'
+import { withoutPendingEncryption } from './secrets-encryption.ts'
 
 /** The labels and taints that a new Node registers with. Later changes are made by `node.label`. */
 const nodeKeys = (input: PlannerInput, id: HostId): K3sConfig => {
@@ -106,7 +107,7 @@ const proxyKeys = ({ settled: resolved }: PlannerInput, id: HostId, options: K3s
 
 /** Returns the first server's config for after its data has moved from SQLite to etcd. */
 export const configAfterEtcdMigration = (input: PlannerInput): K3sConfig =>
-  configOf(input, { id: input.settled.seed, afterMigration: true })
+  withoutPendingEncryption(input, configOf(input, { id: input.settled.seed, afterMigration: true }))
 
 /**
  * Returns the exact content of Drover's k3s drop-in for a host: node name, addresses, token files, CIDRs,
@@ -114,7 +115,7 @@ export const configAfterEtcdMigration = (input: PlannerInput): K3sConfig =>
  * server's data is still in SQLite.
  */
 export const hostConfig = (input: PlannerInput, id: HostId): K3sConfig =>
-  configOf(input, { id, afterMigration: false })
+  withoutPendingEncryption(input, configOf(input, { id, afterMigration: false }))
 
 const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
   const { id } = target

@@ -3,6 +3,8 @@ import { checkAddonRequirements } from '../addons/check-addons.ts'
 import { checkAddonPlacement } from '../addons/check-placement.ts'
 import { checkAdoption } from '../adoption/check-adoption.ts'
 import { checkClonedHost } from './cloned-host.ts'
+import { checkEncryptionChange } from '../encryption/check-encryption.ts'
+import { checkHostOptions } from './check-options.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
 import { checkCniNeeded } from '../cni/check-cni.ts'
 import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
@@ -50,6 +52,8 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkAdoption(input),
     ...checkNodeNetwork(input),
     ...checkImmutableSettings(input),
+    ...checkHostOptions(input),
+    ...checkEncryptionChange(input),
     ...checkUnknownNodeNames(input),
     ...checkUpgrade(input),
     ...checkCniNeeded(input),

@@ -1,5 +1,6 @@
 import { type Finding, type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
+import { resolveRotationCounts } from '../encryption/resolve-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
@@ -167,9 +168,9 @@ const sharedSettingsGeneration = ({ previous, approved, spec }: ResolveInput, is
   (!isMoved && (approved === undefined || haveSameInheritedOptions(approved, spec)) ? 0 : 1)
 
 /** Carries over the fields that don't come from the spec: lost hosts and rotation counters. */
-const carriedOverFields = ({ previous }: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
-  ...(previous?.lost === undefined ? {} : { lost: previous.lost }),
-  ...(previous?.rotated === undefined ? {} : { rotated: previous.rotated }),
+const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
+  ...(input.previous?.lost === undefined ? {} : { lost: input.previous.lost }),
+  ...resolveRotationCounts(input),
 })
 
 /**
