@@ -11,6 +11,8 @@ export const POD_PORT = 8080
 /** Options for a test pod. `server` runs kubectl when k3s is real, and `index` selects the host's pod subnet. */
 export type TestPodSpec = {
   readonly on: Host
+  /** The name of that host's Node, if it is another. */
+  readonly node?: string
   readonly server: Host
   readonly isReal: boolean
   readonly index: number
@@ -51,13 +53,13 @@ const imitatePod = async ({ on, index, hostPorts }: TestPodSpec): Promise<[strin
   return [ip, 'pod']
 }
 
-const manifest = ({ on, hostPorts }: TestPodSpec): string =>
+const manifest = ({ on, node = on.name, hostPorts }: TestPodSpec): string =>
   JSON.stringify({
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: `web-${on.name}`, labels: { app: 'web' } },
     spec: {
-      nodeName: on.name,
+      nodeName: node,
       terminationGracePeriodSeconds: 0,
       containers: [
         {

@@ -86,7 +86,7 @@ const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, view: ClusterRespon
 type NodeLists = readonly Readonly<Record<string, ObservedNode>>[]
 
 /** A Node counts as Ready or missing only if most servers say so, so that one can't overrule the others. */
-const nodeVerdict = ({ name }: MemberInput, lists: NodeLists): Verdict => {
+const nodeVerdict = ({ name: host, nodeName: name = host }: MemberInput, lists: NodeLists): Verdict => {
   if (lists.length === 0) return CHECKING
   const nodes = lists.filter((list) => Object.hasOwn(list, name))
   if (nodes.filter((list) => list[name]?.ready).length * 2 > lists.length) return PASSED

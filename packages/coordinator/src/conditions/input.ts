@@ -7,6 +7,8 @@ import type { HostVerdicts, Verdict } from './verdict.ts'
 export type MemberInput = {
   readonly id: HostId
   readonly name: string
+  /** The name of its Node, if that isn't `name`. */
+  readonly nodeName?: string | undefined
   readonly role: Role
   /** True only while its reports are fresh. Otherwise `facts` is its last state, which proves nothing. */
   readonly reachable: Verdict

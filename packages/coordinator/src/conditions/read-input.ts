@@ -116,6 +116,7 @@ export const readConditionInput = (
     return {
       id,
       name,
+      nodeName: cluster.settled.node[id]?.name,
       role,
       ...report,
       reachable: reachabilityOf(state, host, now),

@@ -64,6 +64,7 @@ const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): Cau
   const text = describeCause(reason, {
     cluster,
     host: member?.name ?? hosts[0],
+    node: member?.nodeName,
     role: member?.role,
     subject,
     fix,

@@ -24,7 +24,10 @@ export const findMissingNodeAddresses = (
     const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
     if (expected === undefined || nics === undefined) return []
     const addresses = nics.flatMap((nic) => nic.addresses)
-    if (addresses.some(({ ip, iface }) => ip === expected.ip && iface === expected.iface)) return []
+    const { iface, secondIp } = expected
+    const hasFirst = addresses.some((one) => one.ip === expected.ip && one.iface === iface)
+    const ip = hasFirst ? secondIp : expected.ip
+    if (ip === undefined || (hasFirst && addresses.some((one) => one.ip === ip))) return []
     const actual = formatAddresses({ addresses, defaultInterface: null })
-    return [finding('asks', createMessage('finding.address-gone', { host, ...expected, has: actual }), [id])]
+    return [finding('asks', createMessage('finding.address-gone', { host, ip, iface, has: actual }), [id])]
   })

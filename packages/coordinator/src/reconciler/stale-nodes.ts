@@ -12,6 +12,15 @@ import { removedHostName } from '../state/removed-host-name.ts'
 const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
   (inventory.sections.state?.foreignK3s.length ?? 0) > 0 && (facts?.value.facts.claim ?? null) === null
 
+const isNamed = ({ id, name: stored }: HostRow, name: string): boolean =>
+  stored === name || stored === removedHostName({ id, name })
+
+/** The spec may no longer have a former member's `nodeName`, which is usually its full hostname. */
+const hadNode = ({ spec: { nodes = {} } }: PlannerInput, host: HostRow, node: string): boolean =>
+  isNamed(host, node) ||
+  (node.includes('.') && host.hostname.toLowerCase() === node) ||
+  Object.entries(nodes).some(([name, { nodeName }]) => nodeName === node && isNamed(host, name))
+
 /**
  * Adds to the planner's input the Nodes that a restore brought back for hosts that are no longer members,
  * including removed hosts. Nodes of machines that Drover never knew are left alone.
@@ -28,7 +37,7 @@ export const withStaleNodes = async (
   const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
     const stored = hosts.find(
-      (host) => host.name === name || host.name === removedHostName({ id: host.id, name }),
+      (host) => input.settled.roles[host.id] === undefined && hadNode(input, host, name),
     )
     if (stored === undefined || hasOwnK3s(state.hosts.get(stored.id) ?? stored)) return []
     return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]

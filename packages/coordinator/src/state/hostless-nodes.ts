@@ -1,5 +1,6 @@
 import { compareNames, type ObservedNode } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
+import { nodeNameOfHost } from './node-name.ts'
 import { observedClusterOf } from './planner-view.ts'
 import { memberHostsOf, type FleetState } from './fleet-state.ts'
 
@@ -8,7 +9,9 @@ import { memberHostsOf, type FleetState } from './fleet-state.ts'
  * or were added outside Drover.
  */
 export const nodesWithoutHost = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
-  const hosts = new Set(memberHostsOf(state, cluster.settled.roles).map(({ name }) => name))
+  const hosts = new Set(
+    memberHostsOf(state, cluster.settled.roles).map((host) => nodeNameOfHost(cluster.settled, host)),
+  )
   return Object.values(observedClusterOf(state, cluster).nodes)
     .filter(({ name }) => !hosts.has(name))
     .toSorted((a, b) => compareNames(a.name, b.name))

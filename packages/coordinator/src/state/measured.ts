@@ -13,6 +13,11 @@ const outboundInterfacesOf = ({
   }
 }
 
+/** A route has no family of its own here, so a default route without a gateway may be IPv6. */
+const lacksIpv6DefaultRoute = ({ nics, routes }: NetworkSection): boolean =>
+  nics.some(({ addresses }) => addresses.some(({ ip }) => ip.includes(':'))) &&
+  !routes.some(({ dst, via }) => dst === 'default' && (via === null || via.includes(':')))
+
 /**
  * Condenses a host's inventory into the measurements that the planner reads, dated by its oldest section.
  * Returns null until every section has been reported.
@@ -31,6 +36,7 @@ export const hostMeasurementsOf = (
     diskFreeMb: state.data.freeMb,
     addresses: network.nics.flatMap((nic) => nic.addresses),
     ...outboundInterfacesOf(network),
+    ...(lacksIpv6DefaultRoute(network) ? { lacksIpv6DefaultRoute: true } : {}),
     cgroup: state.cgroup,
     clockOffsetMs,
     usedPorts: state.usedPorts,

@@ -18,6 +18,7 @@ import { memoizeByIdentity } from '../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
+import { nodeNameOfHost } from './node-name.ts'
 import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
 import {
   clusterOfHost,
@@ -31,6 +32,7 @@ import {
 type Nodes = Readonly<Record<string, ObservedNode>>
 
 type ClusterObservation = {
+  readonly resolved: ResolvedConfig['node']
   readonly ready: Fact<boolean>
   readonly nodes: Nodes | null
   /** The Nodes as reported by the server that manages labels. Other servers refresh labels less often. */
@@ -52,7 +54,7 @@ export const buildPlannerView = (
     incarnation: 0,
   }
   const memberList = etcdMemberListOf(state, { roles, node })
-  const observation = observeCluster(state, { roles, seed })
+  const observation = observeCluster(state, { roles, seed, node })
   const ca = clusterCaOf(state, { roles, incarnation })
   const hosts: Record<string, HostView> = {}
   const members = new Set([...memberHostsOf(state, roles), ...lostHostsOf(state, options.cluster)])
@@ -145,7 +147,7 @@ const mayJoin = (host: HostRow, cluster: string): boolean =>
  */
 const observeCluster = (
   state: FleetState,
-  { roles, seed }: Pick<ResolvedConfig, 'roles' | 'seed'>,
+  { roles, seed, node }: Pick<ResolvedConfig, 'roles' | 'seed' | 'node'>,
 ): ClusterObservation => {
   const servers = Object.entries(roles).filter(([, role]) => role === 'server')
   const seen = servers.flatMap(([id]) => {
@@ -162,6 +164,7 @@ const observeCluster = (
     fresh.find((facts) => facts.online && facts.value.cluster?.ready === true) ?? newest
   const reports = fresh.filter((facts) => (facts.value.cluster?.nodes ?? null) !== null)
   return {
+    resolved: node,
     ready: { value: value.cluster?.ready === true, seenAt },
     nodes: reports[0]?.value.cluster?.nodes ?? null,
     labelled: nodesFromLabelServer(reports, seed),
@@ -292,10 +295,11 @@ export const observedClusterOf = (state: FleetState, { settled: resolved }: Clus
 
 /** Returns the state of the host's Node, as the servers report it. */
 const nodeOf = (
-  { name }: HostRow,
+  host: HostRow,
   observation: ClusterObservation,
 ): Pick<HostView['external'], 'node' | 'kubelet' | 'drained' | 'given'> => {
   if (observation === null || observation.nodes === null) return {}
+  const name = nodeNameOfHost({ node: observation.resolved }, host)
   const node = nodeIn(observation.nodes, name)
   const given = nodeIn(observation.labelled, name)?.given
   return {

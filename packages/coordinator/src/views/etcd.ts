@@ -78,10 +78,17 @@ const serverAtPeer = (state: FleetState, cluster: ClusterRow, peer: string): str
   return id === undefined ? null : hostNameOf(state, id)
 }
 
+type MemberContext = {
+  readonly leader: string | null
+  readonly server: string | null
+  /** The names of the servers' Nodes, by host name. */
+  readonly nodeNames: ReadonlyMap<string | null, string | undefined>
+}
+
 const etcdMemberView = (
   listed: ListedMember,
   reports: readonly EtcdReport[],
-  { leader, server }: { readonly leader: string | null; readonly server: string | null },
+  { leader, server, nodeNames }: MemberContext,
 ): EtcdResponse['members'][number] => {
   const own = selfReportOf(reports.find(({ etcd }) => etcd.id === listed.id))
   // A server that reports another member ID has joined again, and this member is no longer its own.
@@ -91,7 +98,7 @@ const etcdMemberView = (
     name: listed.name,
     member: listed.learner ? 'learner' : 'voter',
     leader: listed.id === leader,
-    etcdIsVoter: etcdIsVoterCondition(reports, host),
+    etcdIsVoter: etcdIsVoterCondition(reports, nodeNames.get(host) ?? host),
     peer: listed.peer === '' ? null : listed.peer,
     ...own,
     host,
@@ -113,8 +120,11 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
   const reports = etcdReportsOf(state, cluster, now)
   const leader = reports.find(({ etcd, isFresh }) => isFresh && etcd.leader !== null)?.etcd.leader ?? null
   const list = memberListOf(reports)
+  const nodeNames = new Map(
+    serverIdsOf(cluster).map((id) => [hostNameOf(state, id), cluster.settled.node[id]?.name]),
+  )
   const members = list.map((listed) =>
-    etcdMemberView(listed, reports, { leader, server: serverAtPeer(state, cluster, listed.peer) }),
+    etcdMemberView(listed, reports, { leader, nodeNames, server: serverAtPeer(state, cluster, listed.peer) }),
   )
   const voting = members.filter(({ member }) => member === 'voter')
   const voters = voting.length

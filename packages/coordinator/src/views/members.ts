@@ -28,7 +28,7 @@ const memberView = (
   role: Member['role'],
 ): Member => {
   const host = state.hosts.get(id)
-  const ip = cluster.settled.node[id]?.ip ?? ''
+  const { ip = '', name: nodeName, externalIps } = cluster.settled.node[id] ?? {}
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
   const { own, seenAt } = plannerFactsOf(host)
   const [isKnown, online] = [seenAt !== null, isHostOnline(state, host)]
@@ -36,6 +36,8 @@ const memberView = (
     host: host.name,
     role,
     ip,
+    ...(nodeName === undefined ? {} : { nodeName }),
+    ...(externalIps === undefined ? {} : { externalIps: [...externalIps] }),
     online,
     node: nodeOf(host) ?? 'unknown',
     k3s: isKnown && online ? stateOf(own.k3s) : 'unknown',

@@ -7,6 +7,7 @@ import {
   createMessage,
   type Topology,
 } from '@drover/protocol'
+import { cidrsIn, familyOf } from '@drover/protocol/spec'
 import { rankAddresses } from '../core/planner/resolve/network/choose-address.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -39,16 +40,20 @@ const interfaceOf = (
   }
 }
 
+/** Of a network's two ranges, returns the one that an address was chosen from. */
+const networkFor = (network: string | undefined, { ip }: InterfaceAddress): string | undefined =>
+  cidrsIn(network).find((cidr) => familyOf(cidr) === familyOf(ip)) ?? network
+
 const rejectedOf = (
   { nics, defaultRoute }: NetworkSection,
   network: string | undefined,
-  { ip: own }: InterfaceAddress,
+  { ip: own, secondIp }: InterfaceAddress & { readonly secondIp?: string },
 ): Link['rejected'] =>
   rankAddresses(
     { addresses: nics.flatMap((nic) => nic.addresses), defaultInterface: defaultRoute?.iface ?? null },
     { network, family: own.includes(':') ? 6 : 4 },
   )
-    .filter(({ ip }) => ip !== own)
+    .filter(({ ip }) => ip !== own && ip !== secondIp)
     .slice(0, MAX_REJECTED)
     .map(({ iface, ip, rejection }) => ({
       iface,
@@ -64,15 +69,13 @@ const linksOf = ({ spec, settled: resolved }: ClusterRow, { id, name, inventory 
     const network = inventory.sections.network ?? NO_NETWORK
     const reason = resolved.why.find(({ args }) => args['ip'] === assigned.ip && args['host'] === name)
     const why = formatMessage(reason ?? createMessage('address.found'))
-    return [
-      {
-        use,
-        ...assigned,
-        ...interfaceOf(network, assigned),
-        why,
-        rejected: rejectedOf(network, spec.network[use], assigned),
-      },
-    ]
+    const { ip, iface, secondIp }: InterfaceAddress & { readonly secondIp?: string } = assigned
+    const rejected = rejectedOf(network, networkFor(spec.network[use], assigned), assigned)
+    const first = { use, ip, iface, ...interfaceOf(network, assigned), why, rejected }
+    if (secondIp === undefined) return [first]
+    const second = { ip: secondIp, iface }
+    const paired = formatMessage(createMessage('address.paired', { host: name, ...second, other: ip }))
+    return [first, { use, ...second, ...interfaceOf(network, second), why: paired, rejected: [] }]
   })
 
 /** Builds the view of a cluster's hosts and their networks, as approved. */

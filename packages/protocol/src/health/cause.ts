@@ -1,6 +1,6 @@
 /**
- * The text for one reason of a condition. The templates may use `{cluster}`, `{host}`, `{unit}` (k3s or
- * k3s-agent) and `{subject}`.
+ * The text for one reason of a condition. The templates may use `{cluster}`, `{host}`, `{node}`, `{unit}`
+ * (k3s or k3s-agent) and `{subject}`.
  */
 export type Cause = {
   /** What is wrong and why, as one sentence without the full stop. */

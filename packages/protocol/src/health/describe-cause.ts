@@ -19,6 +19,8 @@ const UNKNOWN_CAUSE: Cause = {
 export type CauseContext = {
   readonly cluster: string
   readonly host?: string | undefined
+  /** The name of the host's Node, if it is another. */
+  readonly node?: string | undefined
   readonly role?: Role | undefined
   readonly subject?: string | undefined
   readonly fix?: CauseFix | undefined
@@ -41,7 +43,14 @@ const remedyOf = ({ advice, command }: CauseFix): string | null => {
 /** Formats the message and remedy for a reason. */
 export const describeCause = (reason: string, context: CauseContext): CauseText => {
   const { cluster, host = 'a host', role = 'server', subject = 'unknown' } = context
-  const values: Readonly<Record<string, string>> = { cluster, host, subject, reason, unit: k3sUnitOf(role) }
+  const values: Readonly<Record<string, string>> = {
+    cluster,
+    host,
+    node: context.node ?? host,
+    subject,
+    reason,
+    unit: k3sUnitOf(role),
+  }
   const fill = (text: string): string =>
     text.replaceAll(/\{(\w+)\}/g, (all, key: string) => values[key] ?? all)
   const cause = (Object.hasOwn(CAUSES, reason) ? CAUSES[reason] : undefined) ?? UNKNOWN_CAUSE

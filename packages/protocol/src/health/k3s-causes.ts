@@ -175,7 +175,7 @@ export const K3S_CAUSES = {
   },
   DuplicateNodeName: {
     message: "k3s on {host} can't join: another etcd member has the same Node name",
-    advice: 'if that member is no longer running, remove it with `kubectl delete node {host}`',
+    advice: 'if that member is no longer running, remove it with `kubectl delete node {node}`',
     command: APPLY_COMMAND,
   },
   EtcdJoinFailed: {

@@ -17,6 +17,8 @@ export type HostMeasurements = {
   readonly defaultInterface: string | null
   /** The line of `ip` output that shows the default route. */
   readonly defaultEvidence?: string
+  /** Set if the host has an IPv6 address, but no IPv6 default route. */
+  readonly lacksIpv6DefaultRoute?: true
   /** The host's VPN interfaces, each with its UDP listening port if known. */
   readonly vpns?: readonly { readonly iface: string; readonly port: number | null }[]
   readonly cgroup: 'v1' | 'v2'
@@ -25,7 +27,7 @@ export type HostMeasurements = {
   readonly usedPorts: readonly string[]
   /** Traces of a k3s that Drover did not install. Empty if there are none. */
   readonly foreignK3s: readonly string[]
-  /** The values of the sysctls that `protect-kernel-defaults` needs, by name. */
+  /** The sysctls that `protect-kernel-defaults` needs, and each interface's `accept_ra`, by name. */
   readonly kernel: Readonly<Record<string, number>>
   /** The availability of each kernel module that k3s needs. */
   readonly modules?: HostStateSection['modules']

@@ -29,6 +29,8 @@ export const ClusterResponseSchema = z
         host: z.string(),
         role: z.enum(['server', 'agent']),
         ip: z.string(),
+        nodeName: z.string().optional().describe("the name of its Node; absent: the host's name"),
+        externalIps: z.array(z.string()).optional().describe('its node-external-ip; absent: none'),
         online: z.boolean(),
         node: z.enum(['absent', 'notReady', 'ready', 'cordoned', 'unknown']),
         k3s: z.string().describe('state of the service'),

@@ -1,5 +1,6 @@
 import { familyOf, splitCommaList } from '../net/comma-list.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import { k3sOptionsFor } from './options/options.ts'
 
 type HostSettings = NonNullable<ClusterSpec['nodes']>[string]
 
@@ -14,3 +15,11 @@ export const ipFamiliesOf = ({ network }: Pick<ClusterSpec, 'network'>): readonl
 /** The addresses in the value of a k3s option such as `node-external-ip`. */
 export const addressesIn = (value: unknown): string[] =>
   [value].flat().flatMap((item) => (typeof item === 'string' ? splitCommaList(item) : []))
+
+/** The prefix length of the pod range that each Node gets. */
+export const nodePrefixOf = (spec: ClusterSpec, family: 4 | 6): number => {
+  const pattern = new RegExp(`^-*node-cidr-mask-size(?:-ipv${String(family)})?=(\\d{1,3})$`)
+  const args = [k3sOptionsFor(spec, 'server')['kube-controller-manager-arg'] ?? []].flat()
+  const given = args.flatMap((arg) => pattern.exec(String(arg))?.[1] ?? []).at(-1)
+  return Number(given ?? (family === 4 ? 24 : 64))
+}

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -16,7 +16,7 @@ export const etcdPromoteStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the joining host'),
-      node: NameSchema.describe('its Node, which its member is named after'),
+      node: NodeNameSchema.describe('its Node, which its member is named after'),
       ip: z.string().max(64).describe('its node address, at which its peers reach it'),
     }),
   result: () => z.strictObject({ id: z.string().max(20), voters: z.int().min(1) }),
@@ -32,7 +32,7 @@ export const etcdPromoteStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
     ip: '10.0.0.12',
   },
 })

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -13,7 +13,7 @@ export const etcdRemoveStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host whose member is removed'),
-      node: NameSchema.describe('its Node, which its member is named after'),
+      node: NodeNameSchema.describe('its Node, which its member is named after'),
       ip: z.string().max(64).describe('its node address, at which its peers reach it'),
       only: z.enum(['learner', 'any']).describe('learner: never remove a voter'),
     }),
@@ -33,7 +33,7 @@ export const etcdRemoveStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
     ip: '10.0.0.12',
     only: 'any',
   },

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -13,7 +13,7 @@ export const nodeDeleteStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host that has left'),
-      node: NameSchema.describe('its Node'),
+      node: NodeNameSchema.describe('its Node'),
       role: z.enum(['server', 'agent']).describe('the role that it had'),
     }),
   result: () => z.strictObject({ seconds: z.int().min(0) }),
@@ -34,7 +34,7 @@ export const nodeDeleteStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
     role: 'agent',
   },
 })

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -16,7 +16,7 @@ export const nodeDrainStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host that is drained'),
-      node: NameSchema.describe('its Node'),
+      node: NodeNameSchema.describe('its Node'),
       returns: z
         .literal(true)
         .optional()
@@ -50,6 +50,6 @@ export const nodeDrainStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
   },
 })

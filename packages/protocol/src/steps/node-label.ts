@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { LabelsAndTaintsSchema } from '../k3s/labels-and-taints.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
@@ -17,7 +17,7 @@ export const nodeLabelStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host whose Node it is'),
-      node: NameSchema.describe('its Node'),
+      node: NodeNameSchema.describe('its Node'),
       given: LabelsAndTaintsSchema.describe(
         'all labels and taints that the spec has for it, as key=value and key=value:Effect',
       ),
@@ -45,7 +45,7 @@ export const nodeLabelStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
     given: ['tier=web', 'dedicated=web:NoSchedule'],
   },
 })

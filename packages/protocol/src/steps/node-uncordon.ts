@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
@@ -13,7 +13,7 @@ export const nodeUncordonStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host that accepts pods again'),
-      node: NameSchema.describe('its Node'),
+      node: NodeNameSchema.describe('its Node'),
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
@@ -28,6 +28,6 @@ export const nodeUncordonStep = defineStep({
     cluster: ClusterNameSchema.parse('home'),
     incarnation: 1,
     member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NameSchema.parse('two'),
+    node: NodeNameSchema.parse('two'),
   },
 })

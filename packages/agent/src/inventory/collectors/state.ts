@@ -8,6 +8,7 @@ import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../existing-paths.ts'
 import { readPortConflicts } from '../read-port-conflicts.ts'
 import { withTimeoutOrNull } from '../with-timeout.ts'
+import { readAcceptRa } from '../read-accept-ra.ts'
 import { readK3sCertificates } from '../read-certificates.ts'
 import { readDataDisk } from '../read-data-disk.ts'
 import { readExistingK3s } from '../read-existing-k3s.ts'
@@ -102,5 +103,7 @@ const readKernel = async (): Promise<Record<string, number>> => {
       async (name) => [name, Number((await readText(sysctlPath(name), 64)) ?? 'NaN')] as const,
     ),
   )
-  return Object.fromEntries(pairs.filter(([, value]) => Number.isSafeInteger(value)))
+  return Object.fromEntries(
+    [...pairs, ...(await readAcceptRa())].filter(([, value]) => Number.isSafeInteger(value)),
+  )
 }

@@ -35,7 +35,7 @@ describe('networks', () => {
     [
       'a prefix that is too long',
       '{ pods: 10.42.0.0/33 }',
-      '6:12 network.pods: must be a CIDR such as 10.42.0.0/16',
+      '6:12 network.pods: must be a CIDR such as 10.42.0.0/16, or two such as [10.42.0.0/16, fd00:42::/56]',
     ],
     [
       'neither CIDR nor interface',

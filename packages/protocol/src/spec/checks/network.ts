@@ -1,7 +1,10 @@
 import { type Cidr, cidrStringsOverlap, parseCidr } from '../../net/cidr.ts'
-import { suggestNetworkRanges } from '../../net/default-ranges.ts'
+import { cidrsIn, familyOf } from '../../net/comma-list.ts'
+import { DEFAULT_NETWORK_RANGES, suggestNetworkRanges } from '../../net/default-ranges.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
+import { ipFamiliesOf, nodePrefixOf } from '../host-network.ts'
+import { checkHostNetworks } from './host-networks.ts'
 
 const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
   ['0.0.0.0/8', "isn't a network that hosts can use"],
@@ -14,22 +17,14 @@ const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
   ['ff00::/8', 'is multicast'],
 ]
 
-/**
- * The longest usable prefixes. k3s gives each node a /24 (IPv6: /64) for pods, and services need a range of
- * their own.
- */
+/** The longest usable prefixes. */
 const LARGEST_PREFIX = {
-  pods: { 4: 24, 6: 64 },
   services: { 4: 28, 6: 124 },
   node: { 4: 32, 6: 128 },
   external: { 4: 32, 6: 128 },
 } as const
-/**
- * The shortest usable prefixes. Kubernetes refuses to start if the pod CIDR has room for more than 65,536
- * nodes.
- */
+/** The shortest usable prefixes. */
 const SMALLEST_PREFIX = {
-  pods: { 4: 8, 6: 48 },
   services: { 4: 12, 6: 108 },
   node: { 4: 4, 6: 8 },
   external: { 4: 4, 6: 8 },
@@ -37,41 +32,93 @@ const SMALLEST_PREFIX = {
 
 type Field = 'node' | 'external' | 'pods' | 'services'
 
-const reasonFor = (field: Field, text: string, cidr: Cidr): string | null => {
+type Limits = readonly [min: number, max: number]
+
+const limitsOf = (spec: ClusterSpec, field: Field, { family }: Cidr): Limits => {
+  if (field !== 'pods') return [SMALLEST_PREFIX[field][family], LARGEST_PREFIX[field][family]]
+  // Kubernetes refuses to start if the range has room for more than 65,536 Nodes.
+  const perNode = nodePrefixOf(spec, family)
+  return [Math.max(0, perNode - 16), perNode]
+}
+
+const reasonFor = (text: string, cidr: Cidr, [min, max]: Limits): string | null => {
   const reserved = RESERVED.find(([range]) => cidrStringsOverlap(range, text))
   if (reserved !== undefined) return reserved[1]
   if (cidr.base !== cidr.address) return "isn't the first address of its network: clear the host bits"
-  const [min, max] = [SMALLEST_PREFIX[field][cidr.family], LARGEST_PREFIX[field][cidr.family]]
   if (cidr.prefix > max) return `is too small: it must be /${max} or larger`
   return cidr.prefix < min ? `is too large: it must be /${min} or smaller` : null
 }
 
-const checkOne = (field: Field, text: string): readonly SpecIssue[] => {
+const checkOne = (spec: ClusterSpec, field: Field, text: string): readonly SpecIssue[] => {
   const cidr = parseCidr(text)
   if (cidr === null) return []
-  const reason = reasonFor(field, text, cidr)
+  const reason = reasonFor(text, cidr, limitsOf(spec, field, cidr))
   return reason === null ? [] : [{ path: ['network', field], value: text, reason }]
 }
 
-const checkFamilies = (spec: ClusterSpec): readonly SpecIssue[] => {
-  const { pods, services, node } = spec.network
-  const family = parseCidr(pods)?.family
-  const others = [
-    ['services', services],
-    ['node', node ?? ''],
-  ] as const
-  return others.flatMap(([field, text]) => {
-    const cidr = parseCidr(text)
-    if (cidr === null || cidr.family === family) return []
-    return [
-      {
-        path: ['network', field],
-        value: text,
-        reason: `is IPv${cidr.family}, but network.pods is IPv${family}; for nodes of IPv${cidr.family} set ${suggestNetworkRanges(cidr.family)}`,
-      },
-    ]
-  })
+const familiesIn = (text: string | undefined): string => cidrsIn(text).map(familyOf).join()
+
+const checkPairs = ({ network }: ClusterSpec): readonly SpecIssue[] =>
+  (['node', 'pods', 'services'] as const)
+    .filter((field) => ['4,4', '6,6'].includes(familiesIn(network[field])))
+    .map((field) => ({
+      path: ['network', field],
+      value: network[field],
+      reason: 'has two ranges of one IP family: give one range, or one IPv4 and one IPv6 range',
+    }))
+
+const otherFamilyIssue = (field: Field, text: string, { network }: ClusterSpec): SpecIssue => ({
+  path: ['network', field],
+  value: text,
+  reason: `is IPv${familyOf(text)}, but network.pods is IPv${familyOf(network.pods)}; for nodes of IPv${familyOf(text)} set ${suggestNetworkRanges(familyOf(text))}`,
+})
+
+const checkServiceFamilies = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const { pods, services } = spec.network
+  if (familiesIn(pods) === familiesIn(services)) return []
+  const all = { pods: cidrsIn(pods), services: cidrsIn(services) }
+  if (all.pods.length + all.services.length === 2) return [otherFamilyIssue('services', services, spec)]
+  const [field, other] =
+    all.pods.length < 2 ? (['pods', 'services'] as const) : (['services', 'pods'] as const)
+  const wanted = all[other]
+    .map(familyOf)
+    .map(
+      (family) =>
+        all[field].find((cidr) => familyOf(cidr) === family) ?? DEFAULT_NETWORK_RANGES[family][field],
+    )
+  return [
+    {
+      path: ['network', field],
+      value: spec.network[field],
+      reason: `needs the IP families of network.${other}, in the same order: set it to [${wanted.join(', ')}]`,
+    },
+  ]
 }
+
+const checkFamilies = (spec: ClusterSpec): readonly SpecIssue[] => [
+  ...checkServiceFamilies(spec),
+  ...cidrsIn(spec.network.node)
+    .filter((cidr) => !ipFamiliesOf(spec).includes(familyOf(cidr)))
+    .map((cidr) => otherFamilyIssue('node', cidr, spec)),
+]
+
+const MUST_NOT_OVERLAP: readonly (readonly [field: Field, other: Field])[] = [
+  ['services', 'pods'],
+  ['pods', 'node'],
+  ['services', 'node'],
+  ['pods', 'external'],
+  ['services', 'external'],
+  ['external', 'node'],
+]
+
+const checkOverlaps = ({ network }: ClusterSpec): readonly SpecIssue[] =>
+  MUST_NOT_OVERLAP.flatMap(([field, other]) =>
+    cidrsIn(network[field]).flatMap((value) =>
+      cidrsIn(network[other])
+        .filter((taken) => cidrStringsOverlap(value, taken))
+        .map((taken) => ({ path: ['network', field], value, reason: `overlaps network.${other} ${taken}` })),
+    ),
+  )
 
 const checkBackendConflict = (spec: ClusterSpec): readonly SpecIssue[] =>
   (['options', 'serverOptions'] as const).flatMap((field) => {
@@ -87,31 +134,16 @@ const checkBackendConflict = (spec: ClusterSpec): readonly SpecIssue[] =>
         ]
   })
 
-/** Rejects network ranges that are unusable, overlap each other or mix IP families. */
+/** Rejects network ranges that are unusable, overlap each other or don't match in their IP families. */
 export const checkNetwork = (spec: ClusterSpec): readonly SpecIssue[] => {
-  const { pods, services, node = '', external = '' } = spec.network
-  const issues: SpecIssue[] = [
-    ...checkOne('node', node),
-    ...checkOne('external', external),
-    ...checkOne('pods', pods),
-    ...checkOne('services', services),
-    ...checkFamilies(spec),
+  const pairs = checkPairs(spec)
+  return [
+    ...(['node', 'external', 'pods', 'services'] as const).flatMap((field) =>
+      cidrsIn(spec.network[field]).flatMap((cidr) => checkOne(spec, field, cidr)),
+    ),
+    ...(pairs.length > 0 ? pairs : checkFamilies(spec)),
     ...checkBackendConflict(spec),
+    ...checkOverlaps(spec),
+    ...checkHostNetworks(spec),
   ]
-  if (cidrStringsOverlap(pods, services))
-    issues.push({ path: ['network', 'services'], value: services, reason: `overlaps network.pods ${pods}` })
-  const inner = [
-    ['pods', pods],
-    ['services', services],
-  ] as const
-  const pairs = [
-    ...inner.map((one) => [...one, 'node', node] as const),
-    ...inner.map((one) => [...one, 'external', external] as const),
-    ['external', external, 'node', node] as const,
-  ]
-  for (const [field, text, other, taken] of pairs) {
-    if (cidrStringsOverlap(text, taken))
-      issues.push({ path: ['network', field], value: text, reason: `overlaps network.${other} ${taken}` })
-  }
-  return issues
 }

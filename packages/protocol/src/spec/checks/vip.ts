@@ -1,16 +1,18 @@
 import { VIP_SETTINGS } from '../../k3s/vip.ts'
 import { cidrContains, cidrStringsOverlap, parseCidr } from '../../net/cidr.ts'
+import { cidrsIn, familyOf } from '../../net/comma-list.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { unroutableReason } from './names.ts'
 
 const vipError = ({ network }: ClusterSpec, address: string): string | null => {
   const own = (['pods', 'services'] as const).find((field) =>
-    cidrStringsOverlap(`${address}/32`, network[field]),
+    cidrsIn(network[field]).some((cidr) => cidrStringsOverlap(`${address}/32`, cidr)),
   )
   if (own !== undefined) return `lies in network.${own} ${network[own]}, which is only for the cluster itself`
-  if (parseCidr(network.pods)?.family !== 4) return "doesn't work yet for a cluster with IPv6 addresses"
-  const nodes = parseCidr(network.node ?? '')
+  if (familyOf(cidrsIn(network.pods)[0] ?? '') !== 4)
+    return "doesn't work yet for a cluster with IPv6 addresses, unless network.pods starts with an IPv4 range"
+  const nodes = parseCidr(cidrsIn(network.node).find((cidr) => familyOf(cidr) === 4) ?? '')
   return nodes === null || cidrContains(nodes, address)
     ? unroutableReason(address)
     : `lies outside of network.node ${network.node ?? ''}, where the servers have their addresses`

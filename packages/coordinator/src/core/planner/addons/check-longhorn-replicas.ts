@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
@@ -33,10 +33,12 @@ const isDrained = (input: ResolveInput, id: HostId): boolean =>
 /** Reports the Longhorn volumes whose healthy replicas are all on leaving hosts. */
 export const checkLastLonghornReplicas = (
   input: ResolveInput,
-  { leaving = [] }: ResolvedConfig,
+  { leaving = [], node: resolvedNodes }: ResolvedConfig,
 ): readonly Finding[] => {
   if (leaving.length === 0) return []
-  const ids = new Map(leaving.map((id) => [hostNameOf(input, id), id]))
+  const ids = new Map(
+    leaving.map((id) => [nodeNameOf({ ...input, settled: { node: resolvedNodes } }, id), id]),
+  )
   return reportedVolumes(input).flatMap(({ nodes, ...volumes }) => {
     const on = nodes.flatMap((node) => ids.get(node) ?? [])
     if (on.length < nodes.length) return []

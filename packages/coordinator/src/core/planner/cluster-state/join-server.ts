@@ -5,9 +5,10 @@ import { serversInJoinOrder } from './join-order.ts'
 import { isLeaving } from './members.ts'
 import { membershipOf } from './membership.ts'
 import { nextRoleOf } from './role-changes.ts'
+import { serverUrlFor } from './server-addresses.ts'
 
 /** A remaining server that other hosts can join through. */
-type JoinCandidate = { readonly id: HostId; readonly url: string; readonly votes: boolean }
+type JoinCandidate = { readonly id: HostId; readonly votes: boolean }
 
 /**
  * Caches the servers to join through per input, because every host needs them. The first server leads the
@@ -18,9 +19,7 @@ const CANDIDATES_CACHE = new WeakMap<PlannerInput, readonly JoinCandidate[]>()
 const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
   const { node, seed } = input.settled
   const all = serversInJoinOrder(input).flatMap(({ id, membership }) =>
-    node[id] === undefined || isLeaving(input, id)
-      ? []
-      : [{ id, url: apiUrl(node[id].ip), votes: membership === 'voter' }],
+    node[id] === undefined || isLeaving(input, id) ? [] : [{ id, votes: membership === 'voter' }],
   )
   return [...all.filter(({ id }) => id === seed), ...all.filter(({ id }) => id !== seed)]
 }
@@ -52,7 +51,7 @@ const currentJoinServer = (
   candidates: readonly JoinCandidate[],
 ): JoinCandidate | undefined => {
   const named = configuredJoinUrl(input, id)
-  const candidate = candidates.find(({ url }) => url === named)
+  const candidate = candidates.find((server) => serverUrlFor(input, id, server.id) === named)
   return candidate !== undefined && (candidate.votes || hasStarted(input, id)) ? candidate : undefined
 }
 
@@ -70,15 +69,18 @@ export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => 
   return candidate?.id ?? (id === seed ? null : seed)
 }
 
+const isRemote = ({ settled: resolved }: PlannerInput, id: HostId): boolean =>
+  resolved.node[id]?.remote === true
+
 /**
- * Returns the virtual IP if the host joins through it, otherwise null. New agents use it, and joined agents
- * keep the address they joined through. Servers never use it, because they must find each other even without
- * quorum.
+ * Returns the virtual IP if the host joins through it, otherwise null. New agents at its site use it, and
+ * joined agents keep the address they joined through. Servers never use it, because they must find each other
+ * even without quorum.
  */
 export const joinVipOf = (input: PlannerInput, id: HostId): string | null => {
   const { vip } = input.spec
   const own = input.view.hosts[id]?.own
   if (vip === undefined || own === undefined || input.settled.roles[id] !== 'agent') return null
-  const isNew = own.k3s?.wasActive !== true && !hasStarted(input, id)
+  const isNew = own.k3s?.wasActive !== true && !hasStarted(input, id) && !isRemote(input, id)
   return isNew || configuredJoinUrl(input, id) === apiUrl(vip.address) ? vip.address : null
 }

@@ -10,7 +10,8 @@ import { k3sOptionsFor } from '@drover/protocol/spec'
 import { apiUrl } from '../cluster-state/api-url.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf, nodeNameOf } from '../cluster-state/name-of.ts'
+import { advertisedAddressOf, serverUrlFor, specJoinUrlOf } from '../cluster-state/server-addresses.ts'
 import { desiredLabelsAndTaints } from './node-labels.ts'
 import { withoutPendingEncryption } from './secrets-encryption.ts'
 
@@ -25,9 +26,9 @@ const nodeKeys = (input: PlannerInput, id: HostId): K3sConfig => {
 
 /** Returns the URL that a host joins through, or null for the first server while no other server votes. */
 export const joinUrl = (input: PlannerInput, id: HostId): string | null => {
-  const { node, apiEndpoint } = input.settled
-  const joinServer = joinServerOf(input, id)
-  return joinServer === null ? null : apiUrl(joinVipOf(input, id) ?? node[joinServer]?.ip ?? apiEndpoint)
+  const [joinServer, vip] = [joinServerOf(input, id), joinVipOf(input, id)]
+  if (joinServer === null) return null
+  return specJoinUrlOf(input, id) ?? (vip === null ? serverUrlFor(input, id, joinServer) : apiUrl(vip))
 }
 
 /** Returns `server` with the host's join URL, or `cluster-init` for a first server that has no join URL yet. */
@@ -42,12 +43,24 @@ const joinKeys = (input: PlannerInput, id: HostId): K3sConfig => {
  */
 type ConfigTarget = { readonly id: HostId; readonly afterMigration: boolean }
 
+const argName = (arg: string): string => arg.replace(/^-+|[+-]?=.*$/gs, '')
+
+/** The spec's arguments replace Drover's of the same name. */
+const mergeArgs = (own: readonly string[], fromSpec: K3sConfig[string] = []): string[] => {
+  const args = [fromSpec].flat().map(String)
+  return [...own.filter((arg) => !args.map(argName).includes(argName(arg))), ...args]
+}
+
 /**
  * Returns a server's etcd settings. Only the first server initializes etcd. Once another server votes, the
  * first gets a join URL too, which k3s uses only to rejoin after losing its data. All members share one
  * timing, and k3s's own snapshots are disabled.
  */
-const etcdKeys = (input: PlannerInput, { id, afterMigration }: ConfigTarget): K3sConfig => {
+const etcdKeys = (
+  input: PlannerInput,
+  { id, afterMigration }: ConfigTarget,
+  options: K3sConfig,
+): K3sConfig => {
   const { etcd, seed } = input.settled
   if (etcd === undefined) return {}
   // Omit the etcd settings while the first server is still on SQLite, or a reboot would make k3s migrate to
@@ -55,37 +68,46 @@ const etcdKeys = (input: PlannerInput, { id, afterMigration }: ConfigTarget): K3
   if (id === seed && !afterMigration && reportedDatastoreOf(input.view, seed) === 'sqlite') return {}
   return {
     ...joinKeys(input, id),
-    'etcd-disable-snapshots': true,
-    'etcd-arg': etcdArgs(etcd, etcdQuotaMb(input.spec)),
+    'etcd-disable-snapshots': options['etcd-disable-snapshots'] ?? true,
+    'etcd-arg': mergeArgs(etcdArgs(etcd, etcdQuotaMb(input.spec)), options['etcd-arg']),
   }
 }
 
+/** The names and addresses in the spec's join URLs. */
+const joinHostsOf = ({ network, nodes = {} }: PlannerInput['spec']): string[] =>
+  [network, ...Object.values(nodes)].flatMap(({ joinUrl: url }) =>
+    url === undefined ? [] : [url.replace(/^https:\/\/(?:\[(.*)\]|([^:/]*)).*$/, '$1$2')],
+  )
+
 /** The subject alternative names of a server's API certificate. */
-const sansOf = ({ spec, settled: resolved }: PlannerInput, id: HostId, ip: string): string[] => {
-  const { apiEndpoint = ip, vip, tlsSans } = spec
-  const externalIp = resolved.external?.[id]?.ip
-  return [
-    ...new Set([
-      apiEndpoint,
-      ip,
-      ...(vip === undefined ? [] : [vip.address]),
-      ...(externalIp === undefined ? [] : [externalIp]),
-      ...tlsSans,
-    ]),
+const sansOf = (input: PlannerInput, id: HostId): string[] => {
+  const { spec, settled: resolved } = input
+  const { ip = '', secondIp, externalIps = [] } = resolved.node[id] ?? {}
+  const names = [
+    spec.apiEndpoint ?? ip,
+    ip,
+    secondIp,
+    spec.vip?.address,
+    resolved.external?.[id]?.ip,
+    ...externalIps,
+    advertisedAddressOf(input, id),
+    ...spec.tlsSans,
+    ...joinHostsOf(spec),
   ]
+  return [...new Set(names.filter((name) => name !== undefined))]
 }
 
-const serverKeys = (input: PlannerInput, target: ConfigTarget, ip: string): K3sConfig => {
+const serverKeys = (input: PlannerInput, target: ConfigTarget, options: K3sConfig): K3sConfig => {
   const { spec } = input
   return {
-    ...etcdKeys(input, target),
-    'advertise-address': ip,
-    'tls-san': sansOf(input, target.id, ip),
+    ...etcdKeys(input, target, options),
+    'advertise-address': advertisedAddressOf(input, target.id),
+    'tls-san': sansOf(input, target.id),
     'token-file': K3S_LAYOUT.serverToken,
     'agent-token-file': K3S_LAYOUT.agentToken,
     'cluster-cidr': spec.network.pods,
     'service-cidr': spec.network.services,
-    'write-kubeconfig-mode': '0600',
+    'write-kubeconfig-mode': options['write-kubeconfig-mode'] ?? '0600',
   }
 }
 
@@ -120,16 +142,15 @@ export const hostConfig = (input: PlannerInput, id: HostId): K3sConfig =>
 const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
   const { id } = target
   const role = input.settled.roles[id] ?? 'agent'
-  const node = input.settled.node[id]
-  const ip = node?.ip ?? ''
-  const options = k3sOptionsFor(input.spec, role)
+  const { ip = '', secondIp, iface = '', flannelIface } = input.settled.node[id] ?? {}
+  const options = k3sOptionsFor(input.spec, role, hostNameOf(input, id))
   return {
     ...options,
     ...proxyKeys(input, id, options),
     ...nodeKeys(input, id),
-    ...(role === 'server' ? serverKeys(input, target, ip) : agentKeys(input, id)),
+    ...(role === 'server' ? serverKeys(input, target, options) : agentKeys(input, id)),
     'node-name': nodeNameOf(input, id),
-    'node-ip': ip,
-    'flannel-iface': node?.iface ?? '',
+    'node-ip': secondIp === undefined ? ip : `${ip},${secondIp}`,
+    'flannel-iface': flannelIface ?? iface,
   }
 }

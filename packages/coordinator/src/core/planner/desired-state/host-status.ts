@@ -1,13 +1,12 @@
 import {
   type K3sArtifactHashes,
   KUBELET_SYSCTLS,
-  parseCidr,
   type PlannerInput,
   renderK3sConfig,
   differingSysctls,
   type SysctlValues,
 } from '@drover/protocol'
-import { k3sOptionsFor } from '@drover/protocol/spec'
+import { ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { hasCurrentCredentials } from './rotated-credentials.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -60,8 +59,11 @@ export const isTokenPinnedToCa = (
  * Returns the sysctls that the kubelet requires. Empty unless the spec enables protect-kernel-defaults for
  * the role.
  */
-export const desiredSysctls = (input: PlannerInput, { role }: Pick<Member, 'role'>): SysctlValues =>
-  k3sOptionsFor(input.spec, role)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
+export const desiredSysctls = (
+  input: PlannerInput,
+  { role, name }: Pick<Member, 'role' | 'name'>,
+): SysctlValues =>
+  k3sOptionsFor(input.spec, role, name)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
 
 /** True if the sysctls that the kubelet requires are set now and will persist across a reboot. */
 export const hasSysctls = (input: PlannerInput, member: Member): boolean => {
@@ -72,7 +74,7 @@ export const hasSysctls = (input: PlannerInput, member: Member): boolean => {
 
 /** True if the host has an IPv4 default route (its own or Drover's), or the cluster has no IPv4 services. */
 export const hasDefaultRoute = (input: PlannerInput, { own }: Member): boolean =>
-  own.route !== 'none' || parseCidr(input.spec.network.services)?.family !== 4
+  own.route !== 'none' || !ipFamiliesOf(input.spec).includes(4)
 
 /** True if the k3s unit is running and was started with the files now on disk. */
 export const isRunningCurrentConfig = ({ own: { k3s } }: Member): boolean =>

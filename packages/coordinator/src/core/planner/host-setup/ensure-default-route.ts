@@ -1,4 +1,5 @@
 import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { cidrsIn, familyOf } from '@drover/protocol/spec'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
@@ -7,7 +8,7 @@ import { hasDesiredBinary, hasDefaultRoute } from '../desired-state/host-status.
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const node = input.settled.node[member.id]
   if (node === undefined || !hasDesiredBinary(input, member) || hasDefaultRoute(input, member)) return null
-  const { services } = input.spec.network
+  const services = cidrsIn(input.spec.network.services).find((cidr) => familyOf(cidr) === 4) ?? ''
   const why = createMessage('why.route', { host: member.name, services })
   return { action: makeAction(['route.keep', member.id], { services, iface: node.iface }, why) }
 }

@@ -2,11 +2,11 @@ import {
   type Action,
   Capability,
   MAX_LABELS_AND_TAINTS,
-  NameSchema,
   type PlannerInput,
   type Rule,
   createMessage,
 } from '@drover/protocol'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
@@ -61,7 +61,7 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
     cluster: input.spec.cluster,
     incarnation: input.settled.incarnation,
     member: member.id,
-    node: NameSchema.parse(member.name),
+    node: nodeNameOf(input, member.id),
     given: [...changes.wanted],
     ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
   }

@@ -11,7 +11,7 @@ import {
 import { finding } from '../finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf, nodeNameOf } from '../cluster-state/name-of.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
@@ -34,7 +34,7 @@ const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind,
 const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
   restoreRequestOf(input) !== undefined &&
-  membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
+  membersOf(input).every(({ id }) => id !== params.member && nodeNameOf(input, id) !== params.node)
 
 /**
  * True if the action uninstalls the k3s agent that a cluster is restored onto, and that host has the

@@ -108,7 +108,15 @@ export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig)
       ),
     ...leaving
       .filter((id) => isCordoned(input, id) && !begun.has(id))
-      .map((id) => finding('note', createMessage('finding.cordoned', { host: hostNameOf(input, id) }), [id])),
+      .map((id) =>
+        finding(
+          'note',
+          createMessage('finding.cordoned', {
+            host: input.previous?.node[id]?.name ?? hostNameOf(input, id),
+          }),
+          [id],
+        ),
+      ),
     ...checkRoleChanges(input, resolved),
     ...checkVolumeLoss(input, resolved),
     ...checkQuorumWithoutLost(input, resolved),

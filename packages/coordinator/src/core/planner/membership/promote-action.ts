@@ -1,4 +1,5 @@
-import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
+import { type Action, type PlannerInput, createMessage } from '@drover/protocol'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../cluster-state/members.ts'
 
@@ -12,7 +13,7 @@ export const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, 
     cluster: spec.cluster,
     incarnation: resolved.incarnation,
     member: joiner.id,
-    node: NameSchema.parse(joiner.name),
+    node: nodeNameOf(input, joiner.id),
     ip: resolved.node[joiner.id]?.ip ?? '',
   }
   return {

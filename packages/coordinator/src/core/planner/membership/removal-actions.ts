@@ -1,4 +1,5 @@
-import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
+import { type Action, type PlannerInput, createMessage } from '@drover/protocol'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
 import { forceDrainParams } from '../actions/force-drain.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -12,7 +13,7 @@ const removalParams = ({ input, leaver: leavingMember }: MemberRemoval) => ({
   cluster: input.spec.cluster,
   incarnation: input.settled.incarnation,
   member: leavingMember.id,
-  node: NameSchema.parse(leavingMember.name),
+  node: nodeNameOf(input, leavingMember.id),
 })
 
 /** The step runs on another server, but counts as a change to the leaving host. */

@@ -1,14 +1,12 @@
 import { type Finding, type HostId, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
+import { cidrsIn, nodePrefixOf } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 
-/** The controller gives each node a /24 of IPv4 pods, a /64 of IPv6 pods. */
-const NODE_PREFIX = { 4: 24, 6: 64 } as const
-
-const checkPodCidrSize = (input: PlannerInput, hosts: number): readonly Finding[] => {
-  const pods = parseCidr(input.spec.network.pods)
+const checkPodCidrSize = (input: PlannerInput, cidr: string, hosts: number): readonly Finding[] => {
+  const pods = parseCidr(cidr)
   if (pods === null) return []
-  const room = 2 ** Math.max(0, Math.min(30, NODE_PREFIX[pods.family] - pods.prefix))
+  const room = 2 ** Math.max(0, Math.min(30, nodePrefixOf(input.spec, pods.family) - pods.prefix))
   return room >= hosts
     ? []
     : [
@@ -16,7 +14,7 @@ const checkPodCidrSize = (input: PlannerInput, hosts: number): readonly Finding[
           'fatal',
           createMessage('finding.cidr-small', {
             field: 'network.pods',
-            cidr: input.spec.network.pods,
+            cidr,
             room,
             hosts,
           }),
@@ -48,5 +46,8 @@ const checkDuplicateAddresses = (input: PlannerInput, members: readonly Member[]
 /** Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. */
 export const checkNodeNetwork = (input: PlannerInput): readonly Finding[] => {
   const members = membersOf(input)
-  return [...checkPodCidrSize(input, members.length), ...checkDuplicateAddresses(input, members)]
+  return [
+    ...cidrsIn(input.spec.network.pods).flatMap((cidr) => checkPodCidrSize(input, cidr, members.length)),
+    ...checkDuplicateAddresses(input, members),
+  ]
 }

@@ -2,6 +2,7 @@ import { type Finding, type HostId, type Message, createMessage, type ResolvedCo
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/resolve-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
+import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adoption/resolve-adoption.ts'
@@ -209,15 +210,16 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     roles: assigned.roles,
     leaving: new Set([...assigned.leaving, ...assigned.nextRoles.keys()]),
   })
-  const addresses = resolveNodeAddresses(input, adopted.adopts, ids)
+  const addresses = resolveNodeAddresses(input, { ids, adopts: adopted.adopts, leaving: assigned.leaving })
   const moved = serversWithNewAddress(input, addresses.node)
   const { seed, incarnation } = chooseFirstServer(input, assigned, moved)
-  const apiEndpoint = chooseEndpoint(input, assigned, { seed, node: addresses.node })
+  const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
+  const apiEndpoint = chooseEndpoint(input, assigned, { seed, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
   const shared = sharedSettingsGeneration(input, moved.includes(seed))
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
-  const external = resolveExternalAddresses(input, { roles, node: addresses.node })
-  const firewall = resolveFirewall(input, { roles, node: addresses.node })
+  const external = resolveExternalAddresses(input, { roles, node })
+  const firewall = resolveFirewall(input, { roles, node })
   const resolved: ResolvedConfig = {
     incarnation,
     seed,
@@ -225,7 +227,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...carriedOverFields(input),
     ...removalFields(input, assigned),
     ...adopted,
-    node: addresses.node,
+    node,
     ...(Object.keys(external.external).length === 0 ? {} : { external: external.external }),
     apiEndpoint,
     artifacts: input.artifacts,
@@ -235,10 +237,11 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),
     why: distinctMessages([
-      ...previousReasons(input, addresses.node, assigned),
+      ...previousReasons(input, node, assigned),
       ...assigned.why,
       ...addresses.why,
       ...external.why,
+      ...whyRemote(input, { roles, node, seed, apiEndpoint }),
       whyEndpoint(input.spec, apiEndpoint),
       ...(etcd === null ? [] : [etcd.why]),
       ...whyGpus,
@@ -260,6 +263,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...assigned.findings,
     ...addresses.findings,
     ...external.findings,
+    ...checkNodes(input, resolved),
     ...checkCoordinatorAccess(input, resolved),
   ]
   return { settled: resolved, runnersUp: assigned.runnersUp, findings }

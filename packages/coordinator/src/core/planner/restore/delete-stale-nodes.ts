@@ -1,4 +1,4 @@
-import { type Action, NameSchema, type Rule, createMessage } from '@drover/protocol'
+import { type Action, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
@@ -22,7 +22,7 @@ export const deleteStaleNodes: Rule = {
         cluster: spec.cluster,
         incarnation: resolved.incarnation,
         member: host,
-        node: NameSchema.parse(node),
+        node,
         role,
       }
       return {

@@ -1,4 +1,5 @@
-import { type Action, NameSchema, type PlannerInput, createMessage } from '@drover/protocol'
+import { type Action, type PlannerInput, createMessage } from '@drover/protocol'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
 import { forceDrainParams } from '../actions/force-drain.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
@@ -20,11 +21,11 @@ const kubectlServerFor = (input: PlannerInput, member: Member): Member | undefin
   return others.find(({ id }) => id === input.settled.seed) ?? others[0] ?? available[0]
 }
 
-const nodeParamsOf = ({ spec, settled: resolved }: PlannerInput, { id, name }: Member) => ({
-  cluster: spec.cluster,
-  incarnation: resolved.incarnation,
+const nodeParamsOf = (input: PlannerInput, { id }: Member) => ({
+  cluster: input.spec.cluster,
+  incarnation: input.settled.incarnation,
   member: id,
-  node: NameSchema.parse(name),
+  node: nodeNameOf(input, id),
 })
 
 /** Evicted pods need another Node that is Ready and not cordoned. */

@@ -1,11 +1,11 @@
 import { type Cidr, cidrContains, cidrsOverlap, parseCidr } from '@drover/protocol'
-import { disabledComponentsOf } from '@drover/protocol/spec'
+import { cidrsIn, disabledComponentsOf } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
-const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, cidr: string])[] => [
-  ['network.pods', spec.network.pods],
-  ['network.services', spec.network.services],
-]
+const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, cidr: string])[] =>
+  (['pods', 'services'] as const).flatMap((field) =>
+    cidrsIn(spec.network[field]).map((cidr) => [`network.${field}`, cidr] as const),
+  )
 
 /**
  * Returns the host's networks and routes that conflict with a cluster CIDR. A network conflicts if it

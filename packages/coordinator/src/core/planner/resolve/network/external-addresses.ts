@@ -6,6 +6,7 @@ import {
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { chooseNodeAddress } from './choose-address.ts'
 import type { ResolveInput } from '../resolve-input.ts'
@@ -17,7 +18,7 @@ type HostAddress = { readonly id: HostId; readonly host: string; readonly addres
 const find = (input: ResolveInput, network: string, id: HostId): readonly HostAddress[] => {
   const host = input.view.hosts[id]
   if (host === undefined) return []
-  const family = parseCidr(network)?.family ?? parseCidr(input.spec.network.pods)?.family ?? 4
+  const family = parseCidr(network)?.family ?? ipFamiliesOf(input.spec)[0] ?? 4
   const chosen = chooseNodeAddress(host, { network, family })
   const address = chosen === null ? input.previous?.external?.[id] : { ip: chosen.ip, iface: chosen.iface }
   return address === undefined ? [] : [{ id, host: host.name, address }]

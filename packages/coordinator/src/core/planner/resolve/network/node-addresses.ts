@@ -1,120 +1,118 @@
 import {
   type Finding,
-  cidrContains,
   type HostId,
   type HostView,
-  parseCidr,
   type Message,
   createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { hostSettingsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
-import { chooseNodeAddress, type AddressCriteria } from './choose-address.ts'
 import { adoptedNodeAddressOf, k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
-import { noAddressMessage } from './no-address-message.ts'
 import { keepsRoleAndAddress } from '../../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../resolve-input.ts'
+import {
+  chooseNode,
+  hasOwnAddressSettings,
+  type NodeChoice,
+  pinnedAddressesOf,
+  type ResolvedNode,
+  withSecondAddress,
+} from './choose-node.ts'
+import { followPeer, type Peer } from './follow-peer.ts'
+import { addressesOf, keptNode } from './kept-node.ts'
+import { isSameAddress } from './reachability.ts'
 
 type Addresses = {
   readonly node: ResolvedConfig['node']
   readonly why: readonly Message[]
   readonly findings: readonly Finding[]
 }
-type NodeAddress = ResolvedConfig['node'][HostId]
 
-type AddressResult = {
-  readonly nodeAddress: NodeAddress | null
-  readonly why: Message | null
-  readonly found: Finding | null
+type AddressResult = { readonly node?: ResolvedNode; readonly why?: Message | null; readonly error?: Message }
+
+/** The cluster's hosts in the order of the resolved config, and those that are adopted or leaving. */
+export type NodeHosts = {
+  readonly ids: readonly HostId[]
+  readonly adopts: ResolvedConfig['adopts']
+  readonly leaving: ReadonlySet<HostId>
 }
 
-const failure = (message: Message, id: HostId): AddressResult => ({
-  nodeAddress: null,
-  why: null,
-  found: finding('fatal', message, [id]),
-})
-
-const criteriaOf = ({ spec: { network } }: ResolveInput): AddressCriteria => ({
-  network: network.node,
-  family: parseCidr(network.pods)?.family ?? 4,
-})
-
-/**
- * Returns a member's new address if its old address or interface is gone. Null if it hasn't moved or has no
- * suitable address.
- */
-const movedTo = (input: ResolveInput, host: HostView, { ip, iface }: NodeAddress): AddressResult | null => {
-  if (input.followsAddresses !== true || !hasFreshInventory(host, input.now)) return null
-  const same = host.measured?.value.addresses.filter((address) => address.ip === ip) ?? []
-  if (same.some((address) => address.iface === iface)) return null
-  const now = same[0] ?? chooseNodeAddress(host, criteriaOf(input))
-  if (now === null) return null
-  const nodeAddress = { ip: now.ip, iface: now.iface }
-  return {
-    nodeAddress,
-    why: createMessage('address.moved', { host: host.name, had: `${ip} on ${iface}`, ...nodeAddress }),
-    found: null,
-  }
+/** An adopted Node keeps its addresses, in the spec's order if it names them, because etcd uses the first. */
+const adoptedAddress = (input: ResolveInput, { adopts }: NodeHosts, id: HostId): NodeChoice | null => {
+  const [host, existing] = [input.view.hosts[id], k3sToAdoptOn(input, adopts, id)]
+  if (host === undefined || existing === undefined) return null
+  const pinned = pinnedAddressesOf(input.spec, host.name)
+  const [ip = existing.ip] = pinned.some((one) => isSameAddress(one, existing.ip)) ? pinned : []
+  const first = adoptedNodeAddressOf(input, id, { ...existing, ip })
+  if (first === null) return null
+  const { secondIp } = existing
+  return secondIp !== undefined && pinned.length < 2 && ipFamiliesOf(input.spec).length > 1
+    ? { node: { ...first, secondIp }, why: null }
+    : withSecondAddress(input.spec, host, first)
 }
 
-/** A member keeps its address while the host has it. Changing the spec to another network is a fatal finding. */
-const keptAddress = (input: ResolveInput, id: HostId): AddressResult | null => {
-  const { previous, view, spec } = input
-  const [nodeAddress, host] = [previous?.node[id], view.hosts[id]]
-  if (previous === null || nodeAddress === undefined || !keepsRoleAndAddress(view, previous, id)) return null
-  const cidr = parseCidr(spec.network.node ?? '')
-  const isElsewhere = cidr !== null && !cidrContains(cidr, nodeAddress.ip)
-  const found = isElsewhere
-    ? finding('fatal', createMessage('finding.immutable', { field: 'network.node', was: nodeAddress.ip }), [
-        id,
-      ])
-    : null
-  return (host === undefined ? null : movedTo(input, host, nodeAddress)) ?? { nodeAddress, why: null, found }
+/** The spec no longer describes a leaving host, so nothing about it changes unless it has moved. */
+const keptAddress = (input: ResolveInput, { leaving }: NodeHosts, id: HostId): AddressResult | null => {
+  const { previous, view } = input
+  const [node, host] = [previous?.node[id], view.hosts[id]]
+  if (previous === null || node === undefined || !keepsRoleAndAddress(view, previous, id)) return null
+  if (host === undefined) return { node }
+  const kept = keptNode(input, host, node)
+  return leaving.has(id) && kept.why === null ? { node: addressesOf(node) } : kept
 }
 
-const freshAddress = (input: ResolveInput, host: HostView, id: HostId): AddressResult => {
+const freshAddress = (input: ResolveInput, host: HostView, peer?: Peer): NodeChoice => {
   if (!hasFreshInventory(host, input.now))
-    return failure(createMessage('finding.no-inventory', { host: host.name }), id)
-  const wanted = criteriaOf(input)
-  const chosen = chooseNodeAddress(host, wanted)
-  return chosen === null
-    ? failure(noAddressMessage(host, wanted), id)
-    : { nodeAddress: { ip: chosen.ip, iface: chosen.iface }, why: chosen.why, found: null }
+    return { error: createMessage('finding.no-inventory', { host: host.name }) }
+  return (peer && followPeer(input.spec, host, peer)) ?? chooseNode(input.spec, host)
 }
 
-/** An adopted Node keeps its address. */
-const adoptedAddress = (
-  input: ResolveInput,
-  adopts: ResolvedConfig['adopts'],
-  id: HostId,
-): AddressResult | null => {
-  const existing = k3sToAdoptOn(input, adopts, id)
-  const nodeAddress = existing === undefined ? null : adoptedNodeAddressOf(input, id, existing)
-  return nodeAddress === null ? null : { nodeAddress, why: null, found: null }
+/** Returns the address of a host that has one already, or for which the spec says where to find it. */
+const decidedAddress = (input: ResolveInput, hosts: NodeHosts, id: HostId): AddressResult | null => {
+  const { spec, view } = input
+  const host = view.hosts[id]
+  const known = adoptedAddress(input, hosts, id) ?? keptAddress(input, hosts, id)
+  if (known !== null || host === undefined) return known ?? {}
+  return spec.network.node !== undefined || hasOwnAddressSettings(spec, host.name)
+    ? freshAddress(input, host)
+    : null
 }
 
-const addressOf = (input: ResolveInput, adopts: ResolvedConfig['adopts'], id: HostId): AddressResult => {
-  const host = input.view.hosts[id]
-  const found = adoptedAddress(input, adopts, id)
-  if (found !== null) return found
-  const kept = keptAddress(input, id)
-  if (kept !== null) return kept
-  return host === undefined ? { nodeAddress: null, why: null, found: null } : freshAddress(input, host, id)
+const withFlannelInterface = (
+  { spec }: ResolveInput,
+  host: HostView,
+  result: AddressResult,
+): AddressResult => {
+  const [{ node }, flannelIface] = [result, hostSettingsOf(spec, host.name).interface]
+  if (node === undefined || flannelIface === undefined || flannelIface === node.iface) return result
+  const isAbsent = host.measured?.value.addresses.every(({ iface }) => iface !== flannelIface) === true
+  const error = createMessage('finding.interface-absent', { host: host.name, iface: flannelIface })
+  return { ...(isAbsent ? { error } : {}), ...result, node: { ...node, flannelIface } }
 }
 
-/** Chooses each host's node address, with the reason. */
-export const resolveNodeAddresses = (
-  input: ResolveInput,
-  adopts: ResolvedConfig['adopts'],
-  ids: readonly HostId[],
-): Addresses => {
-  const results = ids.map((id) => [id, addressOf(input, adopts, id)] as const)
+/** Chooses each host's node addresses, with the reason. Hosts that the spec leaves open follow the others. */
+export const resolveNodeAddresses = (input: ResolveInput, hosts: NodeHosts): Addresses => {
+  const decided = hosts.ids.map((id) => ({
+    id,
+    host: input.view.hosts[id],
+    result: decidedAddress(input, hosts, id),
+  }))
+  const [peer] = decided.flatMap(({ host, result }) =>
+    host && result?.node ? [{ host, node: result.node }] : [],
+  )
+  const results = decided.map(({ id, host, result }) => ({
+    id,
+    ...(host === undefined
+      ? result
+      : withFlannelInterface(input, host, result ?? freshAddress(input, host, peer))),
+  }))
   return {
-    node: Object.fromEntries(
-      results.flatMap(([id, { nodeAddress }]) => (nodeAddress === null ? [] : [[id, nodeAddress] as const])),
+    node: Object.fromEntries(results.flatMap(({ id, node }) => (node === undefined ? [] : [[id, node]]))),
+    why: results.flatMap(({ why }) => why ?? []),
+    findings: results.flatMap(({ id, error }) =>
+      error === undefined ? [] : [finding('fatal', error, [id])],
     ),
-    why: results.flatMap(([, { why }]) => (why === null ? [] : [why])),
-    findings: results.flatMap(([, { found }]) => (found === null ? [] : [found])),
   }
 }

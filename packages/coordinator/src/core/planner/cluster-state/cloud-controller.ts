@@ -1,0 +1,20 @@
+import type { HostId, PlannerInput } from '@drover/protocol'
+import { k3sOptionsFor } from '@drover/protocol/spec'
+import { hostNameOf } from './name-of.ts'
+
+type Input = Pick<PlannerInput, 'spec' | 'settled' | 'view'>
+
+/** Returns the value that the spec gives an argument of a host's kubelet. */
+export const kubeletArgOf = (input: Input, id: HostId, name: string): string | undefined => {
+  const options = k3sOptionsFor(input.spec, input.settled.roles[id] ?? 'agent', hostNameOf(input, id))
+  return [options['kubelet-arg'] ?? []]
+    .flat()
+    .map((arg) => String(arg).replace(/^-+/, ''))
+    .findLast((arg) => arg.startsWith(`${name}=`))
+    ?.slice(name.length + 1)
+}
+
+/** True if a host's Node registers with the taint `uninitialized`, which only a cloud's controller removes. */
+export const awaitsCloudController = (input: Input, id: HostId): boolean =>
+  k3sOptionsFor(input.spec, 'server')['disable-cloud-controller'] === true &&
+  kubeletArgOf(input, id, 'cloud-provider') === 'external'

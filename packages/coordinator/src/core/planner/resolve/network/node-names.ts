@@ -1,0 +1,50 @@
+import { createMessage, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
+import { hostSettingsOf } from '@drover/protocol/spec'
+import { hostNameOf, nodeNameOf } from '../../cluster-state/name-of.ts'
+import { finding } from '../../finding.ts'
+import type { ResolveInput } from '../resolve-input.ts'
+
+type Nodes = ResolvedConfig['node']
+
+const wantedNameOf = (input: ResolveInput, id: HostId): string => {
+  const host = hostNameOf(input, id)
+  return hostSettingsOf(input.spec, host).nodeName ?? host
+}
+
+/** The name under which a member has registered, or may be registering now. Null if k3s hasn't started. */
+const registeredNameOf = ({ previous, view }: ResolveInput, id: HostId): string | null => {
+  const { own, external } = view.hosts[id] ?? {}
+  const hasStarted = own?.k3s ? own.k3s.wasActive || own.k3s.state !== 'stopped' : false
+  return previous?.node[id] !== undefined && (hasStarted || (external?.node ?? 'absent') !== 'absent')
+    ? nodeNameOf({ view, settled: previous }, id)
+    : null
+}
+
+/** Adds the names of Nodes that aren't named after their hosts. A Node that exists keeps its name. */
+export const withNodeNames = (input: ResolveInput, nodes: Nodes): Nodes =>
+  Object.fromEntries(
+    Object.entries(nodes).map(([key, node]) => {
+      const id = key as HostId
+      const name = registeredNameOf(input, id) ?? wantedNameOf(input, id)
+      return [id, name === hostNameOf(input, id) ? node : { ...node, name }]
+    }),
+  )
+
+/** Refuses to rename a Node, which Kubernetes can't do, and to give two Nodes one name. */
+export const checkNodeNames = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const nodes = (Object.keys(resolved.node) as HostId[]).map((id) => ({
+    id,
+    host: hostNameOf(input, id),
+    node: nodeNameOf({ view: input.view, settled: resolved }, id),
+  }))
+  const byName = Map.groupBy(nodes, ({ node }) => node)
+  return nodes.flatMap(({ id, host, node }) => {
+    const [wanted, other = host] = [wantedNameOf(input, id), byName.get(node)?.[0]?.host]
+    if (other !== host)
+      return [finding('fatal', createMessage('finding.same-node-name', { host, other, node }), [id])]
+    const isRemoved = resolved.leaving?.includes(id) === true && resolved.roleChanges?.[id] === undefined
+    return wanted === node || isRemoved
+      ? []
+      : [finding('fatal', createMessage('finding.node-renamed', { host, node, wanted }), [id])]
+  })
+}

@@ -1,0 +1,99 @@
+// Behind 1:1 NAT, a host's external address is on none of its interfaces. Agents at another site reach the
+// servers only there. Drover can't try a path before k3s listens, so it goes by the hosts' routes.
+import { type HostId, type HostView, type ResolvedConfig } from '@drover/protocol'
+import { addressesIn, cidrsIn, hostSettingsOf, k3sOptionsFor } from '@drover/protocol/spec'
+import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
+import { apiUrl } from '../../cluster-state/api-url.ts'
+import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolvedNode } from './choose-node.ts'
+import { hasRouteTo, isInAny, isPublicAddress } from './reachability.ts'
+
+type Cluster = Pick<ResolvedConfig, 'roles' | 'node' | 'seed' | 'adopts'>
+
+/** A member with the `node-external-ip` that the spec gives it, wherever it is written. */
+export type Site = {
+  readonly id: HostId
+  readonly host: HostView
+  readonly node: ResolvedNode
+  readonly isServer: boolean
+  readonly externalIps: readonly string[]
+}
+
+export const sitesOf = ({ spec, view }: ResolveInput, { roles, node: nodes }: Cluster): readonly Site[] =>
+  Object.entries(roles).flatMap(([key, role]) => {
+    const id = key as HostId
+    const [host, node] = [view.hosts[id], nodes[id]]
+    if (host === undefined || node === undefined) return []
+    const externalIps = addressesIn(k3sOptionsFor(spec, role, host.name)['node-external-ip'])
+    return [{ id, host, node, isServer: role === 'server', externalIps }]
+  })
+
+export const isBehindNat = ({ node, externalIps }: Site): boolean =>
+  externalIps.some((ip) => ip !== node.ip && ip !== node.secondIp)
+
+const isOnVpn = ({ host, node }: Site): boolean =>
+  host.measured?.value.vpns?.some(({ iface }) => iface === node.iface) === true
+
+/** True if nothing suggests that `from` reaches the node address of `to`. */
+export const isApart = ({ spec }: ResolveInput, from: Site, to: Site): boolean => {
+  const network = cidrsIn(spec.network.node)
+  return !(
+    isPublicAddress(to.node.ip) ||
+    hasRouteTo(from.host, to.node.ip) ||
+    (isOnVpn(from) && isOnVpn(to)) ||
+    (isInAny(network, from.node.ip) && isInAny(network, to.node.ip))
+  )
+}
+
+/** Private networks are often routed, so another subnet alone doesn't mean another site. */
+const isAtAnotherSite = (input: ResolveInput, agent: Site, server: Site): boolean =>
+  isApart(input, agent, server) &&
+  (isBehindNat(server) || isBehindNat(agent) || isPublicAddress(input.spec.apiEndpoint ?? ''))
+
+/** An agent that has joined at a node address has proved that it reaches it, until the servers are replaced. */
+const hasJoinedLocally = ({ previous }: ResolveInput, { roles }: Cluster, { id, host }: Site): boolean =>
+  previous?.node[id] !== undefined &&
+  previous.node[id].remote !== true &&
+  host.own.k3s?.wasActive === true &&
+  roles[previous.seed] !== undefined
+
+const remoteAgentsOf = (input: ResolveInput, cluster: Cluster, sites: readonly Site[]): readonly Site[] => {
+  const servers = sites.filter(({ isServer }) => isServer)
+  const first = servers.find(({ id }) => id === cluster.seed)
+  const externalUrls = servers.filter(isBehindNat).flatMap(({ externalIps }) => externalIps.map(apiUrl))
+  return sites.filter((site) => {
+    if (site.isServer || first === undefined || hasJoinedLocally(input, cluster, site)) return false
+    const adopted = k3sToAdoptOn(input, cluster.adopts, site.id)
+    if (adopted !== undefined) return externalUrls.includes(adopted.flags['server']?.[0] ?? '')
+    const isKept = input.previous?.node[site.id]?.remote === true && externalUrls.length > 0
+    return (isKept && site.host.own.k3s?.wasActive === true) || isAtAnotherSite(input, site, first)
+  })
+}
+
+/**
+ * Before 0.7.0, a `node-external-ip` outside `nodes` changed nothing else. That still holds for a host that
+ * has run that way, so that an unchanged spec restarts nothing, and for an address that hosts share.
+ */
+const hasOwnExternalIps = ({ spec, previous }: ResolveInput, site: Site, all: readonly Site[]): boolean => {
+  if (hostSettingsOf(spec, site.host.name).options?.['node-external-ip'] !== undefined) return true
+  const before = previous?.node[site.id]
+  return (
+    (before === undefined || before.externalIps !== undefined) &&
+    all.every((other) => other === site || other.externalIps[0] !== site.externalIps[0])
+  )
+}
+
+/** Adds the hosts' external addresses, and marks the agents that need those of the servers. */
+export const withSites = (input: ResolveInput, cluster: Cluster): ResolvedConfig['node'] => {
+  const sites = sitesOf(input, cluster)
+  const remote = new Set(remoteAgentsOf(input, cluster, sites))
+  const changed = sites.map((site) => {
+    const { id, node, externalIps } = site
+    const isUsed = externalIps.length > 0 && (remote.size > 0 || hasOwnExternalIps(input, site, sites))
+    return [
+      id,
+      { ...node, ...(isUsed ? { externalIps } : {}), ...(remote.has(site) ? { remote: true } : {}) },
+    ] as const
+  })
+  return { ...cluster.node, ...Object.fromEntries(changed) }
+}

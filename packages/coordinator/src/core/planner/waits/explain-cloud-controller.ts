@@ -1,0 +1,13 @@
+import { createMessage, formatMessage, type PlannerInput, type Wait } from '@drover/protocol'
+import { awaitsCloudController } from '../cluster-state/cloud-controller.ts'
+
+/**
+ * If the spec doesn't install the cloud's controller, that is the likely reason why an add-on's pods don't
+ * start.
+ */
+export const explainCloudController = (input: PlannerInput, wait: Wait): Wait =>
+  wait.kind === 'manifest' &&
+  awaitsCloudController(input, input.settled.seed) &&
+  input.spec.addons?.some(({ bootstrap }) => bootstrap === true) !== true
+    ? { ...wait, reason: createMessage('wait.cloud-controller', { wait: formatMessage(wait.reason) }) }
+    : wait
