@@ -1,4 +1,5 @@
 import { createMessage, formatMessage, type PlannerInput, type Wait } from '@drover/protocol'
+import { bootstrapAddonsOf } from '@drover/protocol/spec'
 import { awaitsCloudController } from '../cluster-state/cloud-controller.ts'
 
 /**
@@ -8,6 +9,6 @@ import { awaitsCloudController } from '../cluster-state/cloud-controller.ts'
 export const explainCloudController = (input: PlannerInput, wait: Wait): Wait =>
   wait.kind === 'manifest' &&
   awaitsCloudController(input, input.settled.seed) &&
-  input.spec.addons?.some(({ bootstrap }) => bootstrap === true) !== true
+  bootstrapAddonsOf(input.spec).length === 0
     ? { ...wait, reason: createMessage('wait.cloud-controller', { wait: formatMessage(wait.reason) }) }
     : wait

@@ -1,5 +1,5 @@
 import { createMessage, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
-import { ipFamiliesOf } from '@drover/protocol/spec'
+import { bootstrapAddonsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/cloud-controller.ts'
 import { hostNameOf } from '../../cluster-state/name-of.ts'
 import { finding } from '../../finding.ts'
@@ -13,7 +13,7 @@ export const checkCloudController = (input: ResolveInput, resolved: ResolvedConf
     .filter((id) => view.hosts[id]?.own.k3s?.wasActive !== true && resolved.adopts?.includes(id) !== true)
     .filter((id) => awaitsCloudController(cluster, id))
   if (joining.length === 0) return []
-  const addons = (spec.addons ?? []).filter(({ bootstrap }) => bootstrap === true).map(({ name }) => name)
+  const addons = bootstrapAddonsOf(spec).map(({ name }) => name)
   const isFirst = joining.includes(resolved.seed)
   // Without its own cloud controller, k3s doesn't pass two addresses to the kubelet.
   const unaddressed =
