@@ -128,10 +128,11 @@ nodes:
       'two',
       'node.cloudprovider.kubernetes.io/uninitialized=true:NoSchedule',
     ])
-    await until(
+    const condition = await until(
       'the taint to be reported',
       async () =>
-        failingConditions(await runDoctor(site)).some(({ reason }) => reason === 'NodeUninitialized') || null,
+        failingConditions(await runDoctor(site)).find(({ reason }) => reason === 'NodeUninitialized') ?? null,
     )
+    expect(condition.message).toContain('no cloud controller manager')
   })
 })

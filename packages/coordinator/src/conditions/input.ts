@@ -7,7 +7,7 @@ import type { HostVerdicts, Verdict } from './verdict.ts'
 export type MemberInput = {
   readonly id: HostId
   readonly name: string
-  /** The name of its Node, if that isn't `name`. */
+  /** The name of its Node; default: `name`. */
   readonly nodeName?: string | undefined
   readonly role: Role
   /** True only while its reports are fresh. Otherwise `facts` is its last state, which proves nothing. */

@@ -12,6 +12,7 @@ import { isRunActive } from '../core/run/run.ts'
 import type { K3sChange } from '../state/condition-memory.ts'
 import { type FleetState, type HostConnection, isHostOnline, memberHostsOf } from '../state/fleet-state.ts'
 import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
+import { nodeNameOfHost } from '../state/node-name.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { RunRow } from '../store/runs.ts'
@@ -116,7 +117,7 @@ export const readConditionInput = (
     return {
       id,
       name,
-      nodeName: cluster.settled.node[id]?.name,
+      nodeName: nodeNameOfHost(cluster.settled, host),
       role,
       ...report,
       reachable: reachabilityOf(state, host, now),

@@ -3,6 +3,7 @@ import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/resolve-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
+import { hasExternalAddressMoved } from './network/sites.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adoption/resolve-adoption.ts'
@@ -216,7 +217,10 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
   const apiEndpoint = chooseEndpoint(input, assigned, { seed, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
-  const shared = sharedSettingsGeneration(input, moved.includes(seed))
+  const shared = sharedSettingsGeneration(
+    input,
+    moved.includes(seed) || hasExternalAddressMoved(input, { node, seed }),
+  )
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
   const firewall = resolveFirewall(input, { roles, node })

@@ -93,8 +93,8 @@ const checkEndpoint = (
   { spec: { apiEndpoint, vip }, onto }: OntoInput,
   { node }: ResolvedConfig,
 ): readonly Finding[] => {
-  const ip = node[onto]?.ip ?? ''
-  return apiEndpoint === undefined || vip !== undefined || apiEndpoint === ip
+  const { ip = '', externalIps = [] } = node[onto] ?? {}
+  return apiEndpoint === undefined || vip !== undefined || [ip, ...externalIps].includes(apiEndpoint)
     ? []
     : [finding('asks', createMessage('finding.restore-onto.endpoint', { endpoint: apiEndpoint, ip }))]
 }

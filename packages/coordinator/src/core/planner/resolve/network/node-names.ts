@@ -1,4 +1,10 @@
-import { createMessage, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
+import {
+  createMessage,
+  type Finding,
+  type HostId,
+  type HostView,
+  type ResolvedConfig,
+} from '@drover/protocol'
 import { hostSettingsOf } from '@drover/protocol/spec'
 import { hostNameOf, nodeNameOf } from '../../cluster-state/name-of.ts'
 import { finding } from '../../finding.ts'
@@ -11,11 +17,13 @@ const wantedNameOf = (input: ResolveInput, id: HostId): string => {
   return hostSettingsOf(input.spec, host).nodeName ?? host
 }
 
+const mayHaveRegistered = ({ own: { k3s }, external: { node = 'absent' } }: HostView): boolean =>
+  node !== 'absent' || (k3s !== null && (k3s.wasActive || k3s.state !== 'stopped'))
+
 /** The name under which a member has registered, or may be registering now. Null if k3s hasn't started. */
 const registeredNameOf = ({ previous, view }: ResolveInput, id: HostId): string | null => {
-  const { own, external } = view.hosts[id] ?? {}
-  const hasStarted = own?.k3s ? own.k3s.wasActive || own.k3s.state !== 'stopped' : false
-  return previous?.node[id] !== undefined && (hasStarted || (external?.node ?? 'absent') !== 'absent')
+  const host = view.hosts[id]
+  return previous?.node[id] !== undefined && (host === undefined || mayHaveRegistered(host))
     ? nodeNameOf({ view, settled: previous }, id)
     : null
 }

@@ -129,6 +129,24 @@ describe('1:1 NAT', () => {
     expect([config('two')['server'], found]).toEqual(['https://10.0.0.11:6443', ['note advertises-external']])
   })
 
+  it("restarts the agents when the server's external address changes", () => {
+    const hosts = [running(ONE, 'server'), running(far, 'agent')]
+    const moved = { ...nodes, one: { options: { 'node-external-ip': '203.0.113.99' } } }
+    const after = resolve(hosts, { ...distributed, nodes: moved }, resolve(hosts, distributed))
+    expect([after.config('two')['server'], after.settled.shared]).toEqual(['https://203.0.113.99:6443', 1])
+  })
+
+  it("an external address in the options of a role counts for that role's only host", () => {
+    const { config } = resolve([ONE, far], {
+      serverOptions: nodes.one.options,
+      agentOptions: nodes.two.options,
+    })
+    expect([config('two')['server'], config('one')['advertise-address']]).toEqual([
+      'https://203.0.113.11:6443',
+      '203.0.113.11',
+    ])
+  })
+
   it('warns about what an agent at another site would lack', () => {
     expect(resolve([ONE, far], { nodes }).found).toEqual(['asks flannel-internal'])
     expect(resolve([ONE, far], { ...distributed, network: {}, nodes: { one: nodes.one } }).found).toEqual([
@@ -162,14 +180,14 @@ describe('1:1 NAT', () => {
     const { config } = resolve([ONE, TWO], {
       datastore: 'etcd',
       network: { joinUrl: 'https://lb.example.org:443' },
-      serverOptions: { 'etcd-arg': ['--election-timeout=9000'], 'write-kubeconfig-mode': '0640' },
+      serverOptions: { 'etcd-arg': ['election-timeout=9000'], 'write-kubeconfig-mode': '0640' },
       nodes: { one: { options: { ...nodes.one.options, 'advertise-address': '10.0.0.11' } } },
     })
     expect(config('two')['server']).toBe('https://lb.example.org:443')
     expect(config('one')).toMatchObject({
       'advertise-address': '10.0.0.11',
       'tls-san': ['10.0.0.11', '203.0.113.11', 'lb.example.org'],
-      'etcd-arg': ['heartbeat-interval=100', '--election-timeout=9000'],
+      'etcd-arg': ['heartbeat-interval=100', 'election-timeout=9000'],
       'write-kubeconfig-mode': '0640',
     })
   })
@@ -237,7 +255,7 @@ describe('Node names', () => {
 })
 
 describe('an external cloud controller', () => {
-  const options = { 'disable-cloud-controller': true, 'kubelet-arg': ['--cloud-provider=external'] }
+  const options = { 'disable-cloud-controller': true, 'kubelet-arg': ['cloud-provider=external'] }
 
   it('the plan and the wait for an add-on say that Nodes need it', () => {
     const { found, input } = resolve([ONE, TWO], { options })

@@ -50,24 +50,29 @@ const isAtAnotherSite = (input: ResolveInput, agent: Site, server: Site): boolea
   isApart(input, agent, server) &&
   (isBehindNat(server) || isBehindNat(agent) || isPublicAddress(input.spec.apiEndpoint ?? ''))
 
-/** An agent that has joined at a node address has proved that it reaches it, until the servers are replaced. */
-const hasJoinedLocally = ({ previous }: ResolveInput, { roles }: Cluster, { id, host }: Site): boolean =>
-  previous?.node[id] !== undefined &&
-  previous.node[id].remote !== true &&
-  host.own.k3s?.wasActive === true &&
-  roles[previous.seed] !== undefined
+/** An agent that has joined has proved that its way works, until the servers are replaced. */
+const provenNodeOf = (
+  { previous }: ResolveInput,
+  { roles }: Cluster,
+  { id, host }: Site,
+): ResolvedNode | undefined =>
+  previous !== null && host.own.k3s?.wasActive === true && roles[previous.seed] !== undefined
+    ? previous.node[id]
+    : undefined
 
 const remoteAgentsOf = (input: ResolveInput, cluster: Cluster, sites: readonly Site[]): readonly Site[] => {
   const servers = sites.filter(({ isServer }) => isServer)
   const first = servers.find(({ id }) => id === cluster.seed)
+  if (first === undefined) return []
   const externalUrls = servers.filter(isBehindNat).flatMap(({ externalIps }) => externalIps.map(apiUrl))
-  return sites.filter((site) => {
-    if (site.isServer || first === undefined || hasJoinedLocally(input, cluster, site)) return false
-    const adopted = k3sToAdoptOn(input, cluster.adopts, site.id)
-    if (adopted !== undefined) return externalUrls.includes(adopted.flags['server']?.[0] ?? '')
-    const isKept = input.previous?.node[site.id]?.remote === true && externalUrls.length > 0
-    return (isKept && site.host.own.k3s?.wasActive === true) || isAtAnotherSite(input, site, first)
-  })
+  const isRemote = (agent: Site): boolean => {
+    const adopted = k3sToAdoptOn(input, cluster.adopts, agent.id)
+    if (adopted !== undefined) return externalUrls.includes(String(adopted.flags['server']))
+    const proven = provenNodeOf(input, cluster, agent)
+    if (proven === undefined) return isAtAnotherSite(input, agent, first)
+    return proven.remote === true && (externalUrls.length > 0 || isAtAnotherSite(input, agent, first))
+  }
+  return sites.filter((site) => !site.isServer && isRemote(site))
 }
 
 /**
@@ -96,4 +101,16 @@ export const withSites = (input: ResolveInput, cluster: Cluster): ResolvedConfig
     ] as const
   })
   return { ...cluster.node, ...Object.fromEntries(changed) }
+}
+
+/** True if agents at other sites know the first server by an external address that it no longer has. */
+export const hasExternalAddressMoved = (
+  { previous }: ResolveInput,
+  { node, seed }: Pick<Cluster, 'node' | 'seed'>,
+): boolean => {
+  const before = previous?.node[seed]?.externalIps ?? []
+  return (
+    before.some((ip) => node[seed]?.externalIps?.includes(ip) !== true) &&
+    Object.values(node).some(({ remote }) => remote === true)
+  )
 }
