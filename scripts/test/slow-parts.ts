@@ -17,7 +17,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain,options}'],
   firewall: ['test/lab/{firewall,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
   network: [
-    'test/lab/{flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
+    'test/lab/{cloud-networks,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',
   ],
   addons: ['test/lab/{addons,bundle,image-proxy,packages,two-vms,two-vps}'],

@@ -133,6 +133,11 @@ export const CHECK_CAUSES = {
     advice:
       'install a CNI with the kubeconfig from `drover kubeconfig {cluster}`, or add it to the spec as an add-on with `bootstrap: true`; if there is one, check its pods with `kubectl get pods -A -o wide`',
   },
+  NodeUninitialized: {
+    message: "pods don't start on {host}, because no cloud controller manager has initialized its Node",
+    advice:
+      "install your cloud's controller manager, as an add-on with `bootstrap: true`, or read its log if it is installed",
+  },
   KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
   ContainerRuntimeDown: {
     message: "{host} can't start or stop pods, because containerd doesn't respond",

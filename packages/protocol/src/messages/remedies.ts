@@ -5,6 +5,7 @@ import { suggestNetworkRanges } from '../net/default-ranges.ts'
 import { BACKUP_HEALTH_FIXES } from './catalog/backup-health-messages.ts'
 import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { BUILT_IN_ADDON_FIXES } from './catalog/built-in-addon-messages.ts'
+import { ADDRESS_FIXES } from './catalog/address-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { CNI_FIXES } from './catalog/cni-messages.ts'
@@ -38,6 +39,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...ENROLMENT_FIXES,
   ...CNI_FIXES,
   ...NETWORK_FIXES,
+  ...ADDRESS_FIXES,
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,
   ...ROLE_CHANGE_FIXES,

@@ -29,7 +29,7 @@ export { isUsableSan } from './checks/names.ts'
 export { checkOptions } from './checks/options.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
-export { addressesIn, hostSettingsOf, ipFamiliesOf } from './host-network.ts'
+export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf } from './host-network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
 export {

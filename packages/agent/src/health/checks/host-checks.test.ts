@@ -91,6 +91,13 @@ it.each([
   expect((await checkNode(await context())).reason).toBe(reason)
 })
 
+it('a Ready Node that no cloud controller has initialized is a fault', async () => {
+  const { serve, context } = createHealthHost()
+  const taints = [{ key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' }]
+  serve('/api/v1/nodes/node-1', { ...buildKubeNode(1), spec: { taints } })
+  expect((await checkNode(await context())).reason).toBe('NodeUninitialized')
+})
+
 it('a frozen containerd is a fault while the Node is still Ready, unless k3s uses another runtime', async () => {
   const { state, write, serve, context } = createHealthHost()
   serve('/api/v1/nodes/node-1', buildKubeNode(1))

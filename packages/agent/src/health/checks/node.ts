@@ -33,11 +33,22 @@ export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNo
 export const isNodeReady = ({ status }: KubeNode): boolean =>
   status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 
+/** The kubelet registers with this taint, and k3s's own cloud controller removes it within seconds. */
+const UNINITIALIZED_TAINT = 'node.cloudprovider.kubernetes.io/uninitialized'
+
+const judgeReadyNode = ({ spec }: KubeNode): CheckResult =>
+  spec.taints.some(({ key }) => key === UNINITIALIZED_TAINT)
+    ? failed('NodeUninitialized', {
+        evidence: `it has the taint ${UNINITIALIZED_TAINT}`,
+        graceMs: STARTUP_MS,
+      })
+    : PASSED
+
 const judgeNode = async ({ host }: K3sContext, node: KubeNode): Promise<CheckResult> => {
   const { conditions } = node.status
   const pressure = conditions.find(({ type, status }) => PRESSURES.includes(type) && status === 'True')
   if (pressure !== undefined) return failed(pressure.type, { evidence: pressure.message })
-  if (isNodeReady(node)) return PASSED
+  if (isNodeReady(node)) return judgeReadyNode(node)
   const evidence = conditions.find(({ type }) => type === 'Ready')?.message ?? 'it has no Ready condition'
   if (evidence.includes('NetworkPluginNotReady'))
     return failed((await isFlannelOff(host)) ? 'CNIMissing' : 'NetworkPluginNotReady', {

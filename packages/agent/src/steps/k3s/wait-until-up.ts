@@ -32,13 +32,15 @@ const append = (lines: string[], more: readonly string[]): void => {
   lines.splice(0, Math.max(0, lines.length - 400))
 }
 
-/** Reads the names of this host and its cluster. A Node is named after its host. */
-const readNames = async (host: HostReader): Promise<{ cluster: string; host: string }> => {
+/** Reads the names of this host and its cluster. A host is named after its Node, up to the first dot. */
+const readNames = async (host: HostReader): Promise<{ cluster: string; host: string; node: string }> => {
   const claim = await readClaimFile(host)
   const settings = parseK3sConfigFile((await host.files.text(HOST_PATHS.dropIn)) ?? '')
+  const node = settings.find(({ key }) => key === 'node-name')?.values?.[0] ?? 'HOST'
   return {
     cluster: claim === null || claim === 'damaged' ? 'CLUSTER' : claim.cluster,
-    host: settings.find(({ key }) => key === 'node-name')?.values?.[0] ?? 'HOST',
+    host: node.replace(/\..*/, ''),
+    node,
   }
 }
 

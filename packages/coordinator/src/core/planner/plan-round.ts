@@ -48,6 +48,7 @@ import { writeConfig } from './host-setup/write-config.ts'
 import { isAwaitingAdoptedTokens, membersToAdopt } from './cluster-state/adoption-state.ts'
 import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
 import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
+import { explainCloudController } from './waits/explain-cloud-controller.ts'
 import { awaitRecheck } from './drift/await-recheck.ts'
 import { serversWipedBeyondRepair } from './drift/check-lost-data.ts'
 
@@ -137,7 +138,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const before = input.isPredicted === true ? [] : runPreflight(input)
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
-    waits: withoutWaitsBehindCni(input, waits),
+    waits: withoutWaitsBehindCni(input, waits).map((wait) => explainCloudController(input, wait)),
     findings: [
       ...before,
       ...checkAgentCapabilities(input, actions),

@@ -1,4 +1,5 @@
 import { ADDON_MESSAGES } from './addon-messages.ts'
+import { ADDRESS_MESSAGES } from './address-messages.ts'
 import { BACKUP_HEALTH_MESSAGES } from './backup-health-messages.ts'
 import { BUILT_IN_ADDON_MESSAGES } from './built-in-addon-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
@@ -50,6 +51,7 @@ export const MESSAGES = {
   ...DRIFT_MESSAGES,
   ...DRILL_MESSAGES,
   ...NETWORK_MESSAGES,
+  ...ADDRESS_MESSAGES,
   ...NODE_MESSAGES,
   ...CNI_MESSAGES,
   ...PORT_MESSAGES,

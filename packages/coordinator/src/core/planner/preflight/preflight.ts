@@ -45,7 +45,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkKernelDefaults(input, member),
     ...checkVersionChange(input, member),
     ...checkImageArchives(input, member),
-    ...checkNodePassword(member),
+    ...checkNodePassword(input, member),
   ])
   return [
     ...checkLostData(input),
