@@ -35,6 +35,10 @@ import {
   withFileHashes,
 } from '../host/read/changed-files.ts'
 import { markSettingsUnknown } from './drift/start-record.ts'
+import { FILE_RECORD_PATH } from '../host/read/spec-files.ts'
+import { checkFileDestinations } from './files/check-destinations.ts'
+import { outdatedSpecFiles, prepareSpecFiles, specFilePaths, syncSpecFiles } from './files/sync-files.ts'
+import { kubeletConfigCopyOf } from './files/working-files.ts'
 
 type Context = StepContext<'k3s.config'>
 
@@ -76,6 +80,11 @@ const outdatedFiles = async (host: HostReader, context: Context): Promise<readon
   return files.filter((_, index) => changed[index] === true)
 }
 
+const outdatedPaths = async (host: HostReader, context: Context): Promise<readonly string[]> => [
+  ...(await outdatedSpecFiles(host, context)),
+  ...(await outdatedFiles(host, context)).map(({ path }) => path),
+]
+
 const otherRole = (role: Role): Role => (role === 'server' ? 'agent' : 'server')
 
 /** Returns the paths of a k3s that Drover didn't install, if any. */
@@ -114,7 +123,7 @@ const claimConflict = async (host: HostReader, { order, params }: Context): Prom
     : null
 }
 
-const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+const findBlocker = async (host: HostReader, context: Context): Promise<StepCheckResult | null> => {
   const traces = (await isDroversInstallation(host)) ? [] : await findForeignFiles(host)
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const conflict = await claimConflict(host, context)
@@ -126,9 +135,15 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (tokenBlocker !== null) return blocked('k3s.token', tokenBlocker)
   const backupBlocker = await checkUnplannedEtcdMigration(host, Object.keys(context.params.config))
   if (backupBlocker !== null) return blocked('k3s.uncopied', backupBlocker)
-  const files = await outdatedFiles(host, context)
-  if (files.length > 0)
-    return { is: 'needed', said: `to be written: ${files.map((file) => file.path).join(', ')}` }
+  const fileBlocker = await checkFileDestinations(host, context)
+  return fileBlocker === null ? null : blocked('k3s.file', fileBlocker)
+}
+
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  const blocker = await findBlocker(host, context)
+  if (blocker !== null) return blocker
+  const paths = await outdatedPaths(host, context)
+  if (paths.length > 0) return { is: 'needed', said: `to be written: ${paths.slice(0, 12).join(', ')}` }
   const unit = await host.units.state(k3sUnitOf(context.params.role))
   if (unit.stale || unit.load !== 'loaded')
     return { is: 'needed', said: "systemd hasn't read the new service file yet" }
@@ -171,10 +186,15 @@ const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Con
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
+  const prepared = await prepareSpecFiles(host, context)
   const changed = await readChangedFiles(host, context.params.role)
   if (changed.length > 0) await markSettingsUnknown(host)
   await migrateSettingsDigest(host, context)
-  await saveWorkingSettings(host, context.params.role)
+  await saveWorkingSettings(host, context.params.role, [
+    ...(await specFilePaths(host, context)),
+    ...kubeletConfigCopyOf(context.params.config),
+  ])
+  const synced = await syncSpecFiles(host, prepared)
   const files = await outdatedFiles(host, context)
   const pinned = await readPinnedCaHash(host, context.params.role)
   for (const file of files) await host.files.write(absolutePath(file.path), file.text, file.mode)
@@ -182,12 +202,12 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   await host.units.reload()
   const isOther = files.some(({ path }) => path === K3S_LAYOUT.agentToken)
   if (isOther && pinned !== null) await restartJoiningAgent(host, context)
-  return { changed: files.map((file) => file.path) }
+  return { changed: [...synced, ...files.map((file) => file.path)] }
 }
 
 const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt) => {
-  const [file] = await outdatedFiles(host, context)
-  if (file !== undefined) throw new DroverError('step.tool', `${file.path} isn't what Drover wrote`)
+  const [path] = await outdatedPaths(host, context)
+  if (path !== undefined) throw new DroverError('step.tool', `${path} isn't what Drover wrote`)
   const unit = await host.units.state(k3sUnitOf(context.params.role))
   if (unit.load !== 'loaded' || unit.stale)
     throw new DroverError('step.tool', `systemd reports the service as ${unit.stale ? 'stale' : unit.load}`)
@@ -195,18 +215,18 @@ const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt
 }
 
 /**
- * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record (claim).
- * Starts nothing.
+ * Writes the k3s config drop-in, token files, the spec's files, unit, scripts and the host's cluster
+ * membership record (claim). Starts nothing.
  */
 export const k3sConfigStep: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,
   note: async (host, context) =>
-    saveFiles(
-      host,
-      undoDirOf(context.order),
-      (await desiredFiles(host, context)).map((file) => absolutePath(file.path)),
-    ),
+    saveFiles(host, undoDirOf(context.order), [
+      ...(await specFilePaths(host, context)),
+      FILE_RECORD_PATH,
+      ...(await desiredFiles(host, context)).map((file) => absolutePath(file.path)),
+    ]),
   apply,
   verify,
   undo: async (host, _context, notes) => {

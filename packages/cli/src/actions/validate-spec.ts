@@ -1,7 +1,7 @@
 import type { FieldError } from '@drover/protocol'
 import type { OfflineSpecCheck } from '@drover/protocol/spec'
 import { CliError } from '../cli-error.ts'
-import { manifestPathsIn, readManifest, readManifestFiles } from '../input/read-manifests.ts'
+import { filesNamedIn, readManifestFiles, readNamedFile } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 
@@ -13,15 +13,15 @@ const messageOf = (error: unknown): string => {
   throw error
 }
 
-/** Reads each manifest by itself, so that one unreadable file hides no other error. */
+/** Reads each file by itself, so that one unreadable file hides no other error. */
 const readManifests = (text: string, folder: string) => {
   const files = new Map<string, string>()
   const failures = new Map<string | null, string>()
-  for (const name of manifestPathsIn(text))
+  for (const file of filesNamedIn(text))
     try {
-      files.set(name, readManifest(folder, name))
+      files.set(file.name, readNamedFile(folder, file))
     } catch (error) {
-      failures.set(name, messageOf(error))
+      failures.set(file.name, messageOf(error))
     }
   return { files: Object.fromEntries(files), failures }
 }
@@ -35,7 +35,7 @@ const checkFile = async (io: Io, file: string): Promise<OfflineSpecCheck> => {
   if (failures.size === 0) readManifestFiles(text, folder)
   const checked = checkSpecOffline(text, files)
   const withReadFailure = (error: FieldError): FieldError => {
-    const reason = error.path.endsWith('.manifest') ? failures.get(error.value) : undefined
+    const reason = /\.(?:manifest|from)$/.test(error.path) ? failures.get(error.value) : undefined
     return reason === undefined ? error : { ...error, reason, value: null }
   }
   return { ...checked, errors: checked.errors.map(withReadFailure) }

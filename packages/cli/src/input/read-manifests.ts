@@ -1,22 +1,61 @@
 import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
+import { MAX_FILE_CHARS } from '@drover/protocol/files'
 import { decodeText } from '@drover/protocol/node'
-import { isMap, isSeq, parseDocument } from 'yaml'
+import { type Document, isMap, isSeq, parseDocument, Scalar, type YAMLMap } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 
 const FILE_NAME = /^[^\n]{1,300}\.(?:ya?ml|json)$/i
 
-export const manifestPathsIn = (text: string): readonly string[] => {
-  const addons = parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' }).get(
-    'addons',
-  )
-  const items = isSeq(addons) ? addons.items : []
-  return items.flatMap((item) => {
-    const name: unknown = isMap(item) ? item.get('manifest') : undefined
-    return typeof name === 'string' && FILE_NAME.test(name) ? [name] : []
-  })
+/** A file that a spec names, as an add-on's `manifest` or under `files` with `from`. */
+export type NamedSpecFile = { readonly name: string; readonly field: 'manifest' | 'from' }
+
+/** The entries of a list in a spec. A single entry may be written without the list. */
+const entriesOf = (document: Document, key: string): readonly YAMLMap[] => {
+  const list = document.get(key)
+  return (isSeq(list) ? list.items : [list]).filter((item) => isMap(item))
 }
+
+const fileNameIn = (entry: YAMLMap, field: NamedSpecFile['field']): string | null => {
+  const name: unknown = entry.get(field)
+  const pattern = field === 'manifest' ? FILE_NAME : /^[^\n]{1,300}$/
+  return typeof name === 'string' && pattern.test(name) ? name : null
+}
+
+const referencesIn = (document: Document): readonly (NamedSpecFile & { readonly entry: YAMLMap })[] =>
+  (
+    [
+      ['addons', 'manifest'],
+      ['files', 'from'],
+    ] as const
+  ).flatMap(([key, field]) =>
+    entriesOf(document, key).flatMap((entry) => {
+      const name = fileNameIn(entry, field)
+      return name === null ? [] : [{ name, field, entry }]
+    }),
+  )
+
+export const filesNamedIn = (text: string): readonly NamedSpecFile[] =>
+  referencesIn(parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' }))
+
+/** Puts the contents of files in place of their names, so that the spec can be used in any folder. */
+export const inlineFiles = (document: Document, files: Readonly<Record<string, string>>): void => {
+  for (const { name, field, entry } of referencesIn(document)) {
+    if (!Object.hasOwn(files, name)) continue
+    if (field === 'from') entry.delete(field)
+    entry.set(field === 'from' ? 'content' : field, new Scalar(files[name]))
+  }
+}
+
+const KINDS = {
+  manifest: { as: 'as a manifest', max: MAX_MANIFEST_CHARS, tooLong: MANIFEST_TOO_LONG },
+  from: {
+    as: 'under files',
+    max: MAX_FILE_CHARS,
+    tooLong: 'is larger than 256 KiB, the limit for a file of a spec: copy it to the hosts yourself',
+  },
+} as const
 
 /**
  * A file larger than this must exceed `MAX_MANIFEST_CHARS`, because UTF-8 needs at most three bytes per
@@ -24,15 +63,16 @@ export const manifestPathsIn = (text: string): readonly string[] => {
  */
 const MAX_BYTES = 3 * MAX_MANIFEST_CHARS + 3
 
-export const readManifest = (folder: string, name: string): string => {
+export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): string => {
+  const { as, max, tooLong } = KINDS[field]
   const path = resolve(folder, name)
-  const subject = `${name}, which the spec names as a manifest`
+  const subject = `${name}, which the spec names ${as}`
   try {
     const stats = statSync(path)
     if (!stats.isFile()) throw new CliError(2, `${subject}, isn't a file`)
     const text = stats.size > MAX_BYTES ? null : decodeText(readFileSync(path))
-    if (text !== null && text.length <= MAX_MANIFEST_CHARS) return text
-    throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${MANIFEST_TOO_LONG}`)
+    if (text !== null && text.length <= max) return text
+    throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${tooLong}`)
   } catch (error) {
     if (error instanceof CliError) throw error
     throw new CliError(2, `can't read ${subject}: ${fileErrorText(error)}`)
@@ -40,12 +80,12 @@ export const readManifest = (folder: string, name: string): string => {
 }
 
 /**
- * Reads the manifest files that a spec's add-ons refer to, relative to the spec's folder. The keys are the
+ * Reads the manifests and other files that a spec names, relative to the spec's folder. The keys are the
  * paths as written in the spec.
  */
 export const readManifestFiles = (text: string, folder: string): Readonly<Record<string, string>> => {
-  const names = [...new Set(manifestPathsIn(text))]
-  const files = Object.fromEntries(names.map((name) => [name, readManifest(folder, name)]))
+  const files = Object.fromEntries(filesNamedIn(text).map((file) => [file.name, readNamedFile(folder, file)]))
+  const names = Object.keys(files)
   if (names.length > 0 && Buffer.byteLength(JSON.stringify({ spec: text, files })) > MAX_SPEC_REQUEST_BYTES)
     throw new CliError(
       2,

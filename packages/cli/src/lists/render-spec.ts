@@ -1,22 +1,19 @@
-import { isMap, isSeq, parseDocument, Scalar } from 'yaml'
+import { parseDocument } from 'yaml'
 import { SPEC_SCHEMA_COMMENT, type SpecText } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
+import { inlineFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import type { OutputFormat } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 
-/** Puts the manifests in place of their file names, and keeps the comments. A generated spec names no files. */
+/** Puts the files' contents in place of their names, and keeps the comments. A generated spec names no files. */
 const withManifestsInline = ({ text, files, isOriginal }: SpecText): string | null => {
   if (!isOriginal && !text.startsWith(SPEC_SCHEMA_COMMENT)) return `${SPEC_SCHEMA_COMMENT}\n${text}`
   if (Object.keys(files).length === 0) return text
   const document = parseDocument(text, { logLevel: 'silent' })
-  const addons = document.get('addons')
-  if (document.errors.length > 0 || !isSeq(addons)) return null
-  for (const addon of addons.items.filter((item) => isMap(item))) {
-    const name: unknown = addon.get('manifest')
-    if (typeof name === 'string' && Object.hasOwn(files, name)) addon.set('manifest', new Scalar(files[name]))
-  }
+  if (document.errors.length > 0) return null
+  inlineFiles(document, files)
   return document.toString({ lineWidth: 0 })
 }
 

@@ -39,12 +39,16 @@ const maskOption = (name: string, value: unknown): unknown => {
 const maskOptions = (options: ClusterSpec['options']): object =>
   Object.fromEntries(Object.entries(options).map(([name, value]) => [name, maskOption(name, value)]))
 
-/** Returns the spec without manifests, Helm values and secret options. Nothing tells which values are secret. */
+/**
+ * Returns the spec without manifests, files, Helm values and secret options. Nothing tells which values are
+ * secret.
+ */
 export const maskSpec = (spec: ClusterSpec): object => ({
   ...spec,
   options: maskOptions(spec.options),
   serverOptions: maskOptions(spec.serverOptions),
   agentOptions: maskOptions(spec.agentOptions),
+  files: spec.files?.map((file) => ({ ...file, content: MASK })),
   addons: spec.addons?.map(({ values, manifest, ...addon }) => ({
     ...addon,
     ...(values !== undefined && { values: maskLeaves(values) }),

@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { CredentialGenerationsSchema } from '../rotation.ts'
+import { writtenFilesSchema } from '../k3s/spec-files.ts'
 import { defineFact } from './define-fact.ts'
 
 /**
@@ -28,6 +29,9 @@ export const k3sConfigFact = defineFact({
           .readonly()
           .optional()
           .describe('damaged keys that need a person; absent: none'),
+        files: writtenFilesSchema()
+          .optional()
+          .describe("the spec's files that Drover has written; absent: none"),
         held: CredentialGenerationsSchema.optional().describe(
           'which tokens and keys it has; absent: its Drover agent is too old to tell',
         ),

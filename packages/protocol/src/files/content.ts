@@ -3,6 +3,7 @@ import { parse, stringify } from 'yaml'
 import type { Hash } from '../ids.ts'
 import { type K3sConfig, renderK3sConfig } from '../k3s/config.ts'
 import type { RegistriesSpec } from '../resources/file-spec.ts'
+import { hasSecretSyntax } from '../secrets/references.ts'
 import { textDigest } from '../text/text-digest.ts'
 
 const HEADER = '# Written by Drover from the spec of the cluster; changes here are overwritten.'
@@ -19,9 +20,13 @@ export const renderRegistries = (registries: RegistriesSpec): string =>
 
 /** Renders the options that refer to a named secret, or returns null if there are none. */
 export const renderSecretOptions = (config: K3sConfig): string | null => {
-  const entries = Object.entries(config).filter(([, value]) => String(value).includes('${secret:'))
+  const entries = Object.entries(config).filter(([, value]) => hasSecretSyntax(String(value)))
   return entries.length === 0 ? null : renderK3sConfig(Object.fromEntries(entries), HEADER)
 }
+
+/** How secrets are put into a file. In YAML and JSON any value stays one string. */
+export const secretFormatOf = (path: string): 'yaml' | 'text' =>
+  /\.(?:ya?ml|json)$|kubeconfig$|\/kubelet\.conf\.d\//.test(path) ? 'yaml' : 'text'
 
 const UNSET = /^(?:|~|null|false)$/i
 

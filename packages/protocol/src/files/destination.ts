@@ -23,15 +23,18 @@ export const registriesPathOf = (config: K3sConfig): string =>
 const below = (path: string, folder: string): string | undefined =>
   path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : undefined
 
-/** Moves a drop-in's standard path into the host's data folder, so that one entry fits all hosts. */
-export const pathOnHost = (path: string, config: K3sConfig): string => {
-  const rest = below(path, componentConfigFolderOf({}))
-  return rest === undefined ? path : `${componentConfigFolderOf(config)}/${rest}`
+/**
+ * Converts a path in a host's `data-dir` to the one in the standard data folder, which is a link to it.
+ * Orders and reports use only that form.
+ */
+export const standardPathOf = (path: string, config: K3sConfig): string => {
+  const rest = below(path, componentConfigFolderOf(config))
+  return rest === undefined ? path : `${componentConfigFolderOf({})}/${rest}`
 }
 
-/** The allowed folder that contains a path. No link may lie between the two. */
-export const destinationFolderOf = (path: string, config: K3sConfig): string | undefined =>
-  [K3S_CONFIG_FOLDER, componentConfigFolderOf(config)].find((folder) => below(path, folder) !== undefined)
+/** The allowed folder that contains a standard path. No link may lie between the two. */
+export const destinationFolderOf = (path: string): string | undefined =>
+  [K3S_CONFIG_FOLDER, componentConfigFolderOf({})].find((folder) => below(path, folder) !== undefined)
 
 type Refusals = readonly (readonly [RegExp, string])[]
 
@@ -77,8 +80,8 @@ const formError = (path: string): string | undefined => {
 export const fileDestinationError = (path: string, config: K3sConfig = {}): string | undefined => {
   const malformed = formError(path)
   if (malformed !== undefined) return malformed
-  const real = pathOnHost(path, config)
-  const folder = destinationFolderOf(real, config)
+  const real = standardPathOf(path, config)
+  const folder = destinationFolderOf(real)
   if (folder === undefined)
     return `must be in ${K3S_CONFIG_FOLDER}, or a drop-in of the kubelet or containerd in ${componentConfigFolderOf(config)}`
   if (real === config['write-kubeconfig']) return "is k3s's admin kubeconfig: choose another name"

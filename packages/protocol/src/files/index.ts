@@ -1,14 +1,20 @@
 // The rules for a spec's files, which the planner and the hosts share. It loads a YAML parser, so the
 // resident Drover agent must not import it.
-export { comparableDigest, isSameContent, renderRegistries, renderSecretOptions } from './content.ts'
+export {
+  comparableDigest,
+  isSameContent,
+  renderRegistries,
+  renderSecretOptions,
+  secretFormatOf,
+} from './content.ts'
 export {
   componentConfigFolderOf,
   destinationFolderOf,
   fileDestinationError,
   K3S_CONFIG_FOLDER,
-  pathOnHost,
   registriesPathOf,
   SECRET_OPTIONS_PATH,
+  standardPathOf,
 } from './destination.ts'
 export { filesNamedBy, type NamedFile } from './named-files.ts'
 export { type FileSpec, MAX_FILE_CHARS, type RegistriesSpec } from '../resources/file-spec.ts'

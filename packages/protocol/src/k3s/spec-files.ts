@@ -76,9 +76,9 @@ export const changedFilePaths = (
 
 type HostFiles = {
   readonly own: { readonly config: { readonly files?: WrittenFiles | undefined } | null }
-  readonly measured: {
+  readonly measured?: {
     readonly value: { readonly traits?: { readonly k3sFiles?: FoundFiles | undefined } | undefined }
-  } | null
+  }
 }
 
 /** False if the only change is that Drover takes over files that k3s has already read. */

@@ -93,7 +93,7 @@ export const PlanBodySchema = z.strictObject({
   files: z
     .record(z.string().max(300), z.string().max(MAX_MANIFEST_CHARS, MANIFEST_TOO_LONG))
     .optional()
-    .describe('contents of the files that addons[].manifest names, by that name'),
+    .describe('contents of the files that addons[].manifest and files[].from name, by that name'),
 })
 /** Query of POST …/forecast. */
 export const PlanQuerySchema = z.strictObject({

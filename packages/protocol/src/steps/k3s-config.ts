@@ -15,6 +15,7 @@ import {
   CredentialGenerationsSchema,
   hasCredentialGenerations,
 } from '../rotation.ts'
+import { type FileOrder, fileOrdersSchema, needsRestartForFiles, writtenFilesOf } from '../k3s/spec-files.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
@@ -32,6 +33,7 @@ type Params = {
   readonly claim: ClusterClaim
   readonly config: K3sConfig
   readonly held?: CredentialGenerations | undefined
+  readonly files?: readonly FileOrder[] | undefined
 }
 
 /** A host whose k3s was uninstalled by hand still knows that k3s has run there. */
@@ -49,14 +51,12 @@ const notStartedK3s = ({ role, claim: { incarnation } }: Params, host: HostView 
  * Predicts the k3s state after a config change. No restart is needed for changes to the cluster membership
  * record, the `server` URL or the labels.
  */
-const k3sAfterConfigChange = (
-  k3s: K3s,
-  { own, capability }: HostView,
-  { claim, config, held }: Params,
-): K3s => {
+const k3sAfterConfigChange = (k3s: K3s, host: HostView, { claim, config, held, files }: Params): K3s => {
+  const { own, capability } = host
   const relevantConfig = capability >= Capability.nodeLabels ? restartRelevantConfig : withoutJoinSettings
   const isSame =
     own.drift.files === undefined &&
+    !needsRestartForFiles(host, files) &&
     relevantConfig(own.config?.text ?? '') === relevantConfig(renderK3sConfig(config))
   return {
     ...k3s,
@@ -66,13 +66,13 @@ const k3sAfterConfigChange = (
 }
 
 /**
- * Writes the k3s config drop-in, token files, unit, scripts and the host's cluster membership record, without
- * starting anything.
+ * Writes the k3s config drop-in, token files, the spec's files, unit, scripts and the host's cluster
+ * membership record, without starting anything.
  */
 export const k3sConfigStep = defineStep({
   kind: 'k3s.config',
   summary:
-    'Writes the k3s config drop-in, the token files, the unit, the killall and uninstall scripts as upstream has them, and the claim.',
+    'Writes the k3s config drop-in, the token files, the files of the spec, the unit, the killall and uninstall scripts as upstream has them, and the claim.',
   params: () =>
     z.strictObject({
       role: z.enum(['server', 'agent']),
@@ -81,6 +81,14 @@ export const k3sConfigStep = defineStep({
       held: CredentialGenerationsSchema.optional().describe(
         'which tokens and keys it gets; absent: the first of each',
       ),
+      files: fileOrdersSchema()
+        .readonly()
+        .optional()
+        .describe("the spec's files for this host; others that Drover wrote are removed"),
+      secrets: z
+        .record(z.string().max(63), z.int().min(0))
+        .optional()
+        .describe('the revision of each named secret that the files refer to'),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which its tokens name; only in the order, once a server has reported it",
       ),
@@ -99,6 +107,7 @@ export const k3sConfigStep = defineStep({
       ? [{ what: 'file' as const, name: K3S_LAYOUT.serverToken, how: 'made' as const }]
       : []),
     { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
+    ...(params.files ?? []).map(({ path }) => ({ what: 'file' as const, name: path, how: 'made' as const })),
     { what: 'unit', name: k3sUnitFileOf(params.role), how: 'made' },
     { what: 'file', name: K3S_LAYOUT.killall, how: 'made' },
     { what: 'file', name: uninstallScriptOf(params.role), how: 'made' },
@@ -109,7 +118,12 @@ export const k3sConfigStep = defineStep({
     return {
       hosts: {
         [host]: {
-          config: { text: renderK3sConfig(params.config), overridden: {}, held: params.held ?? {} },
+          config: {
+            text: renderK3sConfig(params.config),
+            overridden: {},
+            held: params.held ?? {},
+            ...(params.files === undefined ? {} : { files: writtenFilesOf(params.files) }),
+          },
           claim: params.claim,
           pinned: true,
           k3s: seen?.own.k3s ? k3sAfterConfigChange(seen.own.k3s, seen, params) : notStartedK3s(params, seen),
@@ -118,7 +132,11 @@ export const k3sConfigStep = defineStep({
       },
     }
   },
-  secrets: (params) => (params.role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']),
+  secrets: ({ role, secrets = {} }) => [
+    ...(role === 'server' ? ['server-token'] : []),
+    'agent-token',
+    ...Object.keys(secrets).map((name) => `named:${name}`),
+  ],
   timeout: 60_000,
   undo: 'undoes',
   example: {

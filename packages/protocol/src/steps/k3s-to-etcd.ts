@@ -38,10 +38,15 @@ export const k3sToEtcdStep = defineStep({
   ],
   effect: (view, host, { config }) => {
     const k3s = view.hosts[host]?.own.k3s
+    const files = view.hosts[host]?.own.config?.files
     return {
       hosts: {
         [host]: {
-          config: { text: renderK3sConfig(config), overridden: {} },
+          config: {
+            text: renderK3sConfig(config),
+            overridden: {},
+            ...(files === undefined ? {} : { files }),
+          },
           ...(k3s
             ? { k3s: { ...k3s, state: 'active' as const, current: true, datastore: 'etcd' as const } }
             : {}),

@@ -5,6 +5,7 @@ import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.
 import type { HostReader } from '../../host/host.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../../host/read/k3s-markers.ts'
 import { fileSourceOf, readAdoptedConfigDamage } from '../../host/read/k3s-settings.ts'
+import { readFileRecord } from '../../host/read/spec-files.ts'
 import { readK3sRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
@@ -21,6 +22,14 @@ const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
   }
 }
 
+const readWrittenFiles = async (
+  host: HostReader,
+): Promise<Pick<NonNullable<ReportedFacts['config']>, 'files'>> => {
+  const entries = Object.entries((await readFileRecord(host)).files)
+  const files = entries.map(([path, { onDisk: _private, ...version }]) => [path, version] as const)
+  return files.length === 0 ? {} : { files: Object.fromEntries(files) }
+}
+
 /**
  * Reads Drover's k3s config drop-in and the settings that override it. Also reports any damage to an adopted
  * k3s's config, and which versions of the cluster's tokens and keys the host has.
@@ -30,13 +39,23 @@ export const readK3sConfigFact: FactReader<'config'> = async (host) => {
   if (text === null) return null
   const files = fileSourceOf(host)
   const ours = { name: K3S_LAYOUT.dropIn.slice(K3S_LAYOUT.dropIns.length + 1), text }
+  const written = await readWrittenFiles(host)
   const later = (await files.list(K3S_LAYOUT.dropIns)).filter(
-    (name) => name > ours.name && isConfigDropIn(name),
+    (name) =>
+      name > ours.name &&
+      isConfigDropIn(name) &&
+      written.files?.[`${K3S_LAYOUT.dropIns}/${name}`] === undefined,
   )
   const others: readonly DropIn[] = await Promise.all(
     later.map(async (name) => ({ name, text: await files.text(`${K3S_LAYOUT.dropIns}/${name}`) })),
   )
   const [{ held }, role] = await Promise.all([readCredentialsMarker(host), readK3sRole(host)])
   const faults = role === null ? {} : await readFaults(host, role)
-  return { text: text.slice(0, 32_768), overridden: overriddenConfigKeys(ours, others), held, ...faults }
+  return {
+    text: text.slice(0, 32_768),
+    overridden: overriddenConfigKeys(ours, others),
+    held,
+    ...written,
+    ...faults,
+  }
 }

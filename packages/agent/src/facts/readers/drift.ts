@@ -43,7 +43,7 @@ export const createDriftReader =
     const files = role === null ? [HOST_PATHS.dropIn] : await readChangedFiles(host, role)
     return {
       ...(isChanged ? { binary: { hasRun: await mayHaveRunBinary(host) } } : {}),
-      ...(files.length === 0 ? {} : { files }),
+      ...(files.length === 0 ? {} : { files: files.slice(0, 8).map((path) => path.slice(-200)) }),
       ...(await readLostDatastore(host, role, claim.incarnation)),
       ...(now === undefined ? {} : await readStartAge(host, now())),
     }

@@ -12,6 +12,7 @@ import { renderK3sUnit, toFirstReleaseUnitText } from '../../core/k3s/install/un
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { HOST_PATHS, k3sSettingsDigests, readClaimFile, readK3sStartRecord } from './k3s-markers.ts'
+import { readChangedSpecFiles } from './spec-files.ts'
 import { tokenFiles } from './tokens.ts'
 
 export const FILE_HASHES_PATH = absolutePath(DROVER_LAYOUT.fileHashes)
@@ -74,9 +75,9 @@ const wasStartedWithTheseFiles = async (host: HostReader, role: Role): Promise<b
 }
 
 /**
- * Lists the drop-in, token, unit and environment files that were changed or deleted outside Drover. A masked
- * unit reads as empty, so it counts as deleted. Files that Drover itself last started k3s with, as after a
- * rollback, are intact; that record doesn't cover the environment file.
+ * Lists the drop-in, token, unit, environment and spec files that were changed or deleted outside Drover. A
+ * masked unit reads as empty, so it counts as deleted. Files that Drover itself last started k3s with, as
+ * after a rollback, are intact; that record doesn't cover the last two kinds.
  */
 export const readChangedFiles = async (host: HostReader, role: Role): Promise<readonly AbsolutePath[]> => {
   if ((await readClaimFile(host)) === null) return []
@@ -91,9 +92,10 @@ export const readChangedFiles = async (host: HostReader, role: Role): Promise<re
   ]
   const states = await Promise.all(paths.map((path) => stateOf(host, path, { role, hashes })))
   const isExcused = states.includes('different') && (await wasStartedWithTheseFiles(host, role))
-  return paths.filter(
+  const changed = paths.filter(
     (path, at) => states[at] === 'missing' || (states[at] === 'different' && (path === env || !isExcused)),
   )
+  return [...changed, ...(await readChangedSpecFiles(host))]
 }
 
 /**

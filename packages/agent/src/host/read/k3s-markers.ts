@@ -23,6 +23,7 @@ import { toFirstReleaseUnitText } from '../../core/k3s/install/unit.ts'
 import type { FileStat } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
+import { readFileRecord } from './spec-files.ts'
 import { tokenHash } from './tokens.ts'
 
 /** The paths of k3s's and Drover's files, as AbsolutePath values. */
@@ -104,8 +105,8 @@ const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | 
 
 /**
  * Returns one SHA-256 over the Drover-written files whose change needs a k3s restart: the config drop-in,
- * tokens, keys and unit. It ignores the cluster membership record, labels, taints, the server to join and the
- * CA hash.
+ * tokens, keys, unit and the spec's files. It ignores the cluster membership record, labels, taints, the
+ * server to join and the CA hash.
  */
 export const k3sSettingsDigest = async (host: HostReader, role: Role): Promise<string> =>
   (await k3sSettingsDigests(host, role)).settings
@@ -128,6 +129,7 @@ export const k3sSettingsDigests = async (
   }
   const [owns, ...hashes] = await Promise.all([dropInHashes(host), ...paths.map(hashOf)])
   const held = await host.files.text(HOST_PATHS.held)
+  const { stamp } = await readFileRecord(host)
   const lines = hashes.map((hash, index) => `${paths[index] ?? ''} ${hash ?? '-'}\n`)
   const linesWithoutClaim = lines.slice(0, -1)
   const [settings = '', withLabels = ''] = owns.map((own) =>
@@ -138,12 +140,14 @@ export const k3sSettingsDigests = async (
         ...(held === null
           ? []
           : [`${HOST_PATHS.held} ${JSON.stringify(parseCredentialsMarker(held).held)}\n`]),
+        ...(stamp === undefined ? [] : [`${DROVER_LAYOUT.specFiles} ${stamp}\n`]),
       ].join(''),
     ),
   )
-  // The two oldest digest formats don't cover rotated credentials, so only accept them on hosts that have no
-  // record of credential versions.
-  const before = held === null ? [sha256(linesWithoutClaim.join('')), sha256(lines.join(''))] : []
+  // The two oldest digest formats don't cover rotated credentials or the spec's files, so only accept them
+  // on hosts that have neither.
+  const before =
+    held === null && stamp === undefined ? [sha256(linesWithoutClaim.join('')), sha256(lines.join(''))] : []
   return { settings, earlier: [withLabels, ...before] }
 }
 

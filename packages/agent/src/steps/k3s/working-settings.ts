@@ -15,7 +15,9 @@ import {
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { tokenFiles, tokenHash } from '../../host/read/tokens.ts'
+import { readWorkingFiles, restoreWorkingFiles, WorkingFilesSchema } from '../files/working-files.ts'
 
+const MAX_BYTES = 268_435_456
 const FILE = absolutePath(DROVER_LAYOUT.workingSettings)
 
 /** What ties a host to its cluster. Settings are only rolled back while all of it is unchanged. */
@@ -33,6 +35,7 @@ const WorkingSettingsSchema = z.object({
   dropIn: z.string(),
   unit: z.string(),
   env: z.string().nullable(),
+  specFiles: WorkingFilesSchema.optional(),
 })
 /**
  * The files with which k3s was last seen up, and their digest as in the start record. `env` is null unless
@@ -57,13 +60,18 @@ export const readK3sIdentity = async (host: HostReader, role: Role): Promise<K3s
 }
 
 export const readWorkingSettings = async (host: HostReader): Promise<WorkingSettings | null> =>
-  parseJsonAs(WorkingSettingsSchema, (await host.files.text(FILE)) ?? '')
+  parseJsonAs(WorkingSettingsSchema, Buffer.from((await host.files.read(FILE, MAX_BYTES)) ?? []).toString())
 
 /**
  * Saves k3s's settings before they are overwritten, if k3s is up and was started with them. Saving them this
- * late also covers a k3s that was adopted, or started by an older Drover agent.
+ * late also covers a k3s that was adopted, or started by an older Drover agent. `replaced` lists further
+ * files that the change may overwrite.
  */
-export const saveWorkingSettings = async (host: HostWriter, role: Role): Promise<void> => {
+export const saveWorkingSettings = async (
+  host: HostWriter,
+  role: Role,
+  replaced: readonly AbsolutePath[] = [],
+): Promise<void> => {
   const started = await readK3sStartRecord(host)
   if (started === null || started.settings !== (await k3sSettingsDigest(host, role))) return
   const state = await host.units.state(k3sUnitOf(role))
@@ -75,6 +83,7 @@ export const saveWorkingSettings = async (host: HostWriter, role: Role): Promise
     dropIn: (await host.files.text(HOST_PATHS.dropIn)) ?? '',
     unit: (await host.files.text(unitFileOf(role))) ?? '',
     env: env !== null && hasDroverHeader(env) ? env : null,
+    specFiles: await readWorkingFiles(host, replaced),
   }
   await host.files.write(FILE, `${JSON.stringify(saved)}\n`, 0o600)
 }
@@ -83,8 +92,9 @@ export const saveWorkingSettings = async (host: HostWriter, role: Role): Promise
 export const restoreWorkingSettings = async (
   host: HostWriter,
   role: Role,
-  { dropIn, unit, env }: WorkingSettings,
+  { dropIn, unit, env, specFiles }: WorkingSettings,
 ): Promise<void> => {
+  await restoreWorkingFiles(host, specFiles)
   await host.files.write(HOST_PATHS.dropIn, dropIn, 0o600)
   await host.files.write(unitFileOf(role), unit, 0o644)
   if (hasDroverHeader((await host.files.text(envFileOf(role))) ?? ''))

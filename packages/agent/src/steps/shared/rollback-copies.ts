@@ -12,8 +12,8 @@ const EntrySchema = z.discriminatedUnion('was', [
  * no file content.
  */
 export const SavedFilesSchema = z.strictObject({
-  entries: z.array(EntrySchema).max(64),
-  folders: z.array(z.string()).max(64),
+  entries: z.array(EntrySchema).max(256),
+  folders: z.array(z.string()).max(4096),
 })
 export type SavedFiles = z.infer<typeof SavedFilesSchema>
 type Entry = z.infer<typeof EntrySchema>

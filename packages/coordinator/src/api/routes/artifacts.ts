@@ -15,6 +15,7 @@ import {
 import { PARTIAL_UPLOAD_SUFFIX } from '../../releases/partial-uploads.ts'
 import { isInCache } from '../../releases/missing-artifacts.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
+import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -91,12 +92,13 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   },
 }
 
-/** Finds an add-on manifest by its hash. Manifests aren't stored, but generated from the cluster specs. */
+/** Finds an add-on manifest or a spec's file by its hash. They aren't cached, but come from the specs. */
 const findManifest = ({ clusters }: FleetState, sha256: string): string | undefined => {
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of clusters.values()) {
-    const found = desiredManifests(cluster).find((one) => one.sha256 === sha256)
-    if (found !== undefined) return found.text
+    const found =
+      desiredManifests(cluster).find((one) => one.sha256 === sha256)?.text ?? findSpecFile(cluster, sha256)
+    if (found !== undefined) return found
   }
   return undefined
 }

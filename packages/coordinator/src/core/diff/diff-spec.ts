@@ -1,9 +1,13 @@
 import type { AddonSpec, Diff } from '@drover/protocol'
+import type { FileSpec } from '@drover/protocol/files'
 import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
 import { diffLines, limitDiffs, type Line } from './diff-lines.ts'
-import { dataLines, manifestLines } from './yaml-lines.ts'
+import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
 
-/** Leaves out the manifests, which get diffs of their own, and adds the channel that chose the version. */
+/**
+ * Leaves out the manifests and the files' contents, which get diffs of their own, and adds the channel that
+ * chose the version.
+ */
 const specLines = ({ spec, settled: { versionWord } }: ApprovedConfig): readonly Line[] =>
   dataLines({
     ...spec,
@@ -11,6 +15,7 @@ const specLines = ({ spec, settled: { versionWord } }: ApprovedConfig): readonly
       ...spec.k3s,
       version: versionWord === undefined ? spec.k3s.version : `${spec.k3s.version} (${versionWord})`,
     },
+    files: spec.files?.map((file) => ({ ...file, content: undefined })),
     addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
   })
 
@@ -23,6 +28,16 @@ const diffManifest = ({ name, manifest = '' }: AddonSpec, { spec }: ApprovedConf
     : diffLines(title, old, next)
 }
 
+const diffFile = ({ path, hosts, content }: FileSpec, { spec }: ApprovedConfig): Diff | null => {
+  const samePath = (spec.files ?? []).filter((file) => file.path === path)
+  const before = (samePath.find((file) => String(file.hosts) === String(hosts)) ?? samePath[0])?.content ?? ''
+  if (before === content) return null
+  const [title, old, next] = [`file ${path}`, fileLines(before), fileLines(content)]
+  return old === null || next === null
+    ? { name: title, lines: [], omitted: content.split('\n').length }
+    : diffLines(title, old, next)
+}
+
 /**
  * Compares a spec with the approved one. Both are parsed and have their defaults, so comments, key order and
  * formatting make no difference.
@@ -32,5 +47,6 @@ export const diffSpec = (approved: ApprovedConfig, planned: ApprovedConfig): Dif
     [
       diffLines('spec', specLines(approved), specLines(planned)),
       ...(planned.spec.addons ?? []).map((addon) => diffManifest(addon, approved)),
+      ...(planned.spec.files ?? []).map((file) => diffFile(file, approved)),
     ].filter((diff) => diff !== null),
   )

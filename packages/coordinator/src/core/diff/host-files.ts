@@ -19,10 +19,11 @@ import {
 import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
 import { desiredManifests } from '../planner/addons/index.ts'
 import { configAfterEtcdMigration, hostConfig } from '../planner/desired-state/host-config.ts'
+import { findSpecFile } from '../planner/desired-state/spec-files.ts'
 import { desiredFirewall } from '../planner/firewall/ruleset.ts'
 import type { Line } from './diff-lines.ts'
 import { HIDDEN, hideLine, withoutSecrets } from './hide-secrets.ts'
-import { dataLines, manifestLines } from './yaml-lines.ts'
+import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
 
 type Facts = HostView['own']
 
@@ -76,6 +77,11 @@ const manifestFileLines = (sha256: string, { configs }: FileSources): readonly L
   return text === undefined ? null : manifestLines(text.replace(/^.*\n.*\n/, ''))
 }
 
+const specFileLines = (sha256: string, { configs }: FileSources): readonly Line[] | null => {
+  const [text] = configs.flatMap((config) => findSpecFile(config, sha256) ?? [])
+  return text === undefined ? null : fileLines(text)
+}
+
 const firewallContent = ({ staged, active }: Facts['firewall']): FileContent | null => {
   const digests = staged ?? active
   if (digests === null) return null
@@ -116,7 +122,7 @@ const CONTENTS: Readonly<Record<string, (facts: Facts) => FileContent | null>> =
 export const contentOf = (facts: Facts, path: string): FileContent | null => {
   const manifest = Object.entries(facts.manifests).find(([name]) => manifestPath(name) === path)
   if (manifest !== undefined) return content(manifest[1].sha256, manifestFileLines)
-  return CONTENTS[path]?.(facts) ?? null
+  return CONTENTS[path]?.(facts) ?? content(facts.config?.files?.[path]?.sha256, specFileLines)
 }
 
 const k3sPaths = ({ k3s }: Facts): readonly string[] =>

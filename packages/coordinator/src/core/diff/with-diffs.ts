@@ -1,4 +1,4 @@
-import type { Diff, Plan, PlannedAction, PlannerInput, View } from '@drover/protocol'
+import type { Diff, HostView, Plan, PlannedAction, PlannerInput, View } from '@drover/protocol'
 import { applyPredictedEffects } from '../planner/actions/apply-patch.ts'
 import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
 import { diffLines, limitDiffs } from './diff-lines.ts'
@@ -48,14 +48,23 @@ const createDiffList = (): DiffList => {
 /** The predicted state before and after a phase. */
 type PhaseViews = { readonly before: View; readonly after: View }
 
+type Facts = HostView['own']
+
+/** A step's params name only the spec's files that a host keeps. */
+const removedFiles = (before: Facts, after: Facts): PlannedAction['touches'] =>
+  Object.keys(before.config?.files ?? {})
+    .filter((name) => after.config?.files?.[name] === undefined)
+    .map((name) => ({ what: 'file', name, how: 'removed' }))
+
 const touchesOf = (
-  { action: { host }, touches }: PlannedAction,
+  { action: { host, kind }, touches }: PlannedAction,
   views: PhaseViews,
   diffOf: (change: FileChange) => number | null,
 ): PlannedAction['touches'] => {
   const [before, after] = [views.before.hosts[host]?.own, views.after.hosts[host]?.own]
   if (before === undefined || after === undefined) return touches
-  return touches.map((touch) => {
+  const removed = kind === 'k3s.config' || kind === 'k3s.uninstall' ? removedFiles(before, after) : []
+  return [...touches, ...removed].map((touch) => {
     if (touch.how === 'removed') return touch
     const { name: path } = touch
     const next = contentOf(after, path)

@@ -62,3 +62,9 @@ export const manifestLines = (text: string): readonly Line[] | null =>
         .split(/^---(?:\n|[ \t]+|$)/m)
         .filter((document) => document.trim() !== '')
         .flatMap(documentLines)
+
+/** Splits one of a spec's files into lines. Returns null if there are too many to compare. */
+export const fileLines = (text: string): readonly Line[] | null => {
+  const texts = text === '' ? [] : text.trimEnd().split(/\r?\n/, MAX_MANIFEST_LINES)
+  return texts.length === MAX_MANIFEST_LINES ? null : withoutSecrets(texts)
+}

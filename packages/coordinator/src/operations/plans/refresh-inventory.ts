@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { ClusterSpec, HostId } from '@drover/protocol'
+import { filesNamedBy, filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
 import type { Context, PlanningDeps } from '../../context/context.ts'
 import { type HostScope, previewResolvedConfig, previewNewMembers } from './create-plan.ts'
 import { refreshMemberFacts } from './refresh-member-facts.ts'
@@ -32,6 +34,7 @@ export const refreshHostsForSpec = async (
     refreshInventories(context, [
       ...previewNewMembers(context, spec, among),
       ...replicaReporters(context, spec, among),
+      ...fileReporters(context, spec),
     ]),
     refreshMemberFacts(context, spec.cluster),
   ]))
@@ -50,6 +53,20 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
     cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
     servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
   return hasLonghorn && (previewResolvedConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
+}
+
+/** Returns the members to ask which files they have: those whose files change, or that need one of their own. */
+const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
+  const cluster = state.clusters.get(spec.cluster)
+  if (cluster === undefined) return []
+  const { spec: approved, settled: resolved } = cluster
+  const isChanged = !isDeepStrictEqual([spec.files, spec.registries], [approved.files, approved.registries])
+  const needsOwnFile = (id: HostId): boolean =>
+    [
+      ...filesNamedBy(k3sOptionsFor(spec, resolved.roles[id] ?? 'agent', state.hosts.get(id)?.name)),
+      ...filesNamedByRegistries(spec),
+    ].some(({ path }) => spec.files?.some((file) => file.path === path) !== true)
+  return (Object.keys(resolved.roles) as HostId[]).filter((id) => isChanged || needsOwnFile(id))
 }
 
 const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0

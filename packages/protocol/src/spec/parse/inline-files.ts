@@ -6,18 +6,31 @@ type Fields = Readonly<Record<string, unknown>>
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-const withFile = (addon: unknown, files: SpecFiles): unknown => {
-  const name = isFields(addon) ? addon['manifest'] : undefined
-  return isFields(addon) && typeof name === 'string' && Object.hasOwn(files, name)
-    ? { ...addon, manifest: files[name] }
-    : addon
+const withManifest = (addon: Fields, files: SpecFiles): Fields => {
+  const name = addon['manifest']
+  return typeof name === 'string' && Object.hasOwn(files, name) ? { ...addon, manifest: files[name] } : addon
+}
+
+/** A `from` that can't be replaced stays, and the spec's check reports it. */
+const withContent = (file: Fields, files: SpecFiles): Fields => {
+  const { from, ...rest } = file
+  if (typeof from !== 'string' || 'content' in file) return file
+  return Object.hasOwn(files, from) ? { ...rest, content: files[from] } : { ...file, content: '' }
+}
+
+const mapList = (spec: Fields, key: string, map: (item: Fields) => Fields): Fields => {
+  const list = spec[key]
+  return Array.isArray(list)
+    ? { ...spec, [key]: list.map((item: unknown) => (isFields(item) ? map(item) : item)) }
+    : spec
 }
 
 /**
- * Replaces each manifest file name in a spec with the file's content. The result is what gets validated,
- * approved and stored.
+ * Replaces each file name in a spec, under `addons[].manifest` and `files[].from`, with the file's content.
+ * The result is what gets validated, approved and stored.
  */
-export const inlineSpecFiles = (spec: unknown, files: SpecFiles): unknown =>
-  isFields(spec) && Array.isArray(spec['addons'])
-    ? { ...spec, addons: spec['addons'].map((addon: unknown) => withFile(addon, files)) }
-    : spec
+export const inlineSpecFiles = (spec: unknown, files: SpecFiles): unknown => {
+  if (!isFields(spec)) return spec
+  const withManifests = mapList(spec, 'addons', (addon) => withManifest(addon, files))
+  return mapList(withManifests, 'files', (file) => withContent(file, files))
+}

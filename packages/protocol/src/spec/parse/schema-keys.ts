@@ -1,9 +1,12 @@
 import * as z from 'zod'
 import type { SpecPath } from '../errors/spec-error.ts'
 
-/** Returns the schema inside `optional`, `default` and `prefault` wrappers. */
+/** Returns the schema inside `optional`, `nullable`, `default` and `prefault` wrappers. */
 export const unwrapSchema = (schema: unknown): unknown =>
-  schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
+  schema instanceof z.ZodOptional ||
+  schema instanceof z.ZodNullable ||
+  schema instanceof z.ZodDefault ||
+  schema instanceof z.ZodPrefault
     ? unwrapSchema(schema.unwrap())
     : schema
 
@@ -15,6 +18,7 @@ export const unwrapToObject = (schema: unknown): unknown => {
 
 const childSchema = (schema: unknown, key: PropertyKey): unknown => {
   if (schema instanceof z.ZodObject) return (schema.shape as Record<PropertyKey, unknown>)[key]
+  if (schema instanceof z.ZodRecord) return schema.valueType
   return schema instanceof z.ZodArray ? schema.element : undefined
 }
 

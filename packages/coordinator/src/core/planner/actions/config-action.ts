@@ -10,6 +10,7 @@ import { credentialGenerationsFor } from '../desired-state/rotated-credentials.t
 import type { Member } from '../cluster-state/members.ts'
 import { makeAction } from './action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
+import { fileOrdersFor } from '../desired-state/spec-files.ts'
 
 /**
  * `incarnation` (restore generation) and `seed` (first server) go into the host's cluster membership record.
@@ -24,8 +25,8 @@ type ConfigActionOptions = {
 }
 
 /**
- * Builds the action that writes a host's k3s config, tokens, systemd unit and cluster membership record
- * (claim).
+ * Builds the action that writes a host's k3s config, tokens, files, systemd unit and cluster membership
+ * record (claim).
  */
 export const writeK3sConfigAction = (
   input: PlannerInput,
@@ -34,9 +35,18 @@ export const writeK3sConfigAction = (
 ): Action => {
   const config = hostConfig(input, id)
   const claim = { cluster: input.spec.cluster, incarnation, seed }
+  const files = fileOrdersFor(input, id)
+  const secrets = Object.fromEntries(files.flatMap((file) => Object.entries(file.secrets ?? {})))
   return makeAction(
     ['k3s.config', id],
-    { role, claim, config, ...(held === undefined ? {} : { held }) },
+    {
+      role,
+      claim,
+      config,
+      ...(held === undefined ? {} : { held }),
+      ...(files.length === 0 ? {} : { files }),
+      ...(Object.keys(secrets).length === 0 ? {} : { secrets }),
+    },
     why(config),
   )
 }

@@ -7,8 +7,10 @@ import {
   type SysctlValues,
 } from '@drover/protocol'
 import { ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
+import { changedFilePaths } from '@drover/protocol/files'
 import { hasCurrentCredentials } from './rotated-credentials.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
+import { fileOrdersFor } from './spec-files.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
@@ -38,13 +40,14 @@ export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: M
   claim.incarnation === input.settled.incarnation &&
   (role === 'agent' || claim.seed === input.settled.seed)
 
-/** True if the host's k3s config, tokens, keys and cluster membership record are all up to date. */
+/** True if the host's k3s config, files, tokens, keys and cluster membership record are all up to date. */
 export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>
   member.own.config !== null &&
   member.own.drift.files === undefined &&
   hasCurrentClaim(input, member) &&
   hasCurrentCredentials(input, member) &&
-  member.own.config.text === renderK3sConfig(hostConfig(input, member.id))
+  member.own.config.text === renderK3sConfig(hostConfig(input, member.id)) &&
+  changedFilePaths(member.own.config.files, fileOrdersFor(input, member.id)).length === 0
 
 /**
  * False if the host has joined with a token that lacks the CA hash, so that its next start would trust any

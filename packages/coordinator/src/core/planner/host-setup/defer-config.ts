@@ -10,6 +10,7 @@ import {
   restartRelevantConfig,
   type Round,
 } from '@drover/protocol'
+import { needsRestartForFiles, writtenFilesOf } from '@drover/protocol/files'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { hasCurrentClaim, isTokenPinnedToCa } from '../desired-state/host-status.ts'
@@ -38,8 +39,10 @@ const hasUsableFiles = (input: PlannerInput, member: Member): boolean =>
   isTokenPinnedToCa(input, member) &&
   nodeIpFromConfig(member.own.config?.text ?? '') === input.settled.node[member.id]?.ip
 
-const causesRestart = ({ own }: Member, { params }: ConfigWrite): boolean =>
-  restartRelevantConfig(own.config?.text ?? '') !== restartRelevantConfig(renderK3sConfig(params.config))
+const causesRestart = (member: Member, { params }: ConfigWrite): boolean =>
+  needsRestartForFiles(member, params.files) ||
+  restartRelevantConfig(member.own.config?.text ?? '') !==
+    restartRelevantConfig(renderK3sConfig(params.config))
 
 const deferredWrites = (input: PlannerInput): DeferredWrites => {
   const result = writeConfig.decide(input)
@@ -63,7 +66,8 @@ const asIfWritten = (input: PlannerInput, writes: DeferredWrites): PlannerInput 
   for (const [id, { params }] of writes) {
     const host = hosts[id]
     if (!host?.own.config || !host.own.k3s) continue
-    const config = { ...host.own.config, text: renderK3sConfig(params.config) }
+    const files = writtenFilesOf(params.files ?? [])
+    const config = { ...host.own.config, text: renderK3sConfig(params.config), files }
     hosts[id] = { ...host, own: { ...host.own, config, k3s: { ...host.own.k3s, current: false } } }
   }
   return { ...input, view: { ...input.view, hosts } }

@@ -11,6 +11,7 @@ import {
   serverUrlFromConfig,
   withoutJoinSettings,
 } from '@drover/protocol'
+import { changedFilePaths, needsRestartForFiles } from '@drover/protocol/files'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
@@ -22,6 +23,7 @@ import {
   hasDesiredConfig,
   isTokenPinnedToCa,
 } from '../desired-state/host-status.ts'
+import { fileOrdersFor } from '../desired-state/spec-files.ts'
 import { isSnapshotRestored } from '../requests.ts'
 import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 
@@ -60,13 +62,26 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const isCurrent = hasDesiredConfig(input, member)
   if (isCurrent && isTokenPinnedToCa(input, member)) return null
   const { incarnation, seed } = input.settled
-  const why = (config: K3sConfig): Message => whyChangedFiles(member) ?? whyConfig(input, member, config)
+  const why = (config: K3sConfig): Message =>
+    whyChangedFiles(member) ?? whySpecFiles(input, member, config) ?? whyConfig(input, member, config)
   const action = writeK3sConfigAction(input, member, { incarnation, seed, why })
   return { action: isCurrent ? { ...action, authority: CA_CHANGE_AUTHORIZATION } : action }
 }
 
 const whyChangedFiles = ({ name: host, own: { drift } }: Member): Message | null =>
   drift.files === undefined ? null : createMessage('why.drift.files', { host, files: drift.files.join(', ') })
+
+/** Null if no file changes, or if a changed setting is the better explanation. */
+const whySpecFiles = (input: PlannerInput, member: Member, config: K3sConfig): Message | null => {
+  const { id, name: host, own } = member
+  const orders = fileOrdersFor(input, id)
+  const files = changedFilePaths(own.config?.files, orders).join(', ')
+  const hasSettings =
+    restartRelevantConfig(own.config?.text ?? '') === restartRelevantConfig(renderK3sConfig(config))
+  if (files === '' || !hasSettings) return null
+  const code = needsRestartForFiles(member, orders) ? 'why.config.files' : 'why.config.files.same'
+  return createMessage(code, { host, files })
+}
 
 const whyLabels = ({ name: host, capability }: Member): Message =>
   createMessage(capability >= Capability.nodeLabels ? 'why.config.labels' : 'why.config', { host })
@@ -92,9 +107,9 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
 }
 
 /**
- * Writes every host's k3s config, token files, systemd unit and cluster membership record. It starts nothing,
- * and runs after the binary install so that a bad download leaves the host unchanged. For a running k3s,
- * defer-config.ts holds changed settings back until its restart is due.
+ * Writes every host's k3s config, token files, the spec's files, systemd unit and cluster membership record.
+ * It starts nothing, and runs after the binary install so that a bad download leaves the host unchanged. For
+ * a running k3s, defer-config.ts holds changed settings back until its restart is due.
  */
 export const writeConfig: Rule = {
   independent: true,

@@ -1,0 +1,66 @@
+import { type HostId, type K3sConfig, type PlannerInput, textDigest } from '@drover/protocol'
+import {
+  comparableDigest,
+  type FileOrder,
+  renderSecretOptions,
+  SECRET_OPTIONS_PATH,
+} from '@drover/protocol/files'
+import { secretRevisionsFor } from '@drover/protocol/secrets'
+import {
+  createTextCache,
+  type HostFile,
+  k3sOptionsFor,
+  registriesTextOf,
+  specFilesFor,
+} from '@drover/protocol/spec'
+import type { ApprovedConfig } from '../addons/addon-file.ts'
+import { isAdopted } from '../cluster-state/adoption-state.ts'
+
+/** Every planning round needs the digests for every host. */
+const DIGESTS = createTextCache<string>(8_388_608)
+const COMPARABLE_DIGESTS = createTextCache<Map<string, string | null>>(8_388_608)
+
+const digestOf = (content: string): string => DIGESTS.get(content, () => textDigest(content))
+
+const matchOf = ({ path, content }: HostFile): string | null => {
+  const byPath = COMPARABLE_DIGESTS.get(content, () => new Map())
+  if (!byPath.has(path)) byPath.set(path, comparableDigest(path, content))
+  return byPath.get(path) ?? null
+}
+
+const optionsOf = ({ spec, settled, view }: PlannerInput, id: HostId): K3sConfig =>
+  k3sOptionsFor(spec, settled.roles[id] ?? 'agent', view.hosts[id]?.name)
+
+/** Returns the files that the spec gives a host, with references in place of secrets. */
+export const hostFiles = (input: PlannerInput, id: HostId): readonly HostFile[] => {
+  const options = optionsOf(input, id)
+  const host = { role: input.settled.roles[id] ?? 'agent', name: input.view.hosts[id]?.name, options }
+  const content = renderSecretOptions(options)
+  return [
+    ...specFilesFor(input.spec, host),
+    ...(content === null ? [] : [{ path: SECRET_OPTIONS_PATH, content }]),
+  ].toSorted((a, b) => (a.path < b.path ? -1 : 1))
+}
+
+/**
+ * Returns a host's files as its `k3s.config` step takes them. `match` can't compare secrets, so a file that
+ * has some is only expected to be there already on an adopted host, from which they were copied.
+ */
+export const fileOrdersFor = (input: PlannerInput, id: HostId): readonly FileOrder[] =>
+  hostFiles(input, id).map((file) => {
+    const secrets = secretRevisionsFor(input, file.content)
+    const hasSecrets = Object.keys(secrets).length > 0
+    const match = hasSecrets && !isAdopted(input, id) ? null : matchOf(file)
+    return {
+      path: file.path,
+      sha256: digestOf(file.content),
+      ...(hasSecrets ? { secrets } : {}),
+      ...(match === null ? {} : { match }),
+    }
+  })
+
+/** Finds the content of one of a spec's files, or of its `registries.yaml`, by its hash. */
+export const findSpecFile = ({ spec }: Pick<ApprovedConfig, 'spec'>, sha256: string): string | undefined =>
+  [...(spec.files ?? []).map(({ content }) => content), registriesTextOf(spec) ?? []]
+    .flat()
+    .find((content) => digestOf(content) === sha256)

@@ -1,0 +1,91 @@
+import { secretFormatOf } from '../../files/content.ts'
+import { fileDestinationError, registriesPathOf } from '../../files/destination.ts'
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import type { FileSpec } from '../../resources/file-spec.ts'
+import { findYamlSecretReferences } from '../../secrets/substitute.ts'
+import type { SpecIssue } from '../errors/spec-error.ts'
+import { k3sOptionsFor } from '../options/options.ts'
+import { type FileRecipient, isFileFor, precedenceOf } from '../spec-files.ts'
+
+const ROLES = ['server', 'agent'] as const
+
+/** Each role, and each host with settings or files of its own, in the roles that it may have. */
+export const fileRecipientsOf = (spec: ClusterSpec): readonly FileRecipient[] => {
+  const listed = (spec.files ?? []).flatMap(({ hosts }) => (Array.isArray(hosts) ? hosts : []))
+  const names = [undefined, ...new Set<string>([...Object.keys(spec.nodes ?? {}), ...listed])]
+  return ROLES.flatMap((role) => {
+    const others: readonly unknown[] = (role === 'server' ? spec.agents : spec.servers)?.names ?? []
+    return names
+      .filter((name) => !others.includes(name))
+      .map((name) => ({ role, name, options: k3sOptionsFor(spec, role, name) }))
+  })
+}
+
+/** A path in a `data-dir` needs only one host with that folder: the plan names the others. */
+const destinationError = (
+  { registries }: ClusterSpec,
+  { path }: FileSpec,
+  recipients: readonly FileRecipient[],
+): string | undefined => {
+  if (registries !== undefined && recipients.some(({ options }) => registriesPathOf(options) === path))
+    return 'is written from the registries section: remove one of the two'
+  const errors = recipients.map(({ options }) => fileDestinationError(path, options))
+  return errors.includes(undefined) ? undefined : errors.at(0)
+}
+
+const shareHosts = (a: FileSpec, b: FileSpec): boolean => {
+  const [ours, theirs] = [[a.hosts ?? 'all'].flat(), [b.hosts ?? 'all'].flat()]
+  return precedenceOf(a) === precedenceOf(b) && ours.some((one) => theirs.includes(one))
+}
+
+const conflictError = (file: FileSpec, earlier: readonly FileSpec[]): string | undefined => {
+  const { path } = file
+  if (earlier.some((other) => other.path === path && shareHosts(file, other)))
+    return 'is listed twice for the same hosts: remove one entry, or give each its own hosts'
+  const nested = earlier.find(
+    (other) => other.path.startsWith(`${path}/`) || path.startsWith(`${other.path}/`),
+  )
+  return nested === undefined
+    ? undefined
+    : `conflicts with ${nested.path}, because a file can't also be a folder: rename one of them`
+}
+
+const SECRET_LINE =
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----|\bK10[0-9a-f]{64}::|(?:^|[\s{,"'])(?:password|(?:identity_?)?token|client-key-data|client[-_]?secret|auth)["']?[ \t]{0,9}[:=][ \t]{0,9}["']?(?!\$\{secret:|\{\{)[^\s"'#{}]/i
+
+const contentError = (cluster: string, { path, content }: FileSpec): string | undefined => {
+  if (/[\0\uFFFD]/.test(content) || !content.isWellFormed())
+    return "isn't UTF-8 text: convert it, or use the PEM form of a certificate"
+  if (secretFormatOf(path) === 'yaml' && findYamlSecretReferences(content) === null)
+    return "refers to a secret, but isn't valid YAML: inside { } or [ ], put the reference in quotes"
+  const line = content.split('\n').findIndex((text) => !/^\s*#/.test(text) && SECRET_LINE.test(text))
+  return line === -1
+    ? undefined
+    : `has a secret in its line ${String(line + 1)}: store it with drover secret set NAME --cluster ${cluster}, and write \${secret:NAME} in its place`
+}
+
+const sourceError = ({ from, content }: FileSpec): string | undefined => {
+  if (from === undefined) return undefined
+  return content === ''
+    ? "names a file that wasn't sent with the spec: run drover apply -f SPEC in a folder that has it, or put the text under content"
+    : "can't be combined with content: remove one of the two"
+}
+
+/** Checks where the spec's files go and what they hold. The errors never quote the content. */
+export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
+  if (spec.files === undefined) return []
+  const all = fileRecipientsOf(spec)
+  return spec.files.flatMap((file, at, files) => {
+    const recipients = all.filter((host) => isFileFor(file, host))
+    const reasons = {
+      path: destinationError(spec, file, recipients) ?? conflictError(file, files.slice(0, at)),
+      from: sourceError(file),
+      content: contentError(spec.cluster, file),
+    }
+    return (['path', 'from', 'content'] as const).flatMap((key) => {
+      const reason = reasons[key]
+      const value = key === 'content' ? undefined : file[key]
+      return reason === undefined ? [] : [{ path: ['files', at, key], value, reason }]
+    })
+  })
+}

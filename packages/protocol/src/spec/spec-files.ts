@@ -1,0 +1,57 @@
+// Which of a spec's files each host gets.
+import { registriesPathOf, standardPathOf } from '../files/destination.ts'
+import { renderRegistries } from '../files/content.ts'
+import type { NamedFile } from '../files/named-files.ts'
+import type { K3sConfig } from '../k3s/config.ts'
+import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import type { FileSpec } from '../resources/file-spec.ts'
+import type { Role } from '../view.ts'
+
+/** A host, or all hosts of a role if `name` is undefined, and its k3s options. */
+export type FileRecipient = {
+  readonly role: Role
+  readonly name: string | undefined
+  readonly options: K3sConfig
+}
+
+/** A file's path on a host, and its content with references in place of secrets. */
+export type HostFile = { readonly path: string; readonly content: string }
+
+export const isFileFor = ({ hosts = 'all' }: FileSpec, { role, name }: FileRecipient): boolean =>
+  Array.isArray(hosts) ? hosts.some((one) => one === name) : hosts === 'all' || hosts === `${role}s`
+
+/** Of two entries with one path, a host's name wins over its role, and its role over `all`. */
+export const precedenceOf = ({ hosts = 'all' }: FileSpec): number =>
+  Array.isArray(hosts) ? 2 : Number(hosts !== 'all')
+
+/** Every planning round needs the text for every host, and a spec is immutable. */
+const REGISTRIES_TEXTS = new WeakMap<ClusterSpec, string>()
+
+export const registriesTextOf = (spec: ClusterSpec): string | null => {
+  if (spec.registries === undefined) return null
+  const text = REGISTRIES_TEXTS.get(spec) ?? renderRegistries(spec.registries)
+  REGISTRIES_TEXTS.set(spec, text)
+  return text
+}
+
+/** Returns a host's entries of `files`, and its `registries.yaml`. */
+export const specFilesFor = (spec: ClusterSpec, host: FileRecipient): readonly HostFile[] => {
+  const byPath = new Map(
+    (spec.files ?? [])
+      .filter((file) => isFileFor(file, host))
+      .toSorted((a, b) => precedenceOf(a) - precedenceOf(b))
+      .map(({ path, content }) => [standardPathOf(path, host.options), content]),
+  )
+  const registries = registriesTextOf(spec)
+  if (registries !== null) byPath.set(registriesPathOf(host.options), registries)
+  return [...byPath].map(([path, content]) => ({ path, content }))
+}
+
+/** Lists the certificates and keys that the `registries` section refers to. */
+export const filesNamedByRegistries = ({ registries }: ClusterSpec): readonly NamedFile[] =>
+  Object.entries(registries?.configs ?? {}).flatMap(([registry, config]) =>
+    (['ca_file', 'cert_file', 'key_file'] as const).flatMap((key) => {
+      const path = config?.tls?.[key]
+      return path === undefined ? [] : [{ option: `${key} of registry ${registry}`, path }]
+    }),
+  )
