@@ -63,12 +63,27 @@ const withRtt = (measured: HostMeasurements, value: string): HostMeasurements =>
   return { ...measured, rttUs: { ...measured.rttUs, [hostIdOf(name)]: Number(ms) * 1000 } }
 }
 
+/** Reports these files in /etc/rancher/k3s. `link@` is a symbolic link, and `none` is an empty folder. */
+const withFiles = (measured: HostMeasurements, value: string): HostMeasurements => {
+  const names = value === 'none' ? [] : value.split(',')
+  const files = names.map(
+    (name) =>
+      [
+        `/etc/rancher/k3s/${name.replace('@', '')}`,
+        name.endsWith('@') ? { link: true as const } : {},
+      ] as const,
+  )
+  const k3sFiles = { folders: ['/etc/rancher/k3s'], files: Object.fromEntries(files) }
+  return { ...measured, traits: { ...measured.traits, k3sFiles } }
+}
+
 const MEASUREMENT_SETTERS: Readonly<
   Record<string, (measured: HostMeasurements, value: string) => HostMeasurements>
 > = {
   volumes: (measured, value) => withVolumes(measured, value.split(',')),
   rtt: withRtt,
   gpus: withGpus,
+  files: withFiles,
 }
 
 const STATES = ['etcd', 'node'] as const

@@ -2,9 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MAX_MANIFEST_CHARS } from '@drover/protocol'
+import { parseSpec } from '@drover/protocol/spec'
 import { afterAll, expect, it } from 'vitest'
+import { parseDocument } from 'yaml'
 import { k3sVersionInSpec } from '../bundle/offline-spec.ts'
-import { readManifestFiles } from './read-manifests.ts'
+import { inlineFiles, readManifestFiles } from './read-manifests.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-files-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -37,3 +39,25 @@ it("readManifestFiles refuses a manifest path that isn't a file", () => {
 it('k3sVersionInSpec refuses a spec with a duplicate YAML key', () => {
   expect(() => k3sVersionInSpec('k3s: { version: a, version: b }')).toThrow('the key version is used twice')
 })
+
+it('the file that from names is read whatever its name ends with, and a missing one is an error', () => {
+  writeFileSync(join(folder, 'ca.crt'), 'text')
+  expect(readManifestFiles('files: [{ from: ca.crt }]', folder)).toEqual({ 'ca.crt': 'text' })
+  expect(() => readManifestFiles('files: [{ from: gone.crt }]', folder)).toThrow(
+    "can't read gone.crt, which the spec names under files",
+  )
+})
+
+it.each(['a: 1\n', ' a\r\n\tb', '', '\n\n', 'true', 'a: "“b”" \n'])(
+  'inlining the file %j gives the same spec as sending it',
+  (content) => {
+    const head = 'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { count: 1 }\nfiles:\n'
+    const text = `${head}  - { path: /etc/rancher/k3s/a, from: a }\n  - path: /etc/rancher/k3s/b\n    from: a\n`
+    const document = parseDocument(text)
+    inlineFiles(document, { a: content })
+    expect(parseSpec(document.toString({ lineWidth: 0 })).spec?.files).toMatchObject([
+      { content },
+      { content },
+    ])
+  },
+)

@@ -3,6 +3,7 @@ import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
 import { canonicalJson } from '../json.ts'
 import type { DeepReadonly } from '../frozen.ts'
+import { SecretRevisionsSchema } from '../secrets/references.ts'
 
 /** A spec's 32 files, `registries.yaml` and the drop-in with secret options. */
 const MAX_HOST_FILES = 34
@@ -11,10 +12,7 @@ const path = () => z.string().max(400)
 
 const version = () => ({
   sha256: Sha256Schema.describe('of the content, with references in place of secrets'),
-  secrets: z
-    .record(z.string().max(63), z.int().min(0))
-    .optional()
-    .describe('the revision of each named secret that it refers to'),
+  secrets: SecretRevisionsSchema.optional().describe('the revision of each named secret that it refers to'),
 })
 
 export const fileOrdersSchema = () =>
@@ -38,7 +36,7 @@ export type WrittenFiles = DeepReadonly<z.infer<ReturnType<typeof writtenFilesSc
 
 export const foundFilesSchema = () =>
   z.strictObject({
-    folders: z.array(path()).max(4).describe('the folders that are listed completely'),
+    folders: z.array(path()).max(4).readonly().describe('the folders that are listed completely'),
     files: z.record(
       path(),
       z.strictObject({

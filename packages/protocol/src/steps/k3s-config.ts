@@ -17,6 +17,7 @@ import {
 } from '../rotation.ts'
 import { type FileOrder, fileOrdersSchema, needsRestartForFiles, writtenFilesOf } from '../k3s/spec-files.ts'
 import { createMessage } from '../messages/format-message.ts'
+import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.ts'
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
@@ -85,10 +86,9 @@ export const k3sConfigStep = defineStep({
         .readonly()
         .optional()
         .describe("the spec's files for this host; others that Drover wrote are removed"),
-      secrets: z
-        .record(z.string().max(63), z.int().min(0))
-        .optional()
-        .describe('the revision of each named secret that the files refer to'),
+      secrets: SecretRevisionsSchema.optional().describe(
+        'the revision of each named secret that the files refer to',
+      ),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which its tokens name; only in the order, once a server has reported it",
       ),
@@ -132,10 +132,10 @@ export const k3sConfigStep = defineStep({
       },
     }
   },
-  secrets: ({ role, secrets = {} }) => [
+  secrets: ({ role, secrets }) => [
     ...(role === 'server' ? ['server-token'] : []),
     'agent-token',
-    ...Object.keys(secrets).map((name) => `named:${name}`),
+    ...sealedSecretNames(secrets),
   ],
   timeout: 60_000,
   undo: 'undoes',

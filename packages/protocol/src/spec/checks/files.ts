@@ -50,18 +50,12 @@ const conflictError = (file: FileSpec, earlier: readonly FileSpec[]): string | u
     : `conflicts with ${nested.path}, because a file can't also be a folder: rename one of them`
 }
 
-const SECRET_LINE =
-  /-----BEGIN [A-Z ]*PRIVATE KEY-----|\bK10[0-9a-f]{64}::|(?:^|[\s{,"'])(?:password|(?:identity_?)?token|client-key-data|client[-_]?secret|auth)["']?[ \t]{0,9}[:=][ \t]{0,9}["']?(?!\$\{secret:|\{\{)[^\s"'#{}]/i
-
-const contentError = (cluster: string, { path, content }: FileSpec): string | undefined => {
+const contentError = ({ path, content }: FileSpec): string | undefined => {
   if (/[\0\uFFFD]/.test(content) || !content.isWellFormed())
     return "isn't UTF-8 text: convert it, or use the PEM form of a certificate"
-  if (secretFormatOf(path) === 'yaml' && findYamlSecretReferences(content) === null)
-    return "refers to a secret, but isn't valid YAML: inside { } or [ ], put the reference in quotes"
-  const line = content.split('\n').findIndex((text) => !/^\s*#/.test(text) && SECRET_LINE.test(text))
-  return line === -1
-    ? undefined
-    : `has a secret in its line ${String(line + 1)}: store it with drover secret set NAME --cluster ${cluster}, and write \${secret:NAME} in its place`
+  return secretFormatOf(path) === 'yaml' && findYamlSecretReferences(content) === null
+    ? "refers to a secret, but isn't valid YAML: inside { } or [ ], put the reference in quotes"
+    : undefined
 }
 
 const sourceError = ({ from, content }: FileSpec): string | undefined => {
@@ -80,7 +74,7 @@ export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
     const reasons = {
       path: destinationError(spec, file, recipients) ?? conflictError(file, files.slice(0, at)),
       from: sourceError(file),
-      content: contentError(spec.cluster, file),
+      content: contentError(file),
     }
     return (['path', 'from', 'content'] as const).flatMap((key) => {
       const reason = reasons[key]

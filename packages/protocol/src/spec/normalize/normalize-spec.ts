@@ -104,7 +104,7 @@ const normalizeChildren = (
  */
 const normalizeEmpty = (context: NormalizeContext, path: SpecPath, schema: unknown): unknown => {
   if (schema === undefined) return null
-  if (kindOf(schema) === 'object') return {}
+  if (['object', 'nullable'].includes(kindOf(schema))) return {}
   if (path.length === 1 && kindOf(schema) !== 'string')
     context.understood.push({ path, typed: null, read: null })
   return undefined
