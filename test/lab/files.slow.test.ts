@@ -61,7 +61,6 @@ describe.skipIf(skipOrFail() || !canRun)('files and a private registry', () => {
     site.drover(['apply', '-f', site.spec('filed', specOf(server, registry.name)), ...args], LONG)
   const run = async (server: string): Promise<string> => {
     const { code, stdout, stderr } = await apply(server, '--yes', '--wait')
-    process.stdout.write(`${stdout}${stderr}`)
     return `exit ${String(code)}\n${stdout}${stderr}`
   }
   const setPassword = async (password: string): Promise<void> => {
@@ -113,7 +112,8 @@ describe.skipIf(skipOrFail() || !canRun)('files and a private registry', () => {
 
   test('a policy that was edited by hand is written again', async () => {
     await site.lab.host('one').writeFile(POLICY, policyOf('None'))
-    expect(await run('one')).toContain(`changed or deleted on one: ${POLICY}`)
+    expect((await apply('one', '-o', 'json')).stdout).toContain(`changed or deleted on one: ${POLICY}`)
+    expect(await run('one')).toMatch(/^exit 0/)
     await expectAudited('one', 'after-repair')
   })
 

@@ -94,7 +94,7 @@ const nodeVerdict = ({ name: host, nodeName: name = host }: MemberInput, lists: 
 }
 
 const fileDriftReason = (files: string): string => {
-  if (files.includes('token')) return 'TokenChanged'
+  if (/drover-\w+-token/.test(files)) return 'TokenChanged'
   return files.includes('.service') ? 'UnitChanged' : 'ConfigChanged'
 }
 

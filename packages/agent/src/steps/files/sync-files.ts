@@ -134,7 +134,7 @@ export const syncSpecFiles = async (
   const obsolete = recordedPathsOf(before).filter((path) => !(path in files))
   if (obsolete.length === 0 && prepared.length === 0) return []
   const needsRestart = obsolete.length > 0 || prepared.some((file) => file.needsRestart)
-  const stamp = needsRestart ? textDigest(JSON.stringify(files)) : before.stamp
+  const stamp = needsRestart ? textDigest(JSON.stringify([before.stamp, files])) : before.stamp
   for (const path of obsolete) await removeSpecFile(host, path)
   await host.files.write(FILE_RECORD_PATH, renderFileRecord({ files, stamp }), 0o600)
   for (const file of prepared) await writeFile(host, file)

@@ -11,11 +11,13 @@ const withPolicy = (level: string): string =>
   `${SMALL_SPEC}files: [{ path: ${AUDIT}, hosts: servers, content: "level: ${level}" }]\n`
 
 const apply = async (spec: string): Promise<readonly string[]> => {
-  for (const host of fixture.site.hosts) host.ledger.length = 0
+  const counts = fixture.site.hosts.map(({ ledger }) => ledger.length)
   const plan = await fixture.forecast(spec)
   expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
   await fixture.until('done')
-  return fixture.ledger()
+  return fixture.site.hosts.flatMap(({ name, ledger }, at) =>
+    ledger.slice(counts[at]).map(({ kind }) => `${name} ${kind}`),
+  )
 }
 
 const setSecret = (value: string) =>
