@@ -27,7 +27,8 @@ const makeCertificates = (folder: string, address: string): void => {
       'openssl',
       [
         ...'req -x509 -nodes -days 2 -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(' '),
-        ...['-subj', `/CN=${name}`, '-keyout', `${name}.key`, '-out', `${name}.crt`, ...args],
+        ...`-subj /CN=${name} -keyout ${name}.key -out ${name}.crt`.split(' '),
+        ...args,
       ],
       { cwd: folder, stdio: 'pipe' },
     )

@@ -13,6 +13,7 @@ import {
   K3S_CONFIG_FOLDER,
   type NamedFile,
   registriesPathOf,
+  SECRET_OPTIONS_PATH,
   standardPathOf,
 } from '@drover/protocol/files'
 import { filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
@@ -32,6 +33,8 @@ const optionsOf = ({ spec }: PlannerInput, { role, name }: Member) => k3sOptions
 
 /** Undefined for a Drover agent that doesn't report them. */
 const foundOn = ({ measured }: Member): FoundFiles | undefined => measured?.value.traits?.k3sFiles
+
+const isWrittenByDrover = ({ own }: Member, path: string): boolean => own.config?.files?.[path] !== undefined
 
 const linkOnTheWay = (member: Member, path: string): string | undefined =>
   Object.entries(foundOn(member)?.files ?? {}).find(
@@ -74,8 +77,7 @@ const undeliveredFilesOf = (input: PlannerInput, member: Member): readonly Named
 /** A missing file doesn't block a plan that leaves the host's k3s alone, such as one for a snapshot. */
 const undeliveredIssue = (input: PlannerInput, member: Member, file: NamedFile): HostIssue => {
   const args = { ...file, fix: fixFor(input, member, file) }
-  if (member.own.config?.files?.[file.path] !== undefined)
-    return { level: 'fatal', code: 'finding.file-removed', args }
+  if (isWrittenByDrover(member, file.path)) return { level: 'fatal', code: 'finding.file-removed', args }
   if (!isReportedMissing(member, file.path)) return { level: 'asks', code: 'finding.file-unlisted', args }
   const isUntouched = hasDesiredConfig(input, member) && isRunningCurrentConfig(member)
   return { level: isUntouched ? 'asks' : 'fatal', code: 'finding.file-missing', args }
@@ -83,11 +85,11 @@ const undeliveredIssue = (input: PlannerInput, member: Member, file: NamedFile):
 
 const deliveryIssues = (input: PlannerInput, member: Member): readonly HostIssue[] =>
   fileOrdersFor(input, member.id).flatMap(({ path, match }): readonly HostIssue[] => {
-    if (member.own.config?.files?.[path] !== undefined) return []
+    if (isWrittenByDrover(member, path)) return []
     const link = linkOnTheWay(member, path)
     if (link !== undefined) return [{ level: 'fatal', code: 'finding.file-link', args: { link, path } }]
-    const isListed = input.spec.files?.some((file) => file.path === path) === true
-    const reason = isListed ? fileDestinationError(path, optionsOf(input, member)) : undefined
+    const reason =
+      path === SECRET_OPTIONS_PATH ? undefined : fileDestinationError(path, optionsOf(input, member))
     if (reason !== undefined)
       return [{ level: 'fatal', code: 'finding.file-destination', args: { path, reason } }]
     const found = foundOn(member)?.files[path]
@@ -112,7 +114,7 @@ const checkHandWrittenRegistries = (input: PlannerInput, members: readonly Membe
   const candidates = members.filter(
     (member) =>
       foundOn(member) !== undefined &&
-      member.own.config?.files?.[path] === undefined &&
+      !isWrittenByDrover(member, path) &&
       !hostFiles(input, member.id).some((file) => file.path === path),
   )
   const having = candidates.filter((member) => foundOn(member)?.files[path] !== undefined)
