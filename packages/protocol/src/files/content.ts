@@ -10,7 +10,7 @@ const HEADER = '# Written by Drover from the spec of the cluster; changes here a
 
 /** Every string is quoted, because k3s reads YAML 1.1, where `no` and `0123` aren't text. */
 export const renderRegistries = (registries: RegistriesSpec): string =>
-  `${HEADER}\n${stringify(registries, {
+  `${HEADER}\n${stringify(registries, (_key, value: unknown) => value ?? {}, {
     version: '1.1',
     defaultStringType: 'QUOTE_DOUBLE',
     defaultKeyType: 'PLAIN',

@@ -10,6 +10,7 @@ export const FILE_MESSAGES = {
     "{path} on {hosts} wasn't written by Drover, and the spec's content replaces it",
   'finding.file-link': "{link} on {hosts} is a symbolic link, so Drover won't write {path}",
   'finding.file-destination': '{path} {reason} on {hosts}',
+  'finding.file-syntax': "{path} isn't valid YAML in its line {line}, so k3s may not start with it",
   'finding.file-host': "{path} is for {name}, which isn't a host of this cluster",
   'finding.registries-unlisted':
     "{path} exists on {hosts} but not on {without}, and the spec doesn't deliver it",
@@ -27,6 +28,7 @@ export const FILE_FIXES = {
   'finding.file-overwritten': 'if you still need the old content, copy it before you approve',
   'finding.file-link': 'replace the link with what it points to, or choose another path',
   'finding.file-destination': 'correct the path, or limit the entry with hosts',
+  'finding.file-syntax': 'correct that line of the file',
   'finding.file-host': 'correct the name under hosts in that entry of files',
   'finding.registries-unlisted': 'copy its content into the spec, under registries',
   'finding.no-mirrors': 'add this to the spec: registries: { mirrors: { "*": {} } }',

@@ -86,6 +86,7 @@ it.each([
 })
 
 it.each([
+  [`files: [{ path: ${PATH}, content: "a:\\n\\tb: 1" }]`, /valid YAML in its line 2/],
   ['options: { embedded-registry: true }', /mirrors/],
   ['options: { embedded-registry: true }\nregistries:\n  mirrors:\n    "*":\n', /^$/],
   [

@@ -1,10 +1,14 @@
+import { parseAllDocuments } from 'yaml'
 import { secretFormatOf } from '../../files/content.ts'
 import { fileDestinationError, registriesPathOf } from '../../files/destination.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import type { Finding } from '../../plan.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { FileSpec } from '../../resources/file-spec.ts'
 import { findYamlSecretReferences } from '../../secrets/substitute.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
+import { isIndentedTooDeeply } from '../parse/read-yaml.ts'
 import { type FileRecipient, isFileFor, precedenceOf } from '../spec-files.ts'
 
 const ROLES = ['server', 'agent'] as const
@@ -83,3 +87,23 @@ export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
     })
   })
 }
+
+/** Larger files take too long to parse for a warning. */
+const MAX_PARSED_CHARS = 32_768
+
+const lineOfSyntaxError = ({ path, content }: FileSpec): number | undefined => {
+  if (secretFormatOf(path) !== 'yaml' || content.length > MAX_PARSED_CHARS || isIndentedTooDeeply(content))
+    return undefined
+  const documents = parseAllDocuments(content, { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' })
+  const [error] = documents.flatMap(({ errors }) => errors)
+  return error === undefined ? undefined : content.slice(0, error.pos[0]).split('\n').length
+}
+
+/** Warns about YAML files that don't parse. It is no error, because k3s has another parser. */
+export const fileWarningsOf = ({ files = [] }: ClusterSpec): readonly Finding[] =>
+  files.flatMap((file): readonly Finding[] => {
+    const line = lineOfSyntaxError(file)
+    return line === undefined
+      ? []
+      : [{ level: 'asks', said: createMessage('finding.file-syntax', { path: file.path, line }), on: [] }]
+  })

@@ -6,6 +6,7 @@ import { checkSpec } from '../checks/check-spec.ts'
 import { formatValue, locateIssues, type YamlSource } from '../errors/spec-error.ts'
 import { cniWarningsOf } from '../checks/cni.ts'
 import { specWarningsOf } from '../checks/spec-warnings.ts'
+import { fileWarningsOf } from '../checks/files.ts'
 import { registryWarningsOf } from '../checks/registries.ts'
 import { findSecrets } from './find-secrets.ts'
 import { normalizeSpec } from '../normalize/normalize-spec.ts'
@@ -67,6 +68,7 @@ const validate = (
           ...normalizationNotes(source, understood),
           ...specWarningsOf(parsed.data),
           ...cniWarningsOf(parsed.data),
+          ...fileWarningsOf(parsed.data),
           ...registryWarningsOf(parsed.data),
         ],
         versionWord: release?.word ?? null,
