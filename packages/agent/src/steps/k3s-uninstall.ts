@@ -23,6 +23,7 @@ import {
   MANAGED_UNITS,
   findK3sProcessesAndMounts,
 } from './k3s/k3s-leftovers.ts'
+import { removeSpecFiles } from './files/remove-files.ts'
 import { removeK3sPacketRules } from './network/packet-rules.ts'
 import { removeCniFromNetwork } from './network/remove-cni.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
@@ -141,7 +142,7 @@ const removeLinks = async (host: HostWriter): Promise<readonly string[]> => {
 }
 
 const removeFiles = async (host: HostWriter, kept: readonly string[]): Promise<readonly string[]> => {
-  const removed = [...(await removeK3sFiles(host, K3S_FOLDERS, kept))]
+  const removed = [...(await removeSpecFiles(host)), ...(await removeK3sFiles(host, K3S_FOLDERS, kept))]
   const removeIfPresent = async (path: string, remove: () => Promise<unknown>): Promise<void> => {
     if (kept.includes(path) || !(await host.files.has(absolutePath(path)))) return
     await remove()

@@ -2,6 +2,7 @@ import { type AddonSpec, AddonSpecSchema, K3sVersionSchema, normalizePastedYaml 
 import { type Document, isMap, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
+import { inlineFiles } from '../input/read-manifests.ts'
 import type { ReleaseFile } from './release-files.ts'
 
 /** Finds a duplicate key in linear time. The YAML library's own check is quadratic. */
@@ -97,9 +98,8 @@ export const toOfflineSpec = (text: string, { files, manifests }: BundledFiles):
     )
     document.setIn(['k3s', 'images', arch], document.createNode([...others, { name, sha256 }]))
   }
+  inlineFiles(document, manifests)
   for (const item of addonMaps(document)) {
-    const content = manifests[String(item.get('manifest'))]
-    if (content !== undefined) item.set('manifest', content)
     const chart = files.find(({ name }) => name === chartFileName(String(item.get('name'))))
     if (chart !== undefined) item.set('chart', `sha256:${chart.sha256}`)
   }

@@ -221,6 +221,13 @@ export const STEP_ERRORS = {
     remedy:
       "The message has k3s's error, and says so if the server isn't back on SQLite. Fix what it names, then run `drover retry RUN`.",
   },
+  'k3s.file': {
+    status: 409,
+    retryable: false,
+    cause: "A file that k3s needs is missing on the host, or a file of the spec can't be written there.",
+    remedy:
+      "The host's settings are unchanged. Add a missing file under `files` in the spec and run `drover apply -f SPEC`, or fix the path on the host and run `drover retry RUN`.",
+  },
   'k3s.uncopied': {
     status: 409,
     retryable: false,

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { foundFilesSchema } from '../k3s/spec-files.ts'
 
 const shortText = z.string().max(200)
 
@@ -80,6 +81,7 @@ export const HostTraitsSchema = z.strictObject({
     .max(16)
     .describe('manifests that k3s brings, and that a user changed since k3s last started')
     .optional(),
+  k3sFiles: z.lazy(foundFilesSchema).describe("what is in the folders where a spec's files go").optional(),
   volumeTools: z
     .strictObject({
       iscsid: z.boolean().describe('it runs'),

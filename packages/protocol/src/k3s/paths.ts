@@ -43,6 +43,7 @@ export const DROVER_LAYOUT = {
   previousBinary: '/var/lib/drover/previous/k3s',
   workingSettings: '/var/lib/drover/previous/settings.json',
   fileHashes: '/var/lib/drover/k3s-files.json',
+  specFiles: '/var/lib/drover/spec-files.json',
   nodePassword: '/var/lib/drover/node-password',
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',

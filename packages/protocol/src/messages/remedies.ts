@@ -12,6 +12,7 @@ import { CNI_FIXES } from './catalog/cni-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
+import { FILE_FIXES } from './catalog/file-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
@@ -38,6 +39,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...DRIFT_FIXES,
   ...ENROLMENT_FIXES,
   ...CNI_FIXES,
+  ...FILE_FIXES,
   ...NETWORK_FIXES,
   ...ADDRESS_FIXES,
   ...RECOVERY_FIXES,

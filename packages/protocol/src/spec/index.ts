@@ -65,4 +65,5 @@ export {
 export type { VersionAliasQuery } from './release/version-alias.ts'
 export { replaceHostInSpec } from './replace-host-in-spec.ts'
 export { type SecretUse, secretsOfManifest, secretUsesOf } from './secrets/secret-uses.ts'
+export { filesNamedByRegistries, type HostFile, registriesTextOf, specFilesFor } from './spec-files.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'

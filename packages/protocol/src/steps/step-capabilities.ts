@@ -27,7 +27,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   // `running` parameter, which only newer agents support.
   'k3s.adopt': { min: Capability.adoption, required: { running: Capability.exactAdoption } },
   'k3s.repair-settings': { min: Capability.exactAdoption },
-  'k3s.config': { ...BASE, optional: { held: Capability.rotation, ca: Capability.caPinning } },
+  'k3s.config': {
+    ...BASE,
+    required: { files: Capability.specFiles, secrets: Capability.namedSecrets },
+    optional: { held: Capability.rotation, ca: Capability.caPinning },
+  },
   'route.keep': BASE,
   'k3s.start': {
     ...BASE,

@@ -8,6 +8,7 @@ import { readDhcpRanges } from './dhcp.ts'
 import { readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
 import { readForeignIngressClass } from './ingress-class.ts'
 import { findKernelCmdlineFile, readCgroupControllers, readInotifyLimits, readSwapMb } from './kernel.ts'
+import { readFoundFiles } from './k3s-files.ts'
 import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
 import { readDataMount, findReadOnlyInstallFolders } from './mounts.ts'
@@ -45,6 +46,7 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   run: readRunTmpfsUsage,
   oldData: readOldK3sData,
   editedManifests: readEditedManifests,
+  k3sFiles: readFoundFiles,
   volumeTools: readLonghornPrerequisites,
   dhcpRanges: readDhcpRanges,
   cloud: detectCloudProvider,

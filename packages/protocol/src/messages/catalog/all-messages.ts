@@ -12,6 +12,7 @@ import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { DRILL_MESSAGES } from './drill-messages.ts'
 import { ENROLMENT_MESSAGES } from './enrolment-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
+import { FILE_MESSAGES } from './file-messages.ts'
 import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
@@ -50,6 +51,7 @@ export const MESSAGES = {
   ...ADOPTION_MESSAGES,
   ...DRIFT_MESSAGES,
   ...DRILL_MESSAGES,
+  ...FILE_MESSAGES,
   ...NETWORK_MESSAGES,
   ...ADDRESS_MESSAGES,
   ...NODE_MESSAGES,

@@ -2,12 +2,14 @@ import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { checkAddons } from './addons.ts'
 import { checkCni } from './cni.ts'
+import { checkFiles } from './files.ts'
 import { checkFirewallSpec } from './firewall.ts'
 import { checkHostSelection } from './hosts.ts'
 import { checkLabels } from './labels.ts'
 import { checkApiEndpointAndSans } from './names.ts'
 import { checkNetwork } from './network.ts'
 import { checkOptions } from './options.ts'
+import { checkRegistries } from './registries.ts'
 import { checkTimeZones } from './time-zones.ts'
 import { checkK3sVersion } from './version.ts'
 import { checkVip } from './vip.ts'
@@ -28,6 +30,8 @@ const CHECKS: readonly SpecCheck[] = [
   checkOptions,
   checkTimeZones,
   checkAddons,
+  checkFiles,
+  checkRegistries,
 ]
 
 /** Runs all semantic checks on a schema-valid spec, and returns the errors with their positions in the text. */

@@ -148,6 +148,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
     ...node,
     description: 'a YAML file with its Kubernetes objects, relative to the spec, or the objects themselves',
   }),
+  'files.*': (node) => ({ ...node, required: ['path'] }),
   options: options(null),
   serverOptions: options('server'),
   agentOptions: options('agent'),

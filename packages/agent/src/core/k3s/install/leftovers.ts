@@ -89,6 +89,7 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.started,
   DROVER_LAYOUT.held,
   DROVER_LAYOUT.fileHashes,
+  DROVER_LAYOUT.specFiles,
   DROVER_LAYOUT.nodePassword,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,

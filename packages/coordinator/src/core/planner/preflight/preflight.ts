@@ -11,6 +11,7 @@ import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
 import { checkUfwOrFirewalld } from '../firewall/check-front-end.ts'
 import { checkDeletionSkippedHosts } from './check-skipped-hosts.ts'
 import { checkHostRequirements } from './check-host.ts'
+import { checkFiles } from '../host-setup/check-files.ts'
 import { checkKernelDefaults } from '../host-setup/check-sysctls.ts'
 import { checkImageArchives, checkUnknownNodeNames } from '../host-setup/check-nodes-and-images.ts'
 import { checkNodeNetwork } from './pod-network.ts'
@@ -55,6 +56,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkHostOptions(input),
     ...checkEncryptionChange(input),
     ...checkUnknownNodeNames(input),
+    ...checkFiles(input),
     ...checkUpgrade(input),
     ...checkCniNeeded(input),
     ...checkFirewallRequirements(input),
