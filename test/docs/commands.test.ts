@@ -18,6 +18,7 @@ const noopIo: Io = {
   client: never,
   ask: never,
   readInput: never,
+  readSecret: never,
   dial: never,
   sleep: never,
 }

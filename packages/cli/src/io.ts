@@ -22,6 +22,8 @@ export type Io = {
   /** Prompts on the terminal. Returns null if there is no terminal or the user interrupts the prompt. */
   readonly ask: (question: string) => Promise<string | null>
   readonly readInput: () => Promise<string>
+  /** Prompts without showing what is typed, or without a terminal reads standard input. */
+  readonly readSecret: (prompt: string) => Promise<Uint8Array>
   /** Opens a new TCP connection from this machine to probe a port. */
   readonly dial: Dial
   readonly sleep: (ms: number) => Promise<void>

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
 import { decodeText, dial } from '@drover/protocol/node'
+import { promptSecret } from './input/prompt-secret.ts'
 import type { Io } from './io.ts'
 import { readPinnedProfile, writeProfile } from './client/profile.ts'
 import { runCli } from './program.ts'
@@ -20,6 +21,17 @@ const promptOnTerminal = async (question: string): Promise<string | null> => {
   } finally {
     lines.close()
   }
+}
+
+const readStandardInput = async (): Promise<Buffer> => {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    chunks.push(chunk)
+    bytes += chunk.length
+    if (bytes > MAX_STDIN_BYTES) throw new CliError(2, 'standard input is larger than 1 MiB')
+  }
+  return Buffer.concat(chunks)
 }
 
 const io: Io = {
@@ -41,16 +53,9 @@ const io: Io = {
       onPinChange: (profile) => writeProfile(profile),
     }),
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
-  readInput: async () => {
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
-      chunks.push(chunk)
-      bytes += chunk.length
-      if (bytes > MAX_STDIN_BYTES) throw new CliError(2, 'standard input is larger than 1 MiB')
-    }
-    return decodeText(Buffer.concat(chunks))
-  },
+  readInput: async () => decodeText(await readStandardInput()),
+  readSecret: async (prompt) =>
+    process.stdin.isTTY ? Buffer.from(await promptSecret(prompt)) : readStandardInput(),
   dial,
   sleep: (ms) => new Promise((resolve) => void setTimeout(resolve, ms)),
 }

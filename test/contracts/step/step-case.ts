@@ -54,6 +54,12 @@ const OLDER = new TextEncoder().encode('an older snapshot')
 
 const MANIFEST = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
 
+/** A manifest that refers to a named secret. */
+export const SECRET_MANIFEST = renderManifest(
+  { charts: [], pods: [] },
+  'stringData:\n  password: ${secret:db}\n',
+)
+
 /** The secrets that are sent with the steps in these tests. */
 export const STEP_TEST_SECRETS = {
   'server-token': 'server-token-of-the-case',
@@ -307,7 +313,10 @@ export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeK3sBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
-  if (url.endsWith(`/artifacts/sha256/${textDigest(MANIFEST)}`)) return new TextEncoder().encode(MANIFEST)
+  const manifest = [MANIFEST, SECRET_MANIFEST].find((text) =>
+    url.endsWith(`/artifacts/sha256/${textDigest(text)}`),
+  )
+  if (manifest !== undefined) return new TextEncoder().encode(manifest)
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
   return url.endsWith('.tar.zst') ? IMAGE : fakeCopyDownload(url)
 }

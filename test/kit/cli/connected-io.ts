@@ -10,13 +10,14 @@ import { createFakeIo } from './fake-io.ts'
 export const runCliAgainst = async (
   { coordinator, token }: { readonly coordinator: TestCoordinator; readonly token: string },
   argv: readonly string[],
+  input = '',
 ): Promise<{ readonly code: number; readonly out: string; readonly err: string }> => {
-  const io = createFakeIo()
-  const call = async (name: RouteName, input: RouteInput<RouteName> = {}): Promise<unknown> => {
-    const body = 'body' in input ? input.body : undefined
+  const io = createFakeIo({ input })
+  const call = async (name: RouteName, request: RouteInput<RouteName> = {}): Promise<unknown> => {
+    const body = 'body' in request ? request.body : undefined
     const { status, json, text } = await callApi(
       coordinator,
-      `${ROUTES[name].method} ${routeUrl(name, input)}`,
+      `${ROUTES[name].method} ${routeUrl(name, request)}`,
       { token, body },
     )
     if (status >= 400)

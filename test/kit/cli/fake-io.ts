@@ -118,6 +118,7 @@ export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
     client: () => client,
     ask: () => Promise.resolve(options.typed ?? null),
     readInput: () => Promise.resolve(options.input ?? ''),
+    readSecret: () => Promise.resolve(Buffer.from(options.input ?? '')),
     dial: options.dial ?? (() => Promise.resolve({ outcome: 'open', connectUs: 100 })),
     sleep: (ms) => {
       clock.now += ms

@@ -1,5 +1,7 @@
 import { OWN_FACT_NAMES, type SelfReportedFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
+import { readSecretMask } from '../host/read/secret-mask.ts'
+import { maskFact } from './mask-facts.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
 import type { KubeApiStatus, KubeApiPoller } from './read-cluster.ts'
 
@@ -35,6 +37,9 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   installable: 60_000,
 }
 
+/** The facts with messages of k3s, Helm or Kubernetes, which may quote a named secret. */
+const QUOTING_FACTS: readonly SelfReportedFactName[] = ['k3s', 'manifests', 'health']
+
 type CacheEntry = { readonly at: number; readonly value: unknown }
 
 /**
@@ -57,12 +62,16 @@ export const createHostFactsReader = ({
     cache.set(name, { at, value })
     return value
   }
+  const readFact = async (name: SelfReportedFactName): Promise<unknown> => {
+    const fact = await allReaders[name](host)
+    return QUOTING_FACTS.includes(name) ? maskFact(fact, await readSecretMask(host)) : fact
+  }
   return async (refresh) => {
     if (refresh) cache.clear()
     const read = await Promise.all(
       OWN_FACT_NAMES.map(async (name): Promise<[string, unknown]> => [
         name,
-        await cached(name, CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS, () => allReaders[name](host)),
+        await cached(name, CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS, () => readFact(name)),
       ]),
     )
     const facts = Object.fromEntries(read) as ReportedFacts

@@ -10,6 +10,7 @@ import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import type { UsageReader } from './reporting/usage-reader.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { probeTcpTargets } from './probing/tcp-probe.ts'
+import { readLogMask } from './logs/log-mask.ts'
 import { readLogs } from './logs/read-logs.ts'
 import { searchLogs } from './logs/search-logs.ts'
 
@@ -64,7 +65,11 @@ export const createMessageHandlers = ({
     observe: async (body) => facts.observe(body),
     'check-health': async () => void health.checkNow().then(facts.healthChecked),
     'inventory.refresh': async () => inventory.collect([], true),
-    'logs.read': (body) => respond('logs.chunk', readLogs(logs, body)),
+    'logs.read': (body) =>
+      respond(
+        'logs.chunk',
+        readLogMask(logs).then((mask) => readLogs(logs, body, mask)),
+      ),
     'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),
     'takeover.keep': async (info) => takeover?.update(info),
     probe: (body) => respond('probed', asSingleChunk(probeTcpTargets(body))),

@@ -19,10 +19,13 @@ import {
   type StepState,
   type StepPhase,
 } from '../core/step-machine.ts'
+import { createSecretMask, type SecretMask } from '../core/secret-mask.ts'
 import type { HostWriter } from '../host/host.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
+import { readSecretMask } from '../host/read/secret-mask.ts'
 import type { StepContext, StepModule } from '../steps/shared/step.ts'
 import type { Journal } from './journal.ts'
+import { recordSecretMasks } from './record-secret-masks.ts'
 
 export type StepProgress = {
   readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'
@@ -69,6 +72,8 @@ type StepRun = {
   readonly recovered: boolean
   phase: StepProgress['phase']
   said: string
+  /** Masks the named secrets that this host got earlier, which k3s's log may quote. */
+  mask: SecretMask
 }
 
 /** Runs an order's step, resuming from the journal if it has already started, and returns the final record. */
@@ -97,6 +102,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
     recovered,
     phase: 'checking',
     said: '',
+    mask: createSecretMask([]),
     context: {
       order,
       params: order.params,
@@ -107,6 +113,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
       elapsed: () => clock.monotonic() - startedAt,
     } as StepContext<StepKind>,
   }
+  running.mask = await readSecretMask(options.host(running.context.signal)).catch(() => running.mask)
   return running
 }
 
@@ -120,7 +127,7 @@ const elapsedOf = ({ clock, startedAt }: StepRun): number =>
   Math.max(0, Math.round(clock.monotonic() - startedAt))
 
 const masked = (running: StepRun, text: string, limit: number): string =>
-  redactSecrets(text, Object.values(running.context.secrets)).slice(0, limit)
+  redactSecrets(running.mask(text), Object.values(running.context.secrets)).slice(0, limit)
 
 const failureOf = (running: StepRun, error: unknown): StepFailure => {
   const message = error instanceof Error ? error.message : String(error)
@@ -182,9 +189,11 @@ const runForward = async (running: StepRun, verb: Forward): Promise<JournalRecor
   if (verb.verb === 'apply') {
     return {
       type: 'APPLIED',
-      receipt: await runPhase(running, 'applying', (host, context) =>
-        module.apply(host, context, verb.notes),
-      ),
+      receipt: await runPhase(running, 'applying', async (host, context) => {
+        await recordSecretMasks(host, context.secrets)
+        running.mask = await readSecretMask(host)
+        return module.apply(host, context, verb.notes)
+      }),
     }
   }
   const notes =

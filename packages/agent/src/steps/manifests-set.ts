@@ -8,8 +8,11 @@ import {
   chartFileName,
   STATIC_CHARTS_DIR,
 } from '@drover/protocol'
+import { namedSecretValues, pickRevisions, substituteSecrets } from '@drover/protocol/secrets'
+import { renderSecretManifest } from '../core/k3s/secret-manifest.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
+import { readManifestFile } from '../host/read/manifests.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { coordinatorSources, downloadVerified } from './download/download-verified.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
@@ -40,9 +43,15 @@ const KUBECTL_TIMEOUT_MS = 30_000
 const pathOf = ({ name }: ManifestFile): AbsolutePath => absolutePath(manifestPath(name))
 
 const outdatedFiles = async (host: HostReader, { params }: Context): Promise<readonly ManifestFile[]> => {
-  const there = await Promise.all(params.files.map((file) => host.files.sha256(pathOf(file))))
-  return params.files.filter(({ sha256 }, index) => there[index] !== sha256)
+  const there = await Promise.all(params.files.map(({ name }) => readManifestFile(host, name)))
+  return params.files.filter(({ sha256 }, index) => (there[index]?.sha256 ?? null) !== sha256)
 }
+
+const withSecrets = ({ params, secrets }: Context, template: string, names: readonly string[]): string =>
+  renderSecretManifest(
+    { template, secrets: pickRevisions(params.secrets ?? {}, names) },
+    substituteSecrets(template, namedSecretValues(secrets), 'yaml'),
+  )
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster } = context.params
@@ -59,9 +68,9 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 const installFile = async (
   host: HostWriter,
   context: Context,
-  file: { path: AbsolutePath; sha256: string },
+  file: { path: AbsolutePath; sha256: string; secrets?: ManifestFile['secrets'] },
 ): Promise<void> => {
-  const { path, sha256 } = file
+  const { path, sha256, secrets } = file
   const name = path.slice(path.lastIndexOf('/') + 1)
   const to = joinPath(undoDirOf(context.order), `new-${name}`)
   const wanted = { sha256, releaseName: name, maxBytes: MAX_FILE_BYTES }
@@ -70,7 +79,9 @@ const installFile = async (
     to,
     reportProgress: context.reportProgress,
   })
-  await host.files.write(path, (await host.files.read(to, MAX_FILE_BYTES)) ?? '', 0o600)
+  const bytes = (await host.files.read(to, MAX_FILE_BYTES)) ?? ''
+  const content = secrets === undefined ? bytes : withSecrets(context, Buffer.from(bytes).toString(), secrets)
+  await host.files.write(path, content, 0o600)
   await host.files.remove(to)
 }
 
@@ -113,9 +124,9 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
     if (!(await host.files.has(absolutePath(folder))))
       await host.files.makeFolder(absolutePath(folder), 0o700)
   for (const file of files) {
-    const { sha256 } = file
+    const { sha256, secrets } = file
     await setChart(host, context, file)
-    if (sha256 !== null) await installFile(host, context, { path: pathOf(file), sha256 })
+    if (sha256 !== null) await installFile(host, context, { path: pathOf(file), sha256, secrets })
     else {
       await deleteAddonRecord(host, file)
       await host.files.remove(pathOf(file))

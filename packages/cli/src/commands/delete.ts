@@ -8,11 +8,13 @@ import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument, parseTokenId, outputOption } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
+import { deleteSecret } from './secret.ts'
 
 const WARNING = "This can't be undone."
 
 type Options = {
   readonly confirm?: string
+  readonly cluster?: string
   readonly yes?: true
   readonly without: string[]
   readonly wait?: true
@@ -23,32 +25,37 @@ What happens to each:
   cluster   k3s is uninstalled from all its hosts, and its data is deleted
   host      Drover forgets it; it must not be in a cluster
   token     it is revoked
+  secret    its value is deleted; the cluster's spec must not use it
   artifact  it is removed from the coordinator's cache
 
 Example: drover delete host node-4
          drover delete cluster home --confirm home`
 
-/** `drover delete cluster|host|token|artifact NAME` */
+/** `drover delete cluster|host|token|secret|artifact NAME` */
 export const deleteResource: CliCommand = (program, io) => {
   program
     .command('delete')
     .alias('remove')
-    .description('delete a cluster, a host, a token or a cached file')
-    .addArgument(nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact']))
+    .description('delete a cluster, a host, a token, a secret or a cached file')
+    .addArgument(nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact', 'secret']))
     .argument(
       '<name>',
-      'name of the cluster or host, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
+      'name of the cluster, host or secret, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
     )
     .option('--confirm <name>', 'the name again, instead of typing it when asked')
     .option('-y, --yes', 'delete a host without asking; a cluster needs --confirm')
     .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
+    .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
     .option(...WAIT_OPTION)
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (what: string, argument: string, options: Options) => {
+      if (what !== 'secret' && options.cluster !== undefined)
+        throw new CliError(2, '--cluster is only for a secret', { remedy: 'Leave it out.' })
       if (what === 'cluster') return deleteCluster(io, nameArgument(argument), options)
       if (options.without.length > 0 || options.wait === true)
         throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
+      if (what === 'secret') return deleteSecret(io, argument, options)
       if (what === 'artifact') return removeArtifact(io, argument)
       const name = nameArgument(argument)
       return what === 'token' ? revokeToken(io, parseTokenId(name)) : removeHost(io, name, options)

@@ -1,6 +1,7 @@
 import { formatNameList, shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
+import { askForMissingSecrets } from './ask-for-secrets.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
 import { type EnrolledHost, enrolHosts, type Enrolment, withEnrolment } from './enrol-hosts.ts'
@@ -9,7 +10,7 @@ import { type Coordinator, findCoordinator } from './login.ts'
 import { checkNewCoordinator, startNewCoordinator } from './new-coordinator.ts'
 import type { UpOptions } from './options.ts'
 import { type Overview, renderOverview } from './overview.ts'
-import { planCluster } from './plan-cluster.ts'
+import { planAgain, planCluster } from './plan-cluster.ts'
 import { asProblem, type Session, throwProblems } from './session.ts'
 
 export type UpRequest = {
@@ -98,7 +99,9 @@ const enrolAndApply = async (
   await followOpenRun(session, io, target)
   session.progress.stage('Planning')
   const inputs = { target, hosts, files, options, coordinatorUrl: enrolment.url ?? coordinator.url }
-  const plan = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
+  const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
+  const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
+  const plan = hasNewSecrets ? await planAgain(io, inputs) : first
   await applyPlan(session, io, { plan, file: target.file, isApproved })
   return { coordinator, target, hosts }
 }

@@ -1,6 +1,7 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { formatNameList, type PlanResponse } from '@drover/protocol'
+import { decodeText } from '@drover/protocol/node'
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -103,3 +104,7 @@ export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanRe
   await writeSpec(io, target, text)
   return plan
 }
+
+/** Plans the spec that `planCluster` has left in the file. */
+export const planAgain = (io: Io, inputs: ClusterInputs): Promise<PlanResponse> =>
+  requestPlan(io, inputs, { text: decodeText(readFileSync(inputs.target.file)), isDryRun: false })

@@ -22,7 +22,7 @@ export const SECRET_ROUTES = {
     right: 'operate',
     about: 'cluster',
     summary:
-      "Set a named secret, also for a cluster that doesn't exist yet; one that files or registries use needs an admin",
+      "Set a named secret, also for a cluster that doesn't exist yet; one that k3s options, files or registries use needs an admin",
     params: { name: ClusterNameSchema, secret: SecretNameSchema },
     body: SecretBodySchema,
     response: SetSecretResponseSchema,

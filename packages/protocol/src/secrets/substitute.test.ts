@@ -56,6 +56,10 @@ it('text gets the value as it is, and an escaped reference becomes literal text'
   expect(findSecretReferences('${secret:b} $${secret:c} ${secret:A_1.x} ${secret:b}')).toEqual(['A_1.x', 'b'])
 })
 
+it('a YAML file that is only a reference becomes the value itself', () => {
+  expect(substituteSecrets('${secret:a}', { a: 'kind: Config\n' }, 'yaml')).toBe('kind: Config\n')
+})
+
 it('a reference in a YAML comment needs no secret', () => {
   expect(findYamlSecretReferences('# ${secret:old}\na: |\n  # ${secret:new}\n')).toEqual(['new'])
 })

@@ -6,7 +6,10 @@ type Replace = (text: string) => string
 type Edit = { readonly range: Range; readonly text: string }
 
 /** Keys whose strings are YAML or JSON themselves, such as a HelmChart's values or a config file in a Secret. */
-const NESTING_KEY = /^valuesContent$|\.(?:ya?ml|json)$/
+const NESTING_KEY = /^valuesContent$|\.(?:ya?ml|json|dockerconfigjson)$/
+
+/** The secret is the complete file then, and not a string in it. */
+const ONLY_REFERENCE = /^\$\{secret:[^{}]+\}\s*$/
 
 /** JSON allows these characters in a string, but YAML 1.1 refuses them or reads them as line breaks. */
 const UNSAFE_IN_YAML = /[\u007F-\u009F\u2028\u2029\uFEFF\uFFFE\uFFFF]/g
@@ -50,6 +53,7 @@ const applyEdits = (text: string, edits: readonly Edit[]): string =>
  * a document with such syntax isn't valid.
  */
 const mapYamlStrings = (text: string, replace: Replace): string | null => {
+  if (ONLY_REFERENCE.test(text)) return replace(text)
   const documents = text.split(/^(?=---(?:\s|$))/m).map((document) => {
     const edits = hasSecretSyntax(document) ? editsOf(document, replace) : []
     return edits === null ? null : applyEdits(document, edits)

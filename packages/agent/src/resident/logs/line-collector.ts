@@ -14,7 +14,7 @@ export type LogLineCollector = {
   readonly oldestFirst: () => readonly LogLine[]
 }
 
-const MAX_LINE_LENGTH = 2_000
+export const MAX_LINE_LENGTH = 2_000
 
 /** Creates an empty collector that holds up to `lines` lines and `bytes` bytes of text. */
 export const createLogLineCollector = (

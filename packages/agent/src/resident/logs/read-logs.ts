@@ -1,4 +1,5 @@
 import { type ToAgentBody, type ToCoordinatorBody, redactSecrets } from '@drover/protocol'
+import type { SecretMask } from '../../core/secret-mask.ts'
 import type { ToolsReader } from '../../host/tools.ts'
 import { splitIntoChunks } from '../shared/split-into-chunks.ts'
 
@@ -11,6 +12,7 @@ const MAX_LINE_LENGTH = 2_000
 export const readLogs = async (
   tools: Pick<ToolsReader, 'read'>,
   request: ToAgentBody<'logs.read'>,
+  mask: SecretMask = (text) => text,
 ): Promise<readonly ToCoordinatorBody<'logs.chunk'>[]> => {
   const args = [
     '-u',
@@ -23,7 +25,7 @@ export const readLogs = async (
     '-q',
   ]
   const { stdout, stderr, code } = await tools.read('journalctl', args)
-  const text = redactSecrets(code === 0 ? stdout : stderr, [])
+  const text = redactSecrets(mask(code === 0 ? stdout : stderr), [])
   const lines = text
     .split('\n')
     .filter((line) => line !== '')

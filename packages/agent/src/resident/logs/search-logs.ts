@@ -9,7 +9,8 @@ import { JOURNAL_ENTRY_FIELDS, type JournalEntry, parseJournalEntry } from '../.
 import { createComponentFilter } from '../../core/logs/component-filter.ts'
 import type { LogSources } from '../../host/log-sources.ts'
 import { splitIntoChunks } from '../shared/split-into-chunks.ts'
-import { type LogSearchResult, createLogLineCollector } from './line-collector.ts'
+import { readLogMask } from './log-mask.ts'
+import { type LogSearchResult, createLogLineCollector, MAX_LINE_LENGTH } from './line-collector.ts'
 import { parseContainerdLog } from '../../core/logs/containerd-lines.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
 
@@ -55,7 +56,9 @@ export const searchLogs = async (
   const since = request.sinceS === null ? 0 : now - request.sinceS * 1000
   const search = request.component === 'containerd' ? searchContainerd : searchJournal
   const { lines, ...end } = await search(sources, request, since)
-  return splitIntoChunks(lines).map((part, index, all) => ({
+  const mask = await readLogMask(sources)
+  const masked = lines.map((line) => ({ ...line, text: mask(line.text).slice(0, MAX_LINE_LENGTH) }))
+  return splitIntoChunks(masked).map((part, index, all) => ({
     re: request.id,
     lines: [...part],
     end: index === all.length - 1 ? end : null,

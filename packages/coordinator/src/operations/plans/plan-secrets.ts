@@ -18,8 +18,8 @@ import { readClusterSecrets, type StoredSecret } from '../../store/cluster-secre
 
 type Deps = Pick<Context, 'db' | 'state'>
 
-/** How much of an order its encrypted named secrets may fill, in characters. An order has 48 KiB. */
-const MAX_SEALED_LENGTH = 36_000
+/** How many of an order's 46,500 bytes are left for its params and named secrets. */
+const ORDER_ROOM = 43_500
 
 /** A value is encoded twice in base64, and gets a context, padding and a key. */
 const sealedLengthOf = ({ bytes }: StoredSecret): number => 1.8 * bytes + 800
@@ -81,7 +81,12 @@ const findOversizedStep = ({ state }: Deps, plan: Plan, secrets: readonly Stored
   for (const { action } of secrets.length === 0 ? [] : plan.phases.flatMap(({ lines }) => lines)) {
     const sent = stepDefinitionOf(action.kind).secrets(action.params).map(namedSecretOf)
     const carried = secrets.filter(({ name }) => sent.includes(name))
-    if (carried.reduce((sum, one) => sum + sealedLengthOf(one), 0) <= MAX_SEALED_LENGTH) continue
+    if (carried.length === 0) continue
+    const length = carried.reduce(
+      (sum, one) => sum + sealedLengthOf(one),
+      JSON.stringify(action.params).length,
+    )
+    if (length <= ORDER_ROOM) continue
     const names = formatNameList(carried.map(({ name }) => name).toSorted())
     const host = state.hosts.get(action.host)?.name ?? action.host
     return [finding('fatal', createMessage('finding.secrets-too-large', { names, host }))]

@@ -20,6 +20,10 @@ const KEY = String.raw`(?:- +)?[A-Za-z][\w.-]*`
 /** Common mistakes that can be recognized from one line, each with the corrected line. */
 const LINE_MISTAKES: readonly (readonly [RegExp, (found: readonly string[]) => string])[] = [
   [
+    /(?:(?<!\$)[{[,])[^{}[\],"']*(\$\{secret:[\w.-]+\})/,
+    ([, reference]) => `inside brackets, a reference to a secret needs quotes: type "${reference}"`,
+  ],
+  [
     new RegExp(`^(${KEY}):([^\\s:/].*)$`),
     ([, key, value]) => `a space is missing after the colon: type ${key}: ${value}`,
   ],

@@ -1,32 +1,81 @@
 import type { FieldError } from '../../resources/problem.ts'
-import { isScalar, visit } from 'yaml'
-import { MAX_SPEC_ERRORS, positionOf, type YamlSource } from '../errors/spec-error.ts'
+import { findSecretReferences, hasMalformedReference } from '../../secrets/references.ts'
+import {
+  locateIssues,
+  MAX_SPEC_ERRORS,
+  type SpecIssue,
+  type SpecPath,
+  type YamlSource,
+} from '../errors/spec-error.ts'
+import { fieldAt } from '../manifests/manifest-objects.ts'
+import { validateManifest } from '../manifests/manifest-summary.ts'
+import { exemptionsIn, type IsExempt, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
+import {
+  commentSecretReason,
+  literalSecretReason,
+  MALFORMED_REFERENCE,
+  misplacedSecretReason,
+  REFERENCE_IN_KEY,
+  UNSUPPORTED_REFERENCE,
+} from '../secrets/secret-reasons.ts'
+import { stringsIn } from '../secrets/strings-in.ts'
 
-const SECRET_KEYS = /token|passw|secret|private-?key|credential/i
-const HARMLESS_KEYS =
-  /^(?:secrets-encryption(?:-provider)?|image-credential-provider-(?:bin-dir|config)|token-file|agent-token-file|service-account-.*|existingSecret|secretName|imagePullSecrets)$/
-/** Matches a k3s token, a Drover join or API token, a bootstrap token or a private key. */
-const SECRET_VALUES =
-  /\bK10[0-9a-f]{64}::|\bdrv[a-z]\d?_[A-Za-z0-9]{8}|^[a-z0-9]{6}\.[a-z0-9]{16}$|-----BEGIN [A-Z ]*PRIVATE KEY-----/
+const ACCEPTS_REFERENCES =
+  /^(?:(?:options|serverOptions|agentOptions|nodes\..+\.options)\.(?!(?:agent-)?token$)|registries\.|files\.\d+\.content$|addons\.\d+\.(?:values\.|auth\.(?:username|password)$))/
 
-const REASON =
-  "secrets don't belong in a spec: Drover creates the tokens itself, keeps them encrypted, and gives them only to the hosts that need them"
+const acceptsReferences = (path: SpecPath): boolean => ACCEPTS_REFERENCES.test(path.join('.'))
 
-/** Finds keys and values in a spec that look like secrets. The errors never include the values. */
-export const findSecrets = ({ doc, lines }: YamlSource): readonly FieldError[] => {
-  const faults: FieldError[] = []
-  const add = (offset: number | undefined, path: string): void => {
-    faults.push({ path, ...positionOf(lines, offset ?? 0), value: null, reason: REASON, nearest: null })
-  }
-  visit(doc, {
-    Pair: (_key, { key }) => {
-      if (!isScalar(key) || typeof key.value !== 'string' || key.value.includes('/')) return
-      if (SECRET_KEYS.test(key.value) && !HARMLESS_KEYS.test(key.value)) add(key.range?.[0], key.value)
-    },
-    Scalar: (key, node) => {
-      if (key !== 'key' && typeof node.value === 'string' && SECRET_VALUES.test(node.value))
-        add(node.range?.[0], '')
-    },
+const isManifest = (path: SpecPath): boolean =>
+  path.length === 3 && path[0] === 'addons' && path[2] === 'manifest'
+
+const textsOf = (spec: unknown, list: string, field: string): readonly string[] => {
+  const items = fieldAt(spec, list)
+  return (Array.isArray(items) ? items : []).map((item) => {
+    const text = fieldAt(item, field)
+    return typeof text === 'string' ? text : ''
   })
-  return faults.slice(0, MAX_SPEC_ERRORS)
+}
+
+const referenceIssues = (spec: unknown): readonly SpecIssue[] =>
+  stringsIn(spec, (text) => text.includes('${')).flatMap(({ path, text, isKey }) => {
+    if (isManifest(path)) return []
+    if (hasMalformedReference(text)) return [{ path, reason: MALFORMED_REFERENCE }]
+    if (findSecretReferences(text).length === 0) return []
+    if (isKey) return [{ path, reason: REFERENCE_IN_KEY }]
+    return acceptsReferences(path) ? [] : [{ path, reason: UNSUPPORTED_REFERENCE }]
+  })
+
+const literalIssues = (spec: unknown, isExempt: IsExempt): readonly SpecIssue[] =>
+  scanValue(spec, isExempt, isManifest).map(({ path, ...suspect }) => ({
+    path,
+    reason: acceptsReferences(path) ? literalSecretReason(suspect) : misplacedSecretReason(suspect),
+  }))
+
+const manifestIssues = (spec: unknown): readonly SpecIssue[] =>
+  textsOf(spec, 'addons', 'manifest').flatMap((text, at) => {
+    const reason = text === '' ? null : validateManifest(text).secretError
+    return reason === null ? [] : [{ path: ['addons', at, 'manifest'], reason }]
+  })
+
+/**
+ * Finds secrets, and wrong references to named secrets, in a spec that isn't validated yet, because other
+ * errors would quote them. `value` has the contents of the spec's files. The errors never include a value.
+ */
+export const findSecrets = (source: YamlSource, text: string, value: unknown): readonly FieldError[] => {
+  const isExempt = exemptionsIn([text, ...new Set(textsOf(value, 'files', 'content'))].join('\n'))
+  const issues = [...referenceIssues(value), ...literalIssues(value, isExempt), ...manifestIssues(value)]
+  if (issues.length > 0) return locateIssues(source, issues.slice(0, MAX_SPEC_ERRORS))
+  const comment = scanComments(text, isExempt)
+  return comment === null
+    ? []
+    : [
+        {
+          path: '',
+          line: comment.line,
+          column: 1,
+          value: null,
+          reason: commentSecretReason(comment),
+          nearest: null,
+        },
+      ]
 }

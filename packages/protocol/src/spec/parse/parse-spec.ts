@@ -114,13 +114,14 @@ const withFileContents = (normalized: NormalizedSpec, files: SpecFiles): Normali
 })
 
 const read = (
-  { source, faults }: YamlReadResult,
+  { source, faults, text }: YamlReadResult & { readonly text: string },
   valueOf: (source: YamlSource) => NormalizedSpec,
   release: ReleaseChoice | null,
 ): ParsedSpec => {
   if (faults.length > 0) return refused(faults)
-  const secrets = findSecrets(source)
-  return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, valueOf(source), release)
+  const normalized = valueOf(source)
+  const secrets = findSecrets(source, text, normalized.value)
+  return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, normalized, release)
 }
 
 /**
@@ -135,11 +136,11 @@ export const parseSpec = (
   const written = readYaml(text)
   const parsed = written.isAmbiguous
     ? refused([])
-    : read(written, (source) => withFileContents(asWritten(source), files), release)
+    : read({ ...written, text }, (source) => withFileContents(asWritten(source), files), release)
   if (parsed.spec !== null) return parsed
   const plain = normalizePastedYaml(text)
   return read(
-    plain === text ? written : readYaml(plain),
+    { ...(plain === text ? written : readYaml(plain)), text: plain },
     (source) => withFileContents(normalizeSpec(source), files),
     release,
   )

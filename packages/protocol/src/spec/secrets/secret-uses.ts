@@ -4,7 +4,7 @@ import { findYamlSecretReferences } from '../../secrets/substitute.ts'
 import { createTextCache } from '../text-cache.ts'
 import { stringsIn } from './strings-in.ts'
 
-/** One part of a spec that refers to a named secret. `isHostFile` is set for `files` and `registries`. */
+/** One part of a spec that refers to a named secret. `isHostFile` is set unless it is an add-on. */
 export type SecretUse = { readonly name: string; readonly by: string; readonly isHostFile: boolean }
 
 const manifestReferences = createTextCache<readonly string[]>(8_388_608)
@@ -19,10 +19,18 @@ const referencesIn = (value: unknown): readonly string[] =>
 const usesOf = (names: readonly string[], by: string, isHostFile: boolean): readonly SecretUse[] =>
   [...new Set(names)].map((name) => ({ name, by, isHostFile }))
 
-export const secretUsesOf = ({ registries, files = [], addons = [] }: ClusterSpec): readonly SecretUse[] => [
-  ...usesOf(referencesIn(registries), 'registries', true),
-  ...files.flatMap(({ path, content }) => usesOf(referencesIn(content), `file ${path}`, true)),
-  ...addons.flatMap(({ name, values, manifest = '' }) =>
-    usesOf([...referencesIn(values), ...secretsOfManifest(manifest)], `add-on ${name}`, false),
+const optionsOf = ({ options, serverOptions, agentOptions, nodes = {} }: ClusterSpec): readonly unknown[] => [
+  options,
+  serverOptions,
+  agentOptions,
+  Object.values(nodes),
+]
+
+export const secretUsesOf = (spec: ClusterSpec): readonly SecretUse[] => [
+  ...usesOf(referencesIn(optionsOf(spec)), 'k3s options', true),
+  ...usesOf(referencesIn(spec.registries), 'registries', true),
+  ...(spec.files ?? []).flatMap(({ path, content }) => usesOf(referencesIn(content), `file ${path}`, true)),
+  ...(spec.addons ?? []).flatMap(({ name, manifest = '', ...chart }) =>
+    usesOf([...referencesIn(chart), ...secretsOfManifest(manifest)], `add-on ${name}`, false),
   ),
 ]

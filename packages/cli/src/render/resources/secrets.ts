@@ -1,0 +1,24 @@
+import type { SecretResponse } from '@drover/protocol/secrets'
+import { formatDuration } from '@drover/protocol/summary'
+import type { ResourceListing } from '../text/list-output.ts'
+
+const statusOf = ({ cluster, revision, approvedRevision, clusterExists }: SecretResponse): string => {
+  if (!clusterExists) return 'no such cluster yet'
+  if (approvedRevision === null) return 'unused'
+  return approvedRevision === revision ? 'in use' : `changed; run: drover apply ${cluster}`
+}
+
+/** Columns of `get secrets`. Ages are measured from `now` (ms). */
+export const secretListing = (now: number): ResourceListing<SecretResponse> => ({
+  name: ({ name }) => name,
+  none: 'No secrets. Store one with: drover secret set NAME',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['CLUSTER', ({ cluster }) => cluster],
+    ['REVISION', ({ revision }) => String(revision)],
+    ['SET', ({ setAt }) => `${formatDuration(now - setAt)} ago`],
+    ['USED BY', ({ usedBy }) => usedBy.join(', ') || '-'],
+    ['STATUS', statusOf],
+  ],
+  wide: [],
+})

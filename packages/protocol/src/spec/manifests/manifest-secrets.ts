@@ -1,0 +1,80 @@
+import { findSecretReferences, hasMalformedReference } from '../../secrets/references.ts'
+import { findYamlSecretReferences } from '../../secrets/substitute.ts'
+import { fieldAt, type KubeObject } from './manifest-objects.ts'
+import { exemptionsIn, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
+import {
+  commentSecretReason,
+  literalKubernetesSecretReason,
+  literalSecretReason,
+  MALFORMED_REFERENCE,
+  REFERENCE_IN_KEY,
+} from '../secrets/secret-reasons.ts'
+import { type FoundString, stringsIn } from '../secrets/strings-in.ts'
+
+const MAY_REFER = /\$\{+ *secret/i
+
+/** Fields that can't take a secret, by the object's kind and the field's path, with the reason. */
+const REFUSED_FIELDS: readonly (readonly [RegExp, string])[] = [
+  [/^\w* (?:apiVersion|kind|metadata\.name(?:space)?)$/, "can't refer to a secret, because plans show it"],
+  [
+    /^Secret data\.|^ConfigMap binaryData\./,
+    "is base64, so it can't refer to a secret: use a Secret's stringData",
+  ],
+  [/^HelmChart spec\.set\./, "can't refer to a secret, because Helm's job logs it: use valuesContent"],
+]
+
+const referenceReason = (kind: string, { path, text, isKey }: FoundString): string | undefined => {
+  if (hasMalformedReference(text)) return MALFORMED_REFERENCE
+  if (findSecretReferences(text).length === 0) return undefined
+  return isKey
+    ? REFERENCE_IN_KEY
+    : REFUSED_FIELDS.find(([field]) => field.test(`${kind} ${path.join('.')}`))?.[1]
+}
+
+const referenceError = ({ kind, name, fields, text }: KubeObject): string | undefined => {
+  if (!MAY_REFER.test(text)) return undefined
+  for (const found of stringsIn(fields, (one) => MAY_REFER.test(one))) {
+    const reason = referenceReason(kind, found)
+    if (reason !== undefined) return `${found.path.join('.')} of ${kind} ${name} ${reason}`
+  }
+  return findYamlSecretReferences(text) === null
+    ? `${kind} ${name} refers to a secret, so it must be strictly valid YAML: check its quotes and indentation`
+    : undefined
+}
+
+const valuesOf = (map: unknown): readonly string[] =>
+  typeof map === 'object' && map !== null
+    ? Object.values(map).flatMap((value: string | null) =>
+        value === null || value === '' ? [] : String(value),
+      )
+    : []
+
+/** A Secret that refers to a named secret may have other entries beside it, such as a user name. */
+const hasLiteralData = ({ kind, fields }: KubeObject, isExempt: (piece: string) => boolean): boolean => {
+  if (kind !== 'Secret') return false
+  const texts = valuesOf(fieldAt(fields, 'stringData'))
+  const hasReference = texts.some((text) => findSecretReferences(text).length > 0)
+  return ![...valuesOf(fieldAt(fields, 'data')), ...(hasReference ? [] : texts)].every(isExempt)
+}
+
+const literalError = (object: KubeObject): string | undefined => {
+  const { kind, name, fields, text } = object
+  // The schemas of CRDs are large, and describe secrets with examples.
+  if (kind === 'CustomResourceDefinition') return undefined
+  const isExempt = exemptionsIn(text)
+  if (hasLiteralData(object, isExempt)) return literalKubernetesSecretReason(name)
+  const [suspect] = scanValue(fields, isExempt)
+  if (suspect !== undefined)
+    return literalSecretReason(suspect, ` at ${suspect.path.join('.')} of ${kind} ${name}`)
+  const comment = scanComments(text, isExempt)
+  return comment === null ? undefined : commentSecretReason(comment, ` in ${kind} ${name}`)
+}
+
+/** Returns why a manifest's secrets, or its references to them, aren't allowed. Null if they are. */
+export const manifestSecretError = (objects: readonly KubeObject[]): string | null => {
+  for (const object of objects) {
+    const error = referenceError(object) ?? literalError(object)
+    if (error !== undefined) return error
+  }
+  return null
+}

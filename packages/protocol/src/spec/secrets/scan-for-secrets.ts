@@ -1,0 +1,123 @@
+import { secretFormatIn, urlPasswordsIn } from './secret-formats.ts'
+import { hasHarmlessValues, isLiteral, isSecretAssignment, MAY_NAME_SECRET } from './secret-keys.ts'
+
+/**
+ * Something that looks like a secret. `what` describes it without its value, and `key` is what it is assigned
+ * to.
+ */
+export type Suspect = { readonly what: string; readonly key: string | null }
+export type LocatedSuspect = Suspect & { readonly path: readonly (string | number)[] }
+
+/** A comment with which the user says that a line has no secret. */
+export const NOT_A_SECRET = '# not a secret'
+
+/** Tells whether a piece of text is on a line that has that comment. */
+export type IsExempt = (piece: string) => boolean
+
+export const exemptionsIn = (text: string): IsExempt => {
+  const lines = text.includes(NOT_A_SECRET)
+    ? text.split('\n').filter((line) => line.includes(NOT_A_SECRET))
+    : []
+  const joined = lines.slice(0, 100).join('\n')
+  return (piece) => joined.includes(piece.trim())
+}
+
+const ASSIGNMENT =
+  /(?<![\w./$-])([\w.-]{1,80})["']?( ?[:=] {0,8}| is )(?:"([^"\n]{1,500})"|'([^'\n]{1,500})'|([^\s"',;&]{1,500}))/g
+const STARTS_LINE = /^\s*(?:- |export )?["']?$/
+const CODE = /[$([{`]|^[A-Za-z_]+\.[A-Za-z_.]+$/
+const EXAMPLE_PASSWORD = /^(?:pass(?:word|wd)?|pwd|secret)$/i
+
+/** In prose and programs, a key is followed by all sorts of words. A secret has letters and digits. */
+const isUnlikeWord = (value: string): boolean => /^(?=.*\d)(?=.*[A-Za-z])\S{6,}$/.test(value)
+
+const isSetting = (line: string, { 0: found, 2: separator, 5: bare, index }: RegExpExecArray): boolean =>
+  STARTS_LINE.test(line.slice(0, index)) &&
+  (bare === undefined || (/^[:=]/.test(separator ?? '') && line.slice(index + found.length).trim() === ''))
+
+const assignedKeyIn = (line: string, isExempt: IsExempt): string | undefined =>
+  [...line.matchAll(ASSIGNMENT)].find((found) => {
+    const [, key = '', , double, single, bare = ''] = found
+    const value = double ?? single ?? bare
+    const isCertain = isSetting(line, found) && !/^(?:\$|\{|\[)|\(/.test(bare)
+    return (
+      isSecretAssignment(key, value) &&
+      (isCertain || (isUnlikeWord(value) && !CODE.test(bare))) &&
+      !isExempt(value)
+    )
+  })?.[1]
+
+const MAX_LINE_LENGTH = 2000
+
+const suspectInLine = (line: string, isExempt: IsExempt): Suspect | null => {
+  const isComment = /^\s*#/.test(line)
+  const isReal = (password: string): boolean =>
+    isLiteral(password) && !(isComment && EXAMPLE_PASSWORD.test(password)) && !isExempt(password)
+  if (urlPasswordsIn(line).some(isReal)) return { what: 'a password in a URL', key: null }
+  const key = MAY_NAME_SECRET.test(line) ? assignedKeyIn(line.slice(0, MAX_LINE_LENGTH), isExempt) : undefined
+  return key === undefined ? null : { what: `the value of ${key}`, key }
+}
+
+/** Finds the first secret in a string, a comment or a file of any format. */
+export const scanText = (text: string, isExempt: IsExempt): Suspect | null => {
+  const format = secretFormatIn(text)
+  if (format !== null && !isExempt(text)) return { what: format, key: null }
+  for (const line of text.split('\n')) {
+    const suspect = suspectInLine(line, isExempt)
+    if (suspect !== null) return suspect
+  }
+  return null
+}
+
+/** Finds the first secret in the comments of a YAML text, and returns it with its line number. */
+export const scanComments = (
+  text: string,
+  isExempt: IsExempt,
+): (Suspect & { readonly line: number }) | null => {
+  const comments = text.split('\n').map((line) => /(?:^|\s)#.*/.exec(line)?.[0] ?? '')
+  for (const [at, comment] of comments.entries()) {
+    // The header of a private key counts only with the start of its content.
+    const next = comment.endsWith('KEY-----') ? (comments[at + 1] ?? '').replace('#', '') : ''
+    const suspect = comment === '' ? null : scanText(`${comment}${next}`, isExempt)
+    if (suspect !== null) return { ...suspect, line: at + 1 }
+  }
+  return null
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** The key that a value is assigned to. For `{ name, value }`, as in a container's `env`, that is the name. */
+const assignedKeyOf = (parent: Fields, key: string): string =>
+  key === 'value' && typeof parent['name'] === 'string' ? parent['name'] : key
+
+const suspectInField = (key: string | null, value: unknown, isExempt: IsExempt): Suspect | null => {
+  if (typeof value !== 'string' && typeof value !== 'number') return null
+  const text = String(value)
+  if (key !== null && isSecretAssignment(key, text) && !isExempt(text))
+    return { what: `the value of ${key}`, key }
+  const suspect = scanText(text, isExempt)
+  return suspect === null ? null : { ...suspect, key: suspect.key ?? key }
+}
+
+/** Finds the secrets in parsed YAML. `skips` excludes a value and everything below it. */
+export const scanValue = (
+  root: unknown,
+  isExempt: IsExempt,
+  skips: (path: LocatedSuspect['path']) => boolean = () => false,
+): readonly LocatedSuspect[] => {
+  const found: LocatedSuspect[] = []
+  const walk = (parent: unknown, above: LocatedSuspect['path'], isHarmless: boolean): void => {
+    if (typeof parent !== 'object' || parent === null) return
+    const isList = Array.isArray(parent)
+    for (const [key, value] of Object.entries(parent)) {
+      const path = [...above, isList ? Number(key) : key]
+      if (skips(path)) continue
+      const assignedKey = isList || isHarmless ? null : assignedKeyOf(parent as Fields, key)
+      const suspect = suspectInField(assignedKey, value, isExempt)
+      if (suspect !== null) found.push({ ...suspect, path })
+      if (typeof value === 'object') walk(value, path, isHarmless || hasHarmlessValues(key))
+    }
+  }
+  walk(root, [], false)
+  return found
+}

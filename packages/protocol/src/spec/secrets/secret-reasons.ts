@@ -1,0 +1,40 @@
+// The texts of spec errors about secrets. None of them has a value.
+import { secretReference } from '../../secrets/references.ts'
+import { NOT_A_SECRET, type Suspect } from './scan-for-secrets.ts'
+import { wordsOf } from './secret-keys.ts'
+
+const INTRO = "secrets don't belong in a spec"
+const IF_WRONG = `If it is none, end its line with ${NOT_A_SECRET}`
+const SUPPORTED = "k3s options, registries, a file's content, and an add-on's values, auth and manifest"
+
+const suggestedNameOf = (key: string | null): string =>
+  wordsOf(key ?? '')
+    .slice(0, 40)
+    .trim()
+    .replaceAll(' ', '-') || 'my-secret'
+
+const howToStore = (key: string | null): string => {
+  const name = suggestedNameOf(key)
+  return `write "${secretReference(name)}" in its place, and store it with: drover secret set ${name}`
+}
+
+/** For a field that accepts references. */
+export const literalSecretReason = ({ what, key }: Suspect, where = ''): string =>
+  `${INTRO}, and ${what}${where} looks like one. ${IF_WRONG}. Otherwise ${howToStore(key)}`
+
+/** For a field that doesn't accept references. */
+export const misplacedSecretReason = ({ what }: Suspect): string =>
+  `${INTRO}, and ${what} looks like one: remove it. Drover creates k3s's tokens itself. Other secrets are stored with drover secret set NAME, for ${SUPPORTED}`
+
+export const commentSecretReason = ({ what }: Suspect, where = ''): string =>
+  `${INTRO}, and a comment${where} has ${what}: remove it. To use it in the spec, store it with: drover secret set NAME`
+
+export const literalKubernetesSecretReason = (name: string): string =>
+  `${INTRO}, and Secret ${name} has its values in it. Put each under stringData, ${howToStore(name)}`
+
+export const MALFORMED_REFERENCE =
+  'has a malformed reference to a secret: write ${secret:NAME}, with letters, digits, dashes, dots or underscores in the name. For the literal text, write $${secret:'
+
+export const UNSUPPORTED_REFERENCE = `can't refer to a secret: only ${SUPPORTED} can`
+
+export const REFERENCE_IN_KEY = 'has a reference to a secret in a key: only values can have one'
