@@ -2,7 +2,7 @@ import { orderSecretSealContext, OrderSchema, ROUTES, formatMessage } from '@dro
 import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
 import { runCliAgainst } from '@drover/test/kit/cli/connected-io.ts'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
-import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { advanceSecondsUntil, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
@@ -38,7 +38,17 @@ const findingsOf = ({ json }: TestResponse): readonly string[] =>
 const apply = async (spec: string): Promise<TestResponse> => {
   const plan = await fixture.forecast(spec)
   expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
-  await fixture.until('done')
+  const { coordinator, site } = fixture
+  const [server] = site.hosts
+  await advanceSecondsUntil(coordinator, site, {
+    until: () => {
+      const ready = Object.entries(server.facts.manifests).map(
+        ([name, one]) => [name, { ...one, applied: true, ready: true }] as const,
+      )
+      server.facts = { ...server.facts, manifests: Object.fromEntries(ready) }
+      return runStateOf(coordinator) === 'done'
+    },
+  })
   return plan
 }
 
@@ -56,7 +66,7 @@ const deliveredValues = async (): Promise<readonly (string | null)[]> => {
       .map(async (order) => {
         const sealed = fromBase64Url(order.sealed['named:db'] ?? '') ?? new Uint8Array()
         const context = orderSecretSealContext(order, 'named:db')
-        const opened = await unsealSecret(sealed, context, fixture.site.hosts[0].keys.seal.secretKey)
+        const opened = await unsealSecret(sealed, context, fixture.site.hosts[0].keys.sealSecret)
         return opened.ok ? fromUtf8(opened.secret) : null
       }),
   )
@@ -120,7 +130,7 @@ it("the largest value fits into an order, and a plan names secrets that don't fi
   for (const name of ['db', 'more']) await set(`home/${name}`, 'é'.repeat(6144))
   expect((await set('home/db', 'a'.repeat(12_289))).status).toBe(400)
   expect(findingsOf(await fixture.forecast(withSecrets('db', 'more'))).join()).toContain(
-    'db and more are too large',
+    'db, more are too large',
   )
   await apply(SPEC)
   expect(await deliveredValues()).toEqual(['é'.repeat(6144)])
