@@ -13,6 +13,7 @@ const CLUSTER_TOKEN_SCOPE: Readonly<Record<RouteSubject, string>> = {
   firing: 'its schedules',
   certificate: 'its certificates',
   version: 'its versions',
+  secret: 'its secrets',
   event: 'its events',
   token: 'its tokens',
   access: 'its tokens',

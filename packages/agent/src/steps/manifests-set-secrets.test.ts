@@ -14,7 +14,7 @@ const params = {
   files: [{ name: 'db', sha256: textDigest(SECRET_MANIFEST), secrets: ['db'] }],
   secrets: { db: 3 },
 }
-const order = { ...orderForCase('manifests.set'), params } as TypedOrder
+const order = { ...orderForCase('manifests.set'), params } as unknown as TypedOrder
 
 const install = async (): Promise<string> => {
   const root = await fresh('manifests.set')

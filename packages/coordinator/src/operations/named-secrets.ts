@@ -8,10 +8,10 @@ import {
   clusterSecretId,
   deleteClusterSecrets,
   readClusterSecrets,
+  replaceClusterSecrets,
   type StoredSecret,
 } from '../store/cluster-secrets.ts'
-import { encryptSecret, readSecret, writeSecret } from '../store/secrets.ts'
-import { transact } from '../store/transact.ts'
+import { encryptSecret, readSecret } from '../store/secrets.ts'
 import { approvedUsesOf, secretView } from '../views/secrets.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock'>
@@ -52,12 +52,7 @@ export const setNamedSecret = (
     const id = clusterSecretId(next)
     const row = await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: next.setAt })
     const unused = stored.filter((one) => one.revision !== view.approvedRevision)
-    await trackDiskFull(state, () =>
-      transact(db, async (trx) => {
-        await deleteClusterSecrets(trx, unused)
-        await writeSecret(trx, row)
-      }),
-    )
+    await trackDiskFull(state, () => replaceClusterSecrets(db, unused, row))
     return { ...view, changed: true }
   })
 

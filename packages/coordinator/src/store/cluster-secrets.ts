@@ -3,7 +3,8 @@
 import type { Time } from '@drover/protocol'
 import { sql } from 'kysely'
 import type { Db } from './db.ts'
-import { secretId } from './secrets.ts'
+import { secretId, type SecretRow, writeSecret } from './secrets.ts'
+import { transact } from './transact.ts'
 
 export type SecretRevision = { readonly cluster: string; readonly name: string; readonly revision: number }
 
@@ -36,3 +37,14 @@ export const deleteClusterSecrets = async (db: Db, revisions: readonly SecretRev
   if (revisions.length > 0)
     await db.deleteFrom('secret').where('id', 'in', revisions.map(clusterSecretId)).execute()
 }
+
+/** Stores a new revision and deletes earlier ones, in one transaction. */
+export const replaceClusterSecrets = (
+  db: Db,
+  earlier: readonly SecretRevision[],
+  row: SecretRow,
+): Promise<void> =>
+  transact(db, async (trx) => {
+    await deleteClusterSecrets(trx, earlier)
+    await writeSecret(trx, row)
+  })

@@ -8,7 +8,6 @@ import {
   type YamlSource,
 } from '../errors/spec-error.ts'
 import { fieldAt } from '../manifests/manifest-objects.ts'
-import { validateManifest } from '../manifests/manifest-summary.ts'
 import { exemptionsIn, type IsExempt, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
 import {
   commentSecretReason,
@@ -51,19 +50,14 @@ const literalIssues = (spec: unknown, isExempt: IsExempt): readonly SpecIssue[] 
     reason: acceptsReferences(path) ? literalSecretReason(suspect) : misplacedSecretReason(suspect),
   }))
 
-const manifestIssues = (spec: unknown): readonly SpecIssue[] =>
-  textsOf(spec, 'addons', 'manifest').flatMap((text, at) => {
-    const reason = text === '' ? null : validateManifest(text).secretError
-    return reason === null ? [] : [{ path: ['addons', at, 'manifest'], reason }]
-  })
-
 /**
  * Finds secrets, and wrong references to named secrets, in a spec that isn't validated yet, because other
  * errors would quote them. `value` has the contents of the spec's files. The errors never include a value.
+ * Manifests are checked later, with their other errors.
  */
 export const findSecrets = (source: YamlSource, text: string, value: unknown): readonly FieldError[] => {
   const isExempt = exemptionsIn([text, ...new Set(textsOf(value, 'files', 'content'))].join('\n'))
-  const issues = [...referenceIssues(value), ...literalIssues(value, isExempt), ...manifestIssues(value)]
+  const issues = [...referenceIssues(value), ...literalIssues(value, isExempt)]
   if (issues.length > 0) return locateIssues(source, issues.slice(0, MAX_SPEC_ERRORS))
   const comment = scanComments(text, isExempt)
   return comment === null

@@ -43,11 +43,11 @@ type NormalizedSpec = ReturnType<typeof normalizeSpec>
 
 const refused = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
 
-/** Shows a manifest as the spec has it, so that an error names its file instead of quoting the content. */
+/** Makes an error name a manifest's file instead of quoting the content, which may have a secret. */
 const withManifestName = ({ doc }: YamlSource, error: FieldError): FieldError => {
   const at = /^addons\.(\d+)\.manifest$/.exec(error.path)?.[1]
   const written = at === undefined ? null : formatValue(doc.getIn(['addons', Number(at), 'manifest']))
-  return written === null ? error : { ...error, value: written }
+  return written === null ? error : { ...error, value: /[:#{\n]/.test(written) ? null : written }
 }
 
 const validate = (

@@ -86,6 +86,8 @@ export const scanComments = (
 
 type Fields = Readonly<Record<string, unknown>>
 
+const isCollection = (value: unknown): value is Fields => typeof value === 'object' && value !== null
+
 /** The key that a value is assigned to. For `{ name, value }`, as in a container's `env`, that is the name. */
 const assignedKeyOf = (parent: Fields, key: string): string =>
   key === 'value' && typeof parent['name'] === 'string' ? parent['name'] : key
@@ -106,16 +108,17 @@ export const scanValue = (
   skips: (path: LocatedSuspect['path']) => boolean = () => false,
 ): readonly LocatedSuspect[] => {
   const found: LocatedSuspect[] = []
-  const walk = (parent: unknown, above: LocatedSuspect['path'], isHarmless: boolean): void => {
-    if (typeof parent !== 'object' || parent === null) return
+  const walk = (parent: unknown, above: LocatedSuspect['path'], isBelowHarmless: boolean): void => {
+    if (!isCollection(parent)) return
+    const isHarmless = isBelowHarmless || hasHarmlessValues(String(above.at(-1)))
     const isList = Array.isArray(parent)
     for (const [key, value] of Object.entries(parent)) {
       const path = [...above, isList ? Number(key) : key]
       if (skips(path)) continue
-      const assignedKey = isList || isHarmless ? null : assignedKeyOf(parent as Fields, key)
+      const assignedKey = isHarmless ? null : assignedKeyOf(parent, key)
       const suspect = suspectInField(assignedKey, value, isExempt)
       if (suspect !== null) found.push({ ...suspect, path })
-      if (typeof value === 'object') walk(value, path, isHarmless || hasHarmlessValues(key))
+      walk(value, path, isHarmless)
     }
   }
   walk(root, [], false)
