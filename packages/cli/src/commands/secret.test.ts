@@ -25,9 +25,14 @@ it.each([
   ['one line', ' pass word \n', ' pass word '],
   ['a Windows line with a byte order mark', '\uFEFFpässword\r\n', 'pässword'],
   ['UTF-16', Buffer.from('\uFEFFpässword\r\n', 'utf16le'), 'pässword'],
+  ['one line and blank ones', 'password\n  \n', 'password'],
   ['several lines', 'first\nsecond\n', 'first\nsecond\n'],
 ])('`drover secret set --from-file` reads %s', async (_what, content, value) => {
   expect(Object.values((await setFromFile(content)).bodies)).toEqual([{ value }])
+})
+
+it('warns of a space at the end of a value', async () => {
+  expect((await setFromFile('password \n')).said.err).toContain('ends with a space')
 })
 
 it('--keep-newline keeps the end of a single line', async () => {

@@ -50,7 +50,7 @@ const readFile = (path: string): Uint8Array => {
 }
 
 /** `echo` and editors end a password with line breaks. A text of several lines, such as a key, stays as it is. */
-const withoutLineEnd = (text: string): string => /^([^\r\n]*)[\r\n]*$/.exec(text)?.[1] ?? text
+const withoutLineEnd = (text: string): string => /^([^\r\n]*)(?:[\r\n]\s*)?$/.exec(text)?.[1] ?? text
 
 export type ValueOptions = { readonly fromFile?: string; readonly keepNewline?: true }
 
@@ -62,5 +62,8 @@ export const readSecretValue = async (
 ): Promise<string> => {
   const bytes = fromFile === '-' ? await io.readSecret(`Value of ${name} (hidden): `) : readFile(fromFile)
   const text = decode(bytes, fromFile === '-' ? 'standard input' : fromFile)
-  return keepNewline === true ? text : withoutLineEnd(text)
+  const value = keepNewline === true ? text : withoutLineEnd(text)
+  if (/^[ \t]|[ \t]$/.test(value))
+    io.err('warning: the value starts or ends with a space, which is stored too\n')
+  return value
 }
