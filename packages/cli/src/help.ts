@@ -22,9 +22,10 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     schema: 'print the JSON Schema of a spec, for editors',
     approve: 'approve a waiting plan or host',
     discard: 'discard a waiting plan',
+    secret: 'store passwords and keys that specs refer to by name',
     adopt: 'take over an existing k3s cluster',
     release: 'stop managing a cluster, and leave k3s running',
-    delete: 'delete a cluster, host, token or cached file',
+    delete: 'delete a cluster, host, token, secret or cached file',
   },
   'Control runs:': {
     pause: 'pause a run after its current steps',

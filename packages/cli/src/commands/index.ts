@@ -29,6 +29,7 @@ import { release } from './release.ts'
 import { replace } from './replace.ts'
 import { restore } from './restore.ts'
 import { rotate } from './rotate.ts'
+import { secret } from './secret.ts'
 import { snapshot } from './snapshot.ts'
 import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './run-control.ts'
@@ -55,6 +56,7 @@ export const COMMANDS: readonly CliCommand[] = [
   schema,
   plan,
   apply,
+  secret,
   adopt,
   approve,
   discard,

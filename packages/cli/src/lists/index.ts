@@ -22,6 +22,7 @@ import {
 import { renderList } from '../render/text/list-output.ts'
 import { renderPorts } from '../render/resources/ports.ts'
 import { notificationChannelListing } from '../render/resources/notification-channels.ts'
+import { secretListing } from '../render/resources/secrets.ts'
 import { taskListing } from '../render/resources/tasks.ts'
 import { renderTopology } from '../render/resources/topology.ts'
 import { versionListing } from '../render/resources/versions.ts'
@@ -138,6 +139,13 @@ export const LISTS = {
         addons.map((addon) => ({ cluster: name, ...addon })),
       ),
     listing: () => ADDON_LISTING,
+  }),
+  secrets: itemList({
+    noun: 'secret',
+    cluster: 'optional',
+    takesNames: true,
+    fetch: (io) => io.client().call('secret.list'),
+    listing: secretListing,
   }),
   tokens: itemList({
     noun: 'token',

@@ -45,6 +45,7 @@ export const DROVER_LAYOUT = {
   fileHashes: '/var/lib/drover/k3s-files.json',
   specFiles: '/var/lib/drover/spec-files.json',
   nodePassword: '/var/lib/drover/node-password',
+  secretMasks: '/var/lib/drover/secret-masks',
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',
   schedules: '/var/lib/drover/schedules.json',

@@ -1,3 +1,4 @@
+import { SECRET_FIXES } from './catalog/secret-messages.ts'
 import type { Message, MessageCode } from '../message.ts'
 import { fillTemplate } from './format-message.ts'
 import { INFORMATIONAL_REMEDIES } from './informational-findings.ts'
@@ -30,6 +31,7 @@ const REPORT_A_BUG = 'nothing is sent; this is a bug in Drover, so please report
  */
 export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
+  ...SECRET_FIXES,
   ...BUILT_IN_ADDON_FIXES,
   ...BACKUP_HEALTH_FIXES,
   ...ADOPTION_FIXES,

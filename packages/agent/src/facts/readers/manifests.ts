@@ -167,13 +167,13 @@ const notAppliedReason = (api: Api, name: string): Promise<string | null> =>
 
 const readManifestStatus = async (
   api: Api,
-  { name, sha256, text }: ManifestFile,
+  { name, checksum, text }: ManifestFile,
 ): Promise<ManifestStatus> => {
   const addons = await api.rows(
     `/apis/k3s.cattle.io/v1/namespaces/${SYSTEM_NAMESPACE}/addons?includeObject=None`,
   )
   const addon = addons.find((one) => one('Name') === k3sAddonName(name))
-  if (addon?.('Checksum') !== sha256)
+  if (addon?.('Checksum') !== checksum)
     return { applied: false, ready: false, said: await notAppliedReason(api, name) }
   const why =
     text === EMPTY_MANIFEST
@@ -193,6 +193,7 @@ export const readManifests = async (
     const status = await readManifestStatus(api, file)
     facts[file.name] = {
       sha256: file.sha256,
+      ...(file.secrets && { secrets: file.secrets }),
       changed: parseManifestHeader(file.text) === null,
       ...status,
       said: status.said === null ? null : truncateText(status.said, MAX_MESSAGE_LENGTH),

@@ -74,7 +74,7 @@ it.each([
   [
     'a secret',
     [manifest('{ apiVersion: v1, kind: Secret, metadata: { name: db }, stringData: { a: b } }')],
-    "11:5 addons.0.manifest: secrets don't belong in a spec: create Secret db with kubectl, and leave it out here",
+    "11:5 addons.0.manifest: secrets don't belong in a spec, and Secret db has its values in it",
   ],
 ])('rejects an add-on with %s', (_what, addons, fault) => {
   expect(specErrorsOf(withAddons(...addons)).join('\n')).toMatch(fault)

@@ -12,7 +12,8 @@ const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 const manifestError = (text: string): string | null => {
   if (FILE_NAME.test(text))
     return "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
-  return validateManifest(text).fault
+  const { fault, secretError } = validateManifest(text)
+  return fault ?? secretError
 }
 
 type Field = keyof AddonSpec

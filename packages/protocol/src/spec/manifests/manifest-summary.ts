@@ -3,6 +3,7 @@ import { textDigest } from '../../text/text-digest.ts'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseYamlLeniently } from './manifest-yaml.ts'
+import { manifestSecretError } from './manifest-secrets.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
 
 /** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
@@ -55,6 +56,8 @@ const manifestFiles = (objects: readonly KubeObject[]): readonly ManifestFile[] 
 export type ManifestSummary = {
   /** Why the manifest isn't allowed in a spec, or null if it is valid. */
   readonly fault: string | null
+  /** Why its secrets, or its references to named secrets, aren't allowed. */
+  readonly secretError: string | null
   readonly files: readonly ManifestFile[]
   readonly ports: readonly ManifestPort[]
   /** The kind and name of each object whose deletion destroys data. */
@@ -68,21 +71,11 @@ const DATA_KINDS: readonly string[] = [
   'CustomResourceDefinition',
 ]
 
-/** Secrets are rejected, because a spec is visible to all its readers and is stored on every server. */
-const isSecret = ({ kind, fields }: KubeObject): boolean =>
-  kind === 'Secret' && (fields['data'] !== undefined || fields['stringData'] !== undefined)
-
-const secretFault = (objects: readonly KubeObject[]): string | null => {
-  const secret = objects.find(isSecret)
-  return secret === undefined
-    ? null
-    : `secrets don't belong in a spec: create Secret ${secret.name} with kubectl, and leave it out here`
-}
-
 const summarize = (read: ParsedManifest): ManifestSummary => {
   const objects = read.objects ?? []
   return {
-    fault: read.fault ?? secretFault(objects),
+    fault: read.fault,
+    secretError: manifestSecretError(objects),
     files: manifestFiles(objects),
     ports: manifestPorts(objects),
     dataObjects: objects

@@ -91,6 +91,7 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.fileHashes,
   DROVER_LAYOUT.specFiles,
   DROVER_LAYOUT.nodePassword,
+  DROVER_LAYOUT.secretMasks,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
   DROVER_LAYOUT.previousBinary,

@@ -19,6 +19,7 @@ import {
 import { stringify } from 'yaml'
 import type { AddonFile, AddonRenderer, ChartAddon } from './addon-file.ts'
 import { repositoryAccessOf } from './repository-access.ts'
+import { splitSecretValues } from './secret-values.ts'
 
 const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -56,15 +57,17 @@ export const toYamlDocuments = (...objects: readonly object[]): string =>
 export const helmChartYamlCache: TextCache<string> = createTextCache(2_097_152)
 
 const helmChart = ({ name, resolved: { isLegacy } }: ChartAddon, spec: Values, values: Values): string =>
-  helmChartYamlCache.get(JSON.stringify([name, isLegacy, spec, values]), () =>
-    toYamlDocuments({
+  helmChartYamlCache.get(JSON.stringify([name, isLegacy, spec, values]), () => {
+    const { values: open, fields, objects } = splitSecretValues(k3sAddonName(name), values)
+    // A spec that an older release stored doesn't say whether `off` was quoted, so it keeps its meaning.
+    const valuesContent = isLegacy ? stringify(open, { lineWidth: 0 }) : toHelmYaml(open)
+    return toYamlDocuments(...objects, {
       apiVersion: 'helm.cattle.io/v1',
       kind: 'HelmChart',
       metadata: { name: k3sAddonName(name), namespace: 'kube-system' },
-      // A spec that an older release stored doesn't say whether `off` was quoted, so it keeps its meaning.
-      spec: { ...spec, valuesContent: isLegacy ? stringify(values, { lineWidth: 0 }) : toHelmYaml(values) },
-    }),
-  )
+      spec: { ...spec, ...fields, valuesContent },
+    })
+  })
 
 /** The values that a built-in add-on has in every cluster. */
 type ChartDefaults = Pick<Chart, 'values' | 'crdUpgradeValues'>

@@ -12,6 +12,7 @@ import { loginFilesOf } from './repository-access.ts'
 import { resolvedChartOf } from './resolve-charts.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'
+import { withSecrets } from './manifest-secrets.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
 import type { ApprovedConfig, AddonFile, AddonRenderer } from './addon-file.ts'
@@ -41,6 +42,8 @@ export type AddonManifest = {
   readonly sha256: string
   readonly isEarly: boolean
   readonly chart: AddonFile['chart']
+  /** The named secrets that servers put into it. Omitted if it is written as it is. */
+  readonly secrets?: readonly string[]
 }
 
 const manifestOf = (addon: string, { name, body, watch, isEarly, chart }: AddonFile): AddonManifest => {
@@ -82,7 +85,7 @@ export const desiredManifests = ({ spec, settled: resolved }: ApprovedConfig): r
     ...[...new Set([...bootstrapAddonsOf(spec), ...(spec.addons ?? [])])].flatMap((addon) =>
       renderAddon(addon, approved),
     ),
-  ]
+  ].map((manifest) => withSecrets(manifest, resolved.secrets))
   MANIFEST_CACHE.set(resolved, { spec, all })
   return all
 }

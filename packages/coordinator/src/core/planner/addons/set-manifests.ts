@@ -17,6 +17,7 @@ import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { nextStepFiles } from './manifest-secrets.ts'
 import { waitForManifest } from './wait-manifest.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
@@ -29,6 +30,13 @@ const EMPTY_DIGEST = textDigest(EMPTY_MANIFEST)
 
 /** A manifest file to write now, and its status as reported by a server that already has it. */
 type DueFile = { readonly file: File; readonly status: ManifestStatus | undefined }
+
+const fileOf = ({ name, sha256, chart, secrets }: AddonManifest): File => ({
+  name,
+  sha256,
+  ...(chart === undefined ? {} : { chart }),
+  ...(secrets === undefined ? {} : { secrets: [...secrets] }),
+})
 
 /** All servers see the same objects, so one server's status for a file applies to every server that has it. */
 const statusOf = (servers: readonly Member[], name: string, sha256: string): ManifestStatus | undefined => {
@@ -44,9 +52,9 @@ const statusOf = (servers: readonly Member[], name: string, sha256: string): Man
  * earlier ones are ready.
  */
 const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
-  const all = wanted.map(({ name, sha256, chart }): DueFile => ({
-    file: { name, sha256, ...(chart === undefined ? {} : { chart }) },
-    status: statusOf(servers, name, sha256),
+  const all = wanted.map((manifest): DueFile => ({
+    file: fileOf(manifest),
+    status: statusOf(servers, manifest.name, manifest.sha256),
   }))
   const firstNotReady = all.findIndex(({ status }) => status?.ready !== true)
   return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
@@ -94,13 +102,13 @@ const setFiles = (
   server: Member,
   of: { due: readonly DueFile[]; why: Why },
 ): HostDecision => {
-  const files = filesToWrite(server, of.due)
+  const { files, ...secrets } = nextStepFiles(input, filesToWrite(server, of.due))
   if (files.length === 0) return null
   const args = { host: server.name, names: files.map(({ name }) => name).join(', ') }
   const isChanged = files.some(({ name }) => server.own.manifests[name]?.changed === true)
   const why = isChanged ? createMessage('why.manifests.changed', args) : of.why(args)
   return {
-    action: makeAction(['manifests.set', server.id], { cluster: input.spec.cluster, files }, why),
+    action: makeAction(['manifests.set', server.id], { cluster: input.spec.cluster, files, ...secrets }, why),
   }
 }
 
@@ -148,7 +156,7 @@ export const setEarlyManifests: Rule = {
   decide: (input) => {
     const early = desiredManifests(input)
       .filter(({ isEarly }) => isEarly)
-      .map(({ name, sha256 }): DueFile => ({ file: { name, sha256 }, status: undefined }))
+      .map((manifest): DueFile => ({ file: fileOf(manifest), status: undefined }))
     const waiting =
       early.length === 0
         ? []
