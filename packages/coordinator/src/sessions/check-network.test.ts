@@ -1,4 +1,10 @@
-import { NetworkCheckSchema, PortsResponseSchema, formatMessage, type Message } from '@drover/protocol'
+import {
+  NetworkCheckSchema,
+  PortsResponseSchema,
+  formatMessage,
+  type HostId,
+  type Message,
+} from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
@@ -8,7 +14,7 @@ import { isNetworkCheckDue } from '../tasks/network-checks.ts'
 import { previewResolvedConfig } from '../operations/plans/create-plan.ts'
 import { requireCluster } from '../api/routes/helpers/lookups.ts'
 import { patchState } from '../state/patch-state.ts'
-import { findBlockedJoins } from './check-network.ts'
+import { checkNetwork, findBlockedJoins } from './check-network.ts'
 
 /** Simulates a rejecting firewall: k3s reports that it listens, but connections are refused. */
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }
@@ -54,6 +60,53 @@ describe('network check between hosts', () => {
     expect(findings).toEqual([])
     const { openings } = PortsResponseSchema.parse(await apiRequest('GET /api/v1/clusters/home/ports'))
     expect(openings.map(({ measured }) => measured?.reached)).toEqual([1, 2, 2])
+  })
+
+  const probeWithAgentAt = async (more: object) => {
+    await createCluster()
+    const own = (at: number) => ({
+      ...HEALTHY,
+      addresses: async () =>
+        [`127.0.72.${String(at)}`, `127.0.73.${String(at)}`].map((ip) => ({ iface: 'eth0', ip, mtu: 1_500 })),
+    })
+    enableProbes(own(1), own(2))
+    const { spec, settled } = cluster()
+    const node = Object.fromEntries(
+      Object.entries(settled.node).map(([id, one]) => [
+        id,
+        {
+          ...one,
+          secondIp: one.ip.replace('.72.', '.73.'),
+          ...(settled.roles[id as HostId] === 'agent' ? more : {}),
+        },
+      ]),
+    )
+    return { spec, settled: { ...settled, node } }
+  }
+
+  it("probes flannel's port at the second addresses of a dual-stack cluster", async () => {
+    const { spec, settled } = await probeWithAgentAt({})
+    const network = { ...spec.network, pods: 'fd00:42::/56,10.42.0.0/16' }
+    const { paths } = await checkNetwork(fixture.coordinator.context, {
+      ...cluster(),
+      spec: { ...spec, network },
+      settled,
+    })
+    expect(paths.slice(2).map(({ to, secondFamily, ports }) => [to, secondFamily, ports])).toEqual(
+      ['node-2', 'node-1'].map((to) => [
+        to,
+        'IPv4',
+        [expect.objectContaining({ port: 8472, state: 'open' })],
+      ]),
+    )
+  })
+
+  it('probes a remote agent at its external address', async () => {
+    const { settled } = await probeWithAgentAt({ remote: true, externalIps: ['127.0.74.2'] })
+    const { findings } = await checkNetwork(fixture.coordinator.context, { ...cluster(), settled })
+    expect(findings.map(({ said }) => formatMessage(said))).toContainEqual(
+      expect.stringMatching(/^10250\/tcp .* on node-2 is closed to node-1/),
+    )
   })
 
   it('shows a network fault in the status and rechecks it after a minute', async () => {

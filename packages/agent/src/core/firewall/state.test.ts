@@ -146,3 +146,18 @@ describe('updating the nftables table', () => {
     expect(updateMembersCommands(rulesetDigests(RULES).rules, to, to)).toEqual([])
   })
 })
+
+it("reads back the rules for another CNI, with nft's names for its protocols", () => {
+  const ruleset: Ruleset = {
+    ...RULES,
+    outside: ['eth1'],
+    routed: ['10.42.0.0/16', 'fd42::/48'],
+    protocols: ['esp', 'ipip'],
+  }
+  const listed = file(ruleset)
+    .replaceAll('"right":4}', '"right":"ipencap"}')
+    .replaceAll('"right":50}', '"right":"esp"}')
+  expect(listed).toContain('ipencap')
+  expect(read(listed)).toEqual(read(file(ruleset)))
+  expect(read(listed).active?.digests).toEqual(rulesetDigests(ruleset))
+})

@@ -98,6 +98,13 @@ it('a Ready Node that no cloud controller has initialized is a fault', async () 
   expect((await checkNode(await context())).reason).toBe('NodeUninitialized')
 })
 
+it('a Node without a network plugin lacks a CNI if flannel is off', async () => {
+  const { write, serve, context } = createHealthHost()
+  serve('/api/v1/nodes/node-1', buildKubeNode(1, [notReady('reason:NetworkPluginNotReady')]))
+  write(`${K3S_LAYOUT.data}/agent/etc/containerd/config.toml`, 'version = 3\n')
+  expect((await checkNode(await context())).reason).toBe('CNIMissing')
+})
+
 it('a frozen containerd is a fault while the Node is still Ready, unless k3s uses another runtime', async () => {
   const { state, write, serve, context } = createHealthHost()
   serve('/api/v1/nodes/node-1', buildKubeNode(1))

@@ -90,6 +90,33 @@ describe('podNetwork', () => {
     expect((await check()).status).toBe('passed')
   })
 
+  it('a dual-stack cluster is checked in both families, against the address that flannel sends to', async () => {
+    const { write, serve, state, check } = createFlannelHost()
+    write('/run/flannel/subnet.env', 'FLANNEL_NETWORK=10.42.0.0/16\nFLANNEL_IPV6_NETWORK=fd42::/48\n')
+    write('/proc/sys/net/bridge/bridge-nf-call-ip6tables', '1\n')
+    write('/sys/class/net/flannel-v6.1/flags', '0x1003\n')
+    write('/proc/net/ipv6_route', `fd42${'0'.repeat(28)} 30 0 00 0 400 1 0 1 flannel-v6.1\n`)
+    const peer = buildKubeNode(2)
+    const annotations = {
+      ...peer.metadata.annotations,
+      'flannel.alpha.coreos.com/public-ipv6': '2001:db8::2',
+    }
+    serve('/api/v1/nodes', { items: [{ ...peer, metadata: { ...peer.metadata, annotations } }] })
+    expect(await check()).toMatchObject({ reason: 'PeerUnreachable', subject: 'node-2 (IPv6)' })
+    state.ports.set('2001:db8::2:10250', 'open')
+    expect((await check()).subject).toBe('node-2 over 8472/udp (IPv6)')
+    state.ports.set('fd42:0:0:2:::9', 'refused')
+    expect((await check()).status).toBe('passed')
+  })
+
+  it("a flannel that the user installed isn't checked", async () => {
+    const { root, write, check } = createFlannelHost()
+    rmSync(root + NET_CONF)
+    write('/sys/class/net/flannel.1/flags', '0x1002\n')
+    write(`${AGENT_FOLDER}/etc/containerd/config.toml`, 'version = 3\n')
+    expect((await check()).status).toBe('notApplicable')
+  })
+
   it('host-gw needs only a route', async () => {
     const { write, state, check } = createFlannelHost()
     write(NET_CONF, '{"Backend":{"Type":"host-gw"}}')

@@ -52,19 +52,22 @@ const listPeers = async ({ api, nodeName }: K3sContext): Promise<readonly Peer[]
     .filter(({ metadata }) => 'flannel.alpha.coreos.com/backend-type' in metadata.annotations)
     .map(toPeer)
 
-type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly port: number }
+/** `family` is a suffix for messages, which names the IP family if the cluster has two. */
+type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly port: number; readonly family: string }
 
 /**
  * Connects to a peer's address in the pod network: its subnet's first address is on the tunnel interface, and
  * the second on cni0. A refusal is an answer too.
  */
-const checkTunnel = async ({ probes }: K3sContext, { peer, subnet, port }: Path): Promise<CheckResult> => {
+const checkTunnel = async (
+  { probes }: K3sContext,
+  { peer, subnet, port, family }: Path,
+): Promise<CheckResult> => {
   const addressAt = (offset: bigint): string => formatIpAddress(subnet.family, subnet.base + offset)
   const answers = async (address: string, to: number): Promise<boolean> =>
     ['open', 'refused'].includes((await probes.dial({ ip: address, port: to })).outcome)
   if (await answers(addressAt(0n), DISCARD_PORT)) return PASSED
   const ip = peer.ips.find((one) => one.includes(':') === (subnet.family === 6)) ?? peer.ips[0] ?? ''
-  const family = peer.subnets.length > 1 ? ` (IPv${String(subnet.family)})` : ''
   const [direct, ...retries] = await Promise.all([
     probes.dial({ ip, port: KUBELET_PORT }),
     answers(addressAt(0n), KUBELET_PORT),
@@ -87,16 +90,17 @@ const checkTunnel = async ({ probes }: K3sContext, { peer, subnet, port }: Path)
 const checkPeers = async (
   context: K3sContext,
   network: PodNetwork,
-  peers: readonly Peer[],
+  { peers, isDual }: { readonly peers: readonly Peer[]; readonly isDual: boolean },
 ): Promise<CheckResult> => {
+  const suffix = isDual ? ` (IPv${String(network.family)})` : ''
   const hasRoute = await readRouteTest(context.host, network)
   const checkPeer = async (peer: Peer): Promise<CheckResult> => {
     const subnet = peer.subnets.find(({ family }) => family === network.family)
     if (subnet === undefined) return PASSED
-    if (!hasRoute(subnet)) return flannelPartMissing(`the route to the pods of ${peer.name}`)
+    if (!hasRoute(subnet)) return flannelPartMissing(`the route to the pods of ${peer.name}${suffix}`)
     return network.tunnel === null
       ? PASSED
-      : checkTunnel(context, { peer, subnet, port: network.tunnel.port })
+      : checkTunnel(context, { peer, subnet, port: network.tunnel.port, family: suffix })
   }
   return worstOf(await Promise.all(peers.map(checkPeer)))
 }
@@ -115,7 +119,8 @@ export const createPodNetworkCheck = (): K3sCheck => {
         : { at: context.now, peers: await listPeers(context) }
     cached = null
     if (listed.peers.length === 0) return notApplicable('no other Ready Node runs flannel')
-    const result = worstOf(await Promise.all(networks.map((one) => checkPeers(context, one, listed.peers))))
+    const of = { peers: listed.peers, isDual: networks.length > 1 }
+    const result = worstOf(await Promise.all(networks.map((one) => checkPeers(context, one, of))))
     // After a miss the list is read again, because the peer may have left or stopped being Ready.
     if (result.status === 'passed') cached = listed
     return result

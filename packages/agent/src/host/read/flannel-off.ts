@@ -7,7 +7,9 @@ export const CONTAINERD_CONFIG = absolutePath(`${K3S_LAYOUT.data}/agent/etc/cont
 
 /**
  * True if k3s was last started with `flannel-backend: none`. An agent has no such setting, but only with
- * flannel does k3s point containerd at a CNI folder of its own.
+ * flannel does k3s point containerd at CNI folders of its own.
  */
-export const isFlannelOff = async ({ files }: HostReader): Promise<boolean> =>
-  (await files.text(CONTAINERD_CONFIG))?.includes('/agent/etc/cni/net.d') === false
+export const isFlannelOff = async ({ files }: HostReader): Promise<boolean> => {
+  const config = (await files.text(CONTAINERD_CONFIG)) ?? ''
+  return config !== '' && !/\/agent\/etc\/cni\/net\.d|\/data\/cni\b/.test(config)
+}

@@ -6,9 +6,9 @@ import { isK3sUp } from './is-k3s-up.ts'
 
 const unit = (active: string, sub: string): UnitState =>
   ({ load: 'loaded', active, sub, enabled: true, restarts: 0, invocation: 'i' }) as unknown as UnitState
-const host = (flannel: boolean, healthz: string | null): HostReader =>
+const host = (flannel: boolean, healthz: string | null, containerd: string | null = null): HostReader =>
   ({
-    files: { has: async () => flannel },
+    files: { has: async () => flannel, text: async () => containerd },
     kube: createKubeReader(async () =>
       healthz === null ? null : { status: healthz === 'ok' ? 200 : 500, body: healthz },
     ),
@@ -24,6 +24,13 @@ test('treats an activating k3s agent as up once the kubelet is healthy and flann
   expect(await isK3sUp(host(false, 'ok'), 'agent', unit('activating', 'start'))).toBe(false)
   expect(await isK3sUp(host(true, 'etcd failed'), 'agent', unit('activating', 'start'))).toBe(false)
   expect(await isK3sUp(host(true, null), 'agent', unit('activating', 'start'))).toBe(false)
+})
+
+test('treats an activating k3s agent without flannel as up, although it has no CNI yet', async () => {
+  const isUpWith = (config: string) =>
+    isK3sUp(host(false, 'ok', config), 'agent', unit('activating', 'start'))
+  expect(await isUpWith('version = 3')).toBe(true)
+  expect(await isUpWith('conf_dir = "/var/lib/rancher/k3s/agent/etc/cni/net.d"')).toBe(false)
 })
 
 test("a healthy kubelet doesn't make a starting server or a crash-looping agent count as up", async () => {

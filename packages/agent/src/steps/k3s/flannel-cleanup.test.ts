@@ -29,7 +29,11 @@ const OF_HOST_GW = ['-4 route delete 10.42.2.0/24 dev eth0', '-6 route delete fd
  * Returns the `ip` commands run on a host whose flannel config, written before or after k3s's start, has this
  * backend.
  */
-const cleanupCommands = async (type: string, flannelAt: number): Promise<readonly string[]> => {
+const cleanupCommands = async (
+  type: string,
+  flannelAt: number,
+  off?: 'now' | 'earlier',
+): Promise<readonly string[]> => {
   const root = mkdtempSync(join(folder, 'host-'))
   const put = (path: string, text: string, at = 100): void => {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
@@ -46,14 +50,27 @@ const cleanupCommands = async (type: string, flannelAt: number): Promise<readonl
     JSON.stringify({ Backend: { Type: type } }),
     flannelAt,
   )
+  if (off !== undefined) put(`${K3S_LAYOUT.data}/agent/etc/containerd/config.toml`, 'version = 3', 101)
   const ran: string[] = []
   const change = async (_tool: string, args: readonly string[]) => {
     ran.push(args.join(' '))
     return { code: 0, stdout: '', stderr: '', timedOut: false }
   }
-  await cleanUpOldFlannelBackend(withHostOverrides(createFakeHost({ root }), { tools: { change } }), false)
+  await cleanUpOldFlannelBackend(
+    withHostOverrides(createFakeHost({ root }), { tools: { change } }),
+    off === 'now',
+  )
   return ran
 }
+
+it("deletes flannel's links when it is turned off, but not later, when they may be another CNI's", async () => {
+  expect(await cleanupCommands('vxlan', 99, 'now')).toEqual([
+    'link delete flannel.1',
+    'link delete flannel-wg',
+    ...OF_HOST_GW,
+  ])
+  expect(await cleanupCommands('vxlan', 99, 'earlier')).toEqual([])
+})
 
 it.each<[string, number, readonly string[]]>([
   ['host-gw', 101, ['link delete flannel.1', 'link delete flannel-wg']],

@@ -12,8 +12,8 @@ const buildEndpoints = (count: number): readonly ProbeEndpoint[] =>
 
 it('requires etcd ports only between servers, and WireGuard ports when flannel uses it', () => {
   const spec = buildSpec({ servers: { count: 3 }, network: { flannel: 'wireguard-native' } })
-  const ports = (...roles: readonly [ProbeEndpoint['role'], ProbeEndpoint['role']]) =>
-    requiredPortsBetween(spec, ...roles).map(({ port }) => port)
+  const ports = (from: ProbeEndpoint['role'], role: ProbeEndpoint['role']) =>
+    requiredPortsBetween(spec, from, { role }).map(({ port }) => port)
   expect(ports('server', 'server')).toEqual([2379, 2380, 6443, 10_250, 51_820, 51_821])
   expect(ports('agent', 'server')).toEqual([6443, 10_250, 51_820, 51_821])
 })

@@ -16,6 +16,8 @@ export const CNI_MESSAGES = {
     "kube-proxy is off, but the add-on {name} isn't set up to replace it: Cilium couldn't reach the API, and no Service would work",
   'finding.cni-pool':
     'the add-on {name} gives pods addresses from 10.0.0.0/8, not from network.pods {pods}, and those may collide with hosts and Services',
+  'finding.cni-replicas':
+    "the add-on {name} can't become ready: Cilium's operator wants {replicas} Nodes, and the cluster has {nodes}",
   'finding.cni-and-flannel': 'the add-on {name} installs a CNI while flannel is on, and the two conflict',
   'finding.cni-change':
     "the CNI changes from {was} to {wanted}: running pods lose their network, and don't get the new one until they are recreated",
@@ -42,6 +44,7 @@ export const CNI_FIXES = {
     'set network.cni to cilium or calico; for any other CNI set it to other, and open its ports to nodes under firewall.expose',
   'finding.cni-bootstrap': 'add bootstrap: true to the add-on {name}',
   'finding.cni-kube-proxy': 'add {values} to the values of {name}, or remove disable-kube-proxy',
+  'finding.cni-replicas': 'add operator: { replicas: 1 } to the values of {name}',
   'finding.cni-pool': 'add ipam: { mode: kubernetes } to the values of {name}',
   'finding.cni-and-flannel':
     'set network.flannel to none, unless that CNI is set up to run on top of flannel',

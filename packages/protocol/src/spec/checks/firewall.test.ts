@@ -62,14 +62,25 @@ describe('a firewall in the spec', () => {
     expect(faults(text).join('\n')).toMatch(expected),
   )
 
-  it('rejects a firewall with an unencapsulated pod network', () => {
-    expect(faults('{ admins: [198.51.100.0/24] }', 'options: { flannel-backend: host-gw }\n')).toEqual([
-      expect.stringMatching(/^5 options\.flannel-backend: can't be used with firewall/),
-    ])
-    expect(faults('{ admins: [198.51.100.0/24] }', 'serverOptions: { flannel-backend: none }\n')).toEqual([
-      expect.stringMatching(/^5 serverOptions\.flannel-backend: /),
+  it.each(['host-gw', 'none'])('accepts a firewall with the flannel backend %s', (backend) =>
+    expect(faults('{ admins: [198.51.100.0/24] }', `options: { flannel-backend: ${backend} }\n`)).toEqual([]),
+  )
+
+  it("rejects opening the tunnel of the cluster's own CNI to anyone", () => {
+    const firewall = '{ admins: [198.51.100.0/24], expose: [{ ports: [4789], proto: udp, to: anyone }] }'
+    expect(faults(firewall)).toEqual([])
+    expect(faults(firewall, 'network: { flannel: none, cni: calico }\n')).toEqual([
+      expect.stringContaining('would open 4789/udp to anyone'),
     ])
   })
+
+  it('rejects an admin network within the second pod range', () =>
+    expect(
+      faults(
+        '{ admins: ["fd00:42::/64"] }',
+        'network: { pods: "10.42.0.0/16,fd00:42::/56", services: "10.43.0.0/16,fd00:43::/112" }\n',
+      ),
+    ).toEqual([expect.stringContaining('overlaps network.pods')]))
 
   it("rejects opening NodePorts to anyone when the range includes the pod network's port", () => {
     expect(

@@ -10,6 +10,18 @@ describe('k3s iptables rules', () => {
     expect(withoutK3sRules(saved)).toBe('# made by kube-\n*nat\n:MINE - [0:0]\n-A MINE -j ACCEPT\nCOMMIT\n')
     expect(hasK3sRules(withoutK3sRules(saved))).toBe(false)
   })
+
+  it("removes Cilium's and Calico's rules, and keeps one that only mentions them", () => {
+    const own = ':CALIFORNIA - [0:0]\n-A INPUT -m comment --comment "for CILIUM_X and cali-x" -j ACCEPT'
+    const theirs = [
+      ':OLD_CILIUM_INPUT - [0:0]',
+      '-A CILIUM_INPUT -j ACCEPT',
+      '-A INPUT -m comment --comment "cilium-feeder: CILIUM_INPUT" -j CILIUM_INPUT',
+      ':cali-INPUT - [0:0]',
+      '-A FORWARD -m comment --comment "cali:S93hcgKJrXEqnTfs" -j ACCEPT',
+    ]
+    expect(withoutK3sRules([own, ...theirs].join('\n'))).toBe(own)
+  })
 })
 
 describe('isNoopNftTable', () => {

@@ -1,8 +1,14 @@
-import { type ClusterSpec, createMessage, type Finding, type PlannerInput } from '@drover/protocol'
-import { bootstrapAddonsOf, otherCniOf } from '@drover/protocol/spec'
+import {
+  type AddonSpec,
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  type PlannerInput,
+} from '@drover/protocol'
+import { bootstrapAddonsOf, helmValueAt, otherCniOf } from '@drover/protocol/spec'
 import { hasReadyNode } from '../cluster-state/cni-state.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
-import { membersOf } from '../cluster-state/members.ts'
+import { membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
@@ -13,22 +19,32 @@ const isWithoutCni = (input: PlannerInput): boolean =>
     ({ own, external: { node } }) => own.k3s?.wasActive !== true || node === 'notReady' || node === 'absent',
   )
 
-/** Says where the Nodes get their CNI from, as long as they have none. */
-export const checkCniNeeded = (input: PlannerInput): readonly Finding[] => {
-  const { spec } = input
-  const cni = otherCniOf(spec)
-  if (cni === null || !isWithoutCni(input)) return []
-  const names = (cni.addon === undefined ? bootstrapAddonsOf(spec) : [cni.addon]).map(({ name }) => name)
-  if (cni.addon !== undefined)
-    return [finding('note', createMessage('finding.cni-addon', { names: cni.addon.name }))]
+/** Says where the Nodes get their CNI from. */
+const describeCniSource = (spec: ClusterSpec, addon: AddonSpec | undefined): Finding => {
+  if (addon !== undefined) return finding('note', createMessage('finding.cni-addon', { names: addon.name }))
+  const [{ cluster }, names] = [spec, bootstrapAddonsOf(spec).map(({ name }) => name)]
   return names.length === 0
-    ? [finding('asks', createMessage('finding.cni-needed', { cluster: spec.cluster }))]
-    : [
-        finding(
-          'note',
-          createMessage('finding.cni-guess', { cluster: spec.cluster, names: names.join(' or ') }),
-        ),
-      ]
+    ? finding('asks', createMessage('finding.cni-needed', { cluster }))
+    : finding('note', createMessage('finding.cni-guess', { cluster, names: names.join(' or ') }))
+}
+
+/** The replicas of Cilium's operator, two by default, can't share a Node. */
+const checkCiliumOperator = (input: PlannerInput, addon: AddonSpec): readonly Finding[] => {
+  const replicas = Number(helmValueAt(addon, 'operator.replicas') ?? 2)
+  const nodes = remainingMembersOf(input).length
+  return addon.manifest === undefined && replicas > nodes
+    ? [finding('asks', createMessage('finding.cni-replicas', { name: addon.name, replicas, nodes }))]
+    : []
+}
+
+/** Reports that the Nodes need a CNI as long as they have none, and a CNI that the cluster is too small for. */
+export const checkCniNeeded = (input: PlannerInput): readonly Finding[] => {
+  const cni = otherCniOf(input.spec)
+  if (cni === null) return []
+  return [
+    ...(isWithoutCni(input) ? [describeCniSource(input.spec, cni.addon)] : []),
+    ...(cni.name === 'cilium' && cni.addon !== undefined ? checkCiliumOperator(input, cni.addon) : []),
+  ]
 }
 
 const UNNAMED = 'another CNI'
