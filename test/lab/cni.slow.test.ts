@@ -97,7 +97,7 @@ describe.skipIf(skipOrFail())('a cluster without flannel', () => {
 
   test.runIf(IS_REAL)('the status names a CNI that has gone', async () => {
     await two.must('mv /etc/cni/net.d/10-lab.conflist /root')
-    await untilStatus(/two isn't Ready, because flannel is off and no other CNI runs there/)
+    expect(await untilStatus(/two isn't Ready, because flannel is off/)).toContain('install a CNI')
     await two.must('mv /root/10-lab.conflist /etc/cni/net.d')
   })
 

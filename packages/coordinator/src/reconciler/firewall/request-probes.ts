@@ -161,8 +161,8 @@ const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext):
   const own = member.measured?.value.addresses.find(
     ({ iface, ip }) => outside.includes(iface) && !ip.startsWith('fe80:'),
   )
-  const external = resolved.node[member.id]?.externalIps?.[0] ?? resolved.external?.[member.id]?.ip
-  return external ?? own?.ip
+  const [behindNat] = resolved.node[member.id]?.externalIps ?? []
+  return [behindNat, ...[resolved.external?.[member.id], own].map((one) => one?.ip)].find(Boolean)
 }
 
 /**

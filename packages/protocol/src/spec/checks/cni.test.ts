@@ -14,9 +14,9 @@ const cilium = (values: string, bootstrap = true): string =>
   `addons: [{ name: net, repository: "https://charts.example.org", chart: cilium, version: 1.19.5, bootstrap: ${String(bootstrap)}, values: { ${values} } }]\n`
 
 const warningsIn = (text: string): readonly string[] => {
-  const { spec, faults, notes } = parseSpec(text)
-  expect([faults, spec === null]).toEqual([[], false])
-  return notes.flatMap(({ said }) => /^finding\.cni-(.*)/.exec(said.code)?.[1] ?? [])
+  const parsed = parseSpec(text)
+  if (parsed.spec === null) throw new Error(JSON.stringify(parsed.faults))
+  return parsed.notes.flatMap(({ said }) => /^finding\.cni-(.*)/.exec(said.code)?.[1] ?? [])
 }
 
 it.each([

@@ -54,6 +54,13 @@ const titleOf = (spec: ClusterSpec): string => {
   return cni === null ? 'flannel' : (cni.known?.title ?? UNNAMED)
 }
 
+const checkCniRemoval = (approved: ClusterSpec, { addons = [] }: ClusterSpec): readonly Finding[] => {
+  const name = otherCniOf(approved)?.addon?.name
+  return name === undefined || addons.some((addon) => addon.name === name)
+    ? []
+    : [finding('asks', createMessage('finding.cni-removed', { name }))]
+}
+
 /** Warns before the CNI of a running cluster is replaced or removed. Naming an unnamed one changes nothing. */
 export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
   const { spec, approved, previous } = input
@@ -62,8 +69,5 @@ export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
   const isNaming = [was, wanted].includes(UNNAMED) && ![was, wanted].includes('flannel')
   if (was !== wanted && !isNaming)
     return [finding('asks', createMessage('finding.cni-change', { was, wanted }))]
-  const name = otherCniOf(approved)?.addon?.name
-  return name === undefined || spec.addons?.some((addon) => addon.name === name) === true
-    ? []
-    : [finding('asks', createMessage('finding.cni-removed', { name }))]
+  return checkCniRemoval(approved, spec)
 }

@@ -93,18 +93,18 @@ it('the wait has a limit once the CNI is known to be there, and the usual one fo
 const named = (cni: 'cilium' | 'calico'): ClusterSpec => buildSpec({ network: { flannel: 'none', cni } })
 
 it.each([
-  [buildSpec(), withoutFlannel(chart('cilium')), 'from flannel to Cilium'],
-  [withoutFlannel(), buildSpec(), 'from another CNI to flannel'],
-  [named('cilium'), withoutFlannel(chart('calico')), 'from Cilium to Calico'],
-  [withoutFlannel(chart('cilium')), named('cilium'), "cilium is the cluster's CNI"],
-  [withoutFlannel(), named('cilium'), null],
+  [buildSpec(), withoutFlannel(chart('cilium')), ['from flannel to Cilium']],
+  [withoutFlannel(), buildSpec(), ['from another CNI to flannel']],
+  [named('cilium'), withoutFlannel(chart('calico')), ['from Cilium to Calico']],
+  [withoutFlannel(chart('cilium')), named('cilium'), ["cilium is the cluster's CNI"]],
+  [withoutFlannel(), named('cilium'), []],
 ])('a change of CNI gets a warning only on a cluster that has run (%#)', (approved, spec, expected) => {
   const messagesAfter = ({ settled: previous, ...input }: PlannerInput): readonly string[] =>
     checkCniChange({ ...input, spec, approved, previous, incarnation: 1, artifacts: previous.artifacts }).map(
       ({ said }) => formatMessage(said),
     )
   expect(messagesAfter(convergedPlannerInput(fresh(approved)))).toEqual(
-    expected === null ? [] : [expect.stringContaining(expected)],
+    expected.map((text): unknown => expect.stringContaining(text)),
   )
   expect(messagesAfter(fresh(approved))).toEqual([])
 })

@@ -49,10 +49,10 @@ const rulesOf = (input: PlannerInput): Ruleset => {
 }
 
 it.each([
-  ['cilium', [4240, 4244], [6081, 8472, 51_871], ['esp']],
-  ['calico', [179, 5473], [4789, 51_820], ['ipip']],
-  ['other', [], [], undefined],
-] as const)('opens the ports of the CNI %s to nodes only', (cni, tcp, udp, protocols) => {
+  { cni: 'cilium', tcp: [4240, 4244], udp: [6081, 8472, 51_871], protocols: ['esp'] },
+  { cni: 'calico', tcp: [179, 5473], udp: [4789, 51_820], protocols: ['ipip'] },
+  { cni: 'other', tcp: [], udp: [], protocols: undefined },
+] as const)('opens the ports of the CNI $cni to nodes only', ({ cni, tcp, udp, protocols }) => {
   const ruleset = rulesOf(inputWith({ network: { flannel: 'none', cni } }))
   const open = (from: string, proto: 'tcp' | 'udp'): readonly number[] =>
     [179, 4240, 4244, 4789, 5473, 6081, 8472, 51_820, 51_871].filter((port) =>
