@@ -15,9 +15,9 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain,options}'],
-  firewall: ['test/lab/{firewall,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
+  firewall: ['test/lab/{firewall*,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
   network: [
-    'test/lab/{cloud-networks,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
+    'test/lab/{cloud-networks,cni,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',
   ],
   addons: ['test/lab/{addons,bundle,files,image-proxy,packages,secrets,two-vms,two-vps}'],

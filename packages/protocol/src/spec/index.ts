@@ -54,7 +54,7 @@ export { ownedOptionReason } from './options/owned-options.ts'
 export type { SpecFiles } from './parse/inline-files.ts'
 export { type ParsedSpec, parseSpec } from './parse/parse-spec.ts'
 export { schemaKeysAt } from './parse/schema-keys.ts'
-export { otherCniOf } from './cni.ts'
+export { helmValueAt, otherCniOf } from './cni.ts'
 export { podNetworkOf } from './pod-network.ts'
 export {
   chooseRelease,

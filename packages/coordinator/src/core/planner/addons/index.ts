@@ -83,7 +83,9 @@ export const desiredManifests = ({ spec, settled: resolved }: ApprovedConfig): r
   const all = [
     ...SYSTEM_MANIFESTS.flatMap((make) => make(approved)).map((part) => manifestOf(part.name, part)),
     ...[...new Set([...bootstrapAddonsOf(spec), ...(spec.addons ?? [])])].flatMap((addon) =>
-      renderAddon(addon, approved),
+      renderAddon(addon, approved).map((file) =>
+        addon.bootstrap === true ? { ...file, isEarly: true } : file,
+      ),
     ),
   ].map((manifest) => withSecrets(manifest, resolved.secrets))
   MANIFEST_CACHE.set(resolved, { spec, all })

@@ -223,7 +223,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   )
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
-  const firewall = resolveFirewall(input, { roles, node })
+  const firewall = resolveFirewall(input, { roles, node, external: external.external })
   const resolved: ResolvedConfig = {
     incarnation,
     seed,
