@@ -58,6 +58,7 @@ main() {
     exec sudo -- sh "$SOURCE/install-coordinator.sh" "$@"
   fi
   WORK=''
+  choose_bin_folder
   PACKAGE=$(cat "$PACKAGE_DIR/PACKAGE" 2>/dev/null || true)
   trap clean_up EXIT
   trap 'exit 1' HUP INT TERM
@@ -68,6 +69,13 @@ main() {
     package-remove) if [ -d "$OPT" ]; then uninstall; fi ;;
     package-purge) purge_package ;;
   esac
+}
+
+# As with k3s, the commands go to /opt/bin where /usr is read-only.
+choose_bin_folder() {
+  folder=$BIN
+  while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done
+  if [ ! -w "$folder" ] || { [ ! -e "$BIN/drover-coordinator" ] && [ -e /opt/bin/drover-coordinator ]; }; then BIN=/opt/bin; fi
 }
 
 clean_up() {
@@ -131,6 +139,14 @@ replace_command() {
   rm -f "$BIN/$1"
 }
 
+why_node_fails() {
+  if systemctl --quiet is-active fapolicyd.service 2>/dev/null; then
+    printf '%s' "fapolicyd may block it. To allow it: printf 'allow perm=any all : dir=%s/\\n' '$SOURCE' $OPT | sudo tee -a /etc/fapolicyd/rules.d/35-drover.rules && sudo fagenrules --load && sudo systemctl restart fapolicyd"
+  else
+    printf 'is this the archive for %s?' "$(uname -m)"
+  fi
+}
+
 is_npm_link() { readlink "$BIN/$1" | grep -q '/node_modules/drover/deploy/npm/'; }
 is_wrapper() { [ ! -L "$BIN/$1" ] && grep -qs "^exec $OPT/" "$BIN/$1"; }
 
@@ -163,7 +179,7 @@ preflight() {
   for file in node coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service VERSION; do
     [ -f "$SOURCE/$file" ] || fault "$SOURCE/$file is missing: unpack the whole archive and run the script from there"
   done
-  "$SOURCE/node" --version >/dev/null 2>&1 || fault "$SOURCE/node does not start here: is this the archive for $(uname -m)?"
+  "$SOURCE/node" --version >/dev/null 2>&1 || fault "$SOURCE/node does not start here: $(why_node_fails)"
   glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null || true)
   case $glibc in
     'glibc 2.'*) [ "${glibc#glibc 2.}" -ge 34 ] 2>/dev/null || fault "$glibc is too old; the coordinator's SQLite needs 2.34 or newer, as in Debian 12, Ubuntu 22.04 and RHEL 9" ;;

@@ -20,7 +20,6 @@ CURRENT=/opt/drover/current
 UNIT=/etc/systemd/system/drover-agent.service
 PROXY_FILE=/etc/drover/proxy.env
 RESTART_MARK=/run/drover-install.restart
-RECOVERY_COMMAND=/usr/local/bin/drover-coordinator
 LOCK=/run/drover-install.lock
 COPY_LINE="copy the whole command that 'drover join-command' printed"
 
@@ -370,9 +369,18 @@ fetch_release() {
   esac | tar -xof - -C "$WORK/release" || die 1 'the archive cannot be unpacked'
   rm "$WORK/archive"
   [ "$(cat "$WORK/release/VERSION")" = "$VERSION" ] || die 1 'the archive contains another version'
-  "$WORK/release/node" --version >/dev/null || die 1 'the Node.js that comes with the Drover agent does not start here: check that libstdc++6 is installed and that /opt is not mounted noexec'
+  "$WORK/release/node" --version >/dev/null || node_does_not_start
   printf '%s\n' "$SHA256" >"$WORK/release/bundle.sha256"
   chmod 0755 "$WORK/release"
+}
+
+node_does_not_start() {
+  if systemctl --quiet is-active fapolicyd.service; then
+    die 1 "fapolicyd is running, and the Node.js that comes with the Drover agent does not start. Allow it, then run this again:
+  echo 'allow perm=any all : dir=/opt/drover/' | sudo tee -a /etc/fapolicyd/rules.d/35-drover.rules
+  sudo fagenrules --load && sudo systemctl restart fapolicyd"
+  fi
+  die 1 'the Node.js that comes with the Drover agent does not start here: check that libstdc++6 is installed and that /opt is not mounted noexec'
 }
 
 installed_already() { [ -f "$RELEASES/$RELEASE/bundle.sha256" ] && [ "$(cat "$RELEASES/$RELEASE/bundle.sha256")" = "$SHA256" ]; }
@@ -643,7 +651,9 @@ no_step_runs() {
 
 # The real command of a coordinator on this host stays.
 remove_recovery_command() {
-  if grep -qsxF '# Written by the Drover agent for a recovery.' "$RECOVERY_COMMAND"; then rm -f "$RECOVERY_COMMAND"; fi
+  for file in /usr/local/bin/drover-coordinator /opt/bin/drover-coordinator; do
+    if grep -qsxF '# Written by the Drover agent for a recovery.' "$file"; then rm -f "$file"; fi
+  done
 }
 
 # Files that an administrator brought are not ours to delete.

@@ -53,6 +53,12 @@ const startUnit = `[Service]
 ExecStartPre=/bin/sh -c 'mkdir -p /var/lib/rancher/k3s && cp -rn ${beforeK3s}/. /var/lib/rancher/k3s'
 `
 
+const kubeletDropIns = '/var/lib/rancher/k3s/agent/etc/kubelet.conf.d'
+
+const cgroupV1Unit = `[Service]
+ExecStartPre=-/bin/sh -c 'mkdir -p ${kubeletDropIns} && printf "%%s\\n" "apiVersion: kubelet.config.k8s.io/v1beta1" "kind: KubeletConfiguration" "failCgroupV1: false" >${kubeletDropIns}/50-lab.conf'
+`
+
 const sshKey = '/etc/ssh/ssh_host_ed25519_key'
 
 const prepareUnit = `[Unit]
@@ -151,14 +157,14 @@ export const hostExtras: readonly HostExtra[] = [
     what: 'kubelet: failCgroupV1: false',
     why:
       'test machines have cgroup v1, at which kubelet stops since Kubernetes 1.35; a drop-in of the kubelet, ' +
-      'as /etc/rancher/k3s/config.yaml.d is where Drover writes',
-    when: 'k3sReal',
-    files: () => [
-      {
-        path: `${beforeK3s}/agent/etc/kubelet.conf.d/50-lab.conf`,
-        text: 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nfailCgroupV1: false\n',
-      },
-    ],
+      'as /etc/rancher/k3s/config.yaml.d is where Drover writes. The service writes it, so that the host check ' +
+      'finds the setting also before an install',
+    when: 'always',
+    files: () =>
+      ['k3s', 'k3s-agent'].map((unit) => ({
+        path: `/usr/lib/systemd/system/${unit}.service.d/45-lab-cgroup-v1.conf`,
+        text: cgroupV1Unit,
+      })),
   },
   {
     what: 'image archives of the folder that K3S_IMAGES names',

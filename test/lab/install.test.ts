@@ -212,6 +212,14 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       )
     })
 
+    test('install.sh prints the rule for fapolicyd if that runs and Node does not start', async () => {
+      await site.offer(stub('1.3.0', { node: Buffer.from('#!/bin/sh\nexit 126\n') }))
+      await host.must('systemd-run --quiet --collect --unit=fapolicyd sleep 1000')
+      const { code, stderr } = await script(host, `--url ${site.url} --key ${KEY}`)
+      await host.must('systemctl stop fapolicyd')
+      expect([code, stderr]).toEqual([1, expect.stringContaining('allow perm=any all : dir=/opt/drover/')])
+    })
+
     test("install.sh refuses another coordinator's join command, and needs --yes for --re-enrol", async () => {
       await site.offer(stub('1.1.0'))
       const before = await installedFiles(host)

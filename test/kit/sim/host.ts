@@ -148,7 +148,11 @@ const notSimulated = async (): Promise<never> => {
 export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWriter => {
   const { disk } = machine
   const { by } = caller
-  const files = { ...diskReader(disk), ...diskWriter(disk, sim.timeline.now) }
+  const files = {
+    ...diskReader(disk),
+    ...diskWriter(disk, sim.timeline.now),
+    binFolder: () => '/usr/local/bin' as const,
+  }
   const loopback = async (request: LoopbackRequest): Promise<Answer> => handleLoopback(sim, machine, request)
   const parts: BaseHostWriter = {
     files,

@@ -1,11 +1,4 @@
-import {
-  type HealthResult,
-  K3S_LAYOUT,
-  type Role,
-  k3sUnitFileOf,
-  k3sUnitOf,
-  redactSecrets,
-} from '@drover/protocol'
+import { type HealthResult, type Role, k3sUnitFileOf, k3sUnitOf, redactSecrets } from '@drover/protocol'
 import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
 import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
 import type { HostReader } from '../host/host.ts'
@@ -14,8 +7,9 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { isProcessFrozen } from '../host/read/is-frozen.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
-import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
+import { readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 /**
  * Checks that k3s is up, and otherwise works out why not. It remembers earlier calls to recognise a crash
@@ -60,10 +54,11 @@ const checkProcess = async (host: HostReader, role: Role, unit: UnitState): Prom
   return isRemoved ? failed('MemberRemoved') : null
 }
 
-const checkBinary = async ({ files }: HostReader): Promise<HealthResult | null> => {
-  const stat = await files.stat(HOST_PATHS.binary)
-  if (stat === null) return failed('BinaryMissing', K3S_LAYOUT.binary)
-  return (stat.mode & 0o111) === 0 ? failed('BinaryNotExecutable', K3S_LAYOUT.binary) : null
+const checkBinary = async (host: HostReader): Promise<HealthResult | null> => {
+  const { binary } = k3sPrograms(host)
+  const stat = await host.files.stat(binary)
+  if (stat === null) return failed('BinaryMissing', binary)
+  return (stat.mode & 0o111) === 0 ? failed('BinaryNotExecutable', binary) : null
 }
 
 /** systemd counts a restart only when it begins, five seconds after the exit. */

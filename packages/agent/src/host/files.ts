@@ -1,3 +1,4 @@
+import type { BinFolder } from '@drover/protocol/systems'
 import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
@@ -32,6 +33,11 @@ export type FilesReader = {
   readonly freeBytes: (path: AbsolutePath) => Promise<number>
   /** The size of that file system. */
   readonly diskBytes: (path: AbsolutePath) => Promise<number>
+  /**
+   * Returns the folder that has the first of these programs that is installed. Without any, it is where they
+   * belong: /usr/local/bin, or /opt/bin if that is read-only.
+   */
+  readonly binFolder: (names: readonly string[]) => BinFolder
 }
 
 /** Read and write access to a host's files. Each change is durable once its promise resolves. */

@@ -25,6 +25,8 @@ export type MutatingTool =
   | 'systemd-run'
   | 'umount'
   | 'conntrack'
+  | 'chcon'
+  | 'restorecon'
   | NetfilterTool<'restore'>
 
 /** The folders searched for programs, in order. Programs elsewhere are never run. */

@@ -14,12 +14,12 @@ import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
-import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { existingPaths } from './existing-paths.ts'
 import { findExposedTokens } from './exposed-tokens.ts'
 import { readAdoptionImpact } from './read-startup.ts'
 import { readText } from './read-text.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 const AS_ADMIN = { who: 'admin', port: 6443 } as const
 
@@ -111,7 +111,7 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
   const settings = await readSettings(tools, role)
   const [ca, sha256] = await Promise.all([
     rootCaFingerprint(tools.data),
-    tools.host.files.sha256(absolutePath(K3S_LAYOUT.binary)),
+    tools.host.files.sha256(k3sPrograms(tools.host).binary),
   ])
   if (settings === null || ca === null || sha256 === null) return null
   const found: ExistingK3s = {

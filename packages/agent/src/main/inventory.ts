@@ -3,6 +3,7 @@ import process from 'node:process'
 import { DROVER_LAYOUT, K3S_LAYOUT, type InventorySectionName } from '@drover/protocol'
 import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from '../inventory/collect.ts'
+import { findDataFolder } from '../host/read/configured-flags.ts'
 
 /**
  * Prints the named inventory sections (all by default) as one line of JSON. Exits with 2 for an unknown
@@ -16,11 +17,12 @@ export const runInventoryCommand = async (args: readonly string[]): Promise<numb
     return 2
   }
   setPriority(10)
+  const data = await findDataFolder(createRealHost()).catch(() => K3S_LAYOUT.data)
   const line = await collectInventory(
     names.filter((name): name is InventorySectionName => isSectionName(name)),
     {
-      host: createRealHost(),
-      data: K3S_LAYOUT.data,
+      host: createRealHost(undefined, data),
+      data,
       state: DROVER_LAYOUT.state,
       now: Date.now,
       fresh: args.includes('--fresh'),

@@ -17,6 +17,7 @@ import { runAsUnit } from '../host/run-as-unit.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { prepareDrillFiles } from './drill/drill-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { DATA_LINK, KUBELET_LINK } from '../host/read/k3s-folders.ts'
 
 type Context = StepContext<'backup.drill'>
 
@@ -56,10 +57,14 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 const runUnit = async (host: HostWriter, { params, reportProgress, signal }: Context): Promise<void> => {
+  const live = await Promise.all([DATA_LINK, KUBELET_LINK].map((link) => host.files.realPath(link)))
   await runAsUnit(host.tools, {
     unit: DRILL_UNIT,
     options: ['--collect'],
-    properties: drillUnitProperties(params.snapshot),
+    properties: drillUnitProperties(
+      params.snapshot,
+      live.filter((folder) => folder !== null),
+    ),
     command: ['/bin/sh', DRILL_LAYOUT.script],
   })
   const report = skipRepeatedMessages(reportProgress)

@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sBinaryAssetName, k3sUnitFileOf } from '@drover/protocol'
+import { DROVER_LAYOUT, DroverError, k3sBinaryAssetName, k3sUnitFileOf } from '@drover/protocol'
 import { type K3sInstallRecord, renderStateFile } from '../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
@@ -18,16 +18,18 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 import { isDroversInstallation } from '../host/read/changed-files.ts'
 import { isExecutableFile } from '../host/read/k3s-binary.ts'
 import { reconcileStartedBinary } from './drift/start-record.ts'
+import { labelK3sBinary, labelNewDataFolder } from './k3s/selinux-labels.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'binary.install'>
 
 const MAX_DOWNLOAD_BYTES = { binary: 512 * MIB, image: 4096 * MIB } as const
 const REQUIRED_FREE_BYTES = 1024 * MIB
-const INCOMING = absolutePath('/usr/local/bin/k3s-incoming')
-const LINKS = K3S_LAYOUT.links.map((path) => absolutePath(path))
 const UNPACK_TIMEOUT_MS = 300_000
 const PREVIOUS = absolutePath(DROVER_LAYOUT.previousBinary)
 
+const incomingBinary = (host: HostReader): AbsolutePath =>
+  absolutePath(`${k3sPrograms(host).binary}-incoming`)
 const imagePath = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, name)
 const incomingImage = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, `.${name}.drover-incoming`)
 
@@ -39,9 +41,10 @@ const findForeignFiles = async (host: HostReader, context: Context): Promise<rea
     if (text !== null && !hasDroverHeader(text)) found.push(k3sUnitFileOf(role))
   }
   if ((await readK3sInstallRecord(host)) !== null) return found
-  const stat = await host.files.stat(HOST_PATHS.binary)
-  if (stat === null || (await host.files.sha256(HOST_PATHS.binary)) === context.params.sha256) return found
-  return [...found, HOST_PATHS.binary]
+  const stat = await host.files.stat(k3sPrograms(host).binary)
+  if (stat === null || (await host.files.sha256(k3sPrograms(host).binary)) === context.params.sha256)
+    return found
+  return [...found, k3sPrograms(host).binary]
 }
 
 const missingImages = async (
@@ -70,7 +73,8 @@ const findMissingPart = async (host: HostReader, context: Context): Promise<stri
   const { params } = context
   const path = await latestBinaryPath(host)
   if (!(await isRequestedBinary(host, path, context))) return `${path} isn't ${params.version}`
-  if (!isExecutableFile(await host.files.stat(HOST_PATHS.binary))) return `${HOST_PATHS.binary} can't be run`
+  if (!isExecutableFile(await host.files.stat(k3sPrograms(host).binary)))
+    return `${k3sPrograms(host).binary} can't be run`
   const [image] = await missingImages(host, context)
   if (image !== undefined) return `${image.name} is missing`
   const installed = await readK3sInstallRecord(host)
@@ -85,7 +89,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const reason = await findMissingPart(host, context)
   if (reason === null) return { is: 'satisfied', said: `${context.params.version} is installed` }
-  for (const folder of [HOST_PATHS.binary, HOST_PATHS.images, HOST_PATHS.state]) {
+  for (const folder of [k3sPrograms(host).binary, HOST_PATHS.images, HOST_PATHS.state]) {
     const space = describeSpaceShortage(folder, {
       free: await host.files.freeBytes(folder),
       need: REQUIRED_FREE_BYTES,
@@ -97,9 +101,9 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 const note: StepModule<'binary.install'>['note'] = (host, context) =>
   saveFiles(host, undoDirOf(context.order), [
-    HOST_PATHS.binary,
-    HOST_PATHS.nextBinary,
-    ...LINKS,
+    k3sPrograms(host).binary,
+    k3sPrograms(host).nextBinary,
+    ...k3sPrograms(host).links,
     HOST_PATHS.installed,
     PREVIOUS,
     K3S_CURRENT_LINK,
@@ -107,10 +111,11 @@ const note: StepModule<'binary.install'>['note'] = (host, context) =>
   ])
 
 /**
- * Runs the binary and checks that it reports the requested version, which also proves that it runs on this
- * machine.
+ * Labels and runs the binary, and checks that it reports the requested version, which also proves that it
+ * runs on this machine.
  */
-const verifyRunnable = async (host: HostReader, path: AbsolutePath, version: string): Promise<void> => {
+const verifyRunnable = async (host: HostWriter, path: AbsolutePath, version: string): Promise<void> => {
+  await labelK3sBinary(host, path)
   const ran = await host.tools.runVersion(path)
   const reportedVersion = ran.code === 0 ? parseK3sVersionOutput(ran.stdout) : null
   if (reportedVersion === version) return
@@ -156,13 +161,13 @@ const writeInstallRecord = async (
  * Otherwise null.
  */
 const findInstalled = async (host: HostReader, context: Context): Promise<AbsolutePath | null> => {
-  for (const path of new Set([await latestBinaryPath(host), HOST_PATHS.binary]))
+  for (const path of new Set([await latestBinaryPath(host), k3sPrograms(host).binary]))
     if (await isRequestedBinary(host, path, context)) return path
   return null
 }
 
 const isUnstartedBinary = async (host: HostReader): Promise<boolean> =>
-  !(await host.files.has(HOST_PATHS.started)) && host.files.has(HOST_PATHS.binary)
+  !(await host.files.has(HOST_PATHS.started)) && host.files.has(k3sPrograms(host).binary)
 
 /** Makes a binary that the host already has the one for k3s's next start. */
 const reuseBinary = async (
@@ -173,7 +178,7 @@ const reuseBinary = async (
   if (!isExecutableFile(await host.files.stat(found))) await host.files.setMode(found, 0o755)
   await verifyRunnable(host, found, context.params.version)
   await writeInstallRecord(host, context, { file: found })
-  if (found === HOST_PATHS.binary) await host.files.remove(HOST_PATHS.nextBinary)
+  if (found === k3sPrograms(host).binary) await host.files.remove(k3sPrograms(host).nextBinary)
   else if (found !== target) await host.files.rename(found, target)
 }
 
@@ -184,10 +189,10 @@ const reuseBinary = async (
  */
 const installBinary = async (host: HostWriter, context: Context): Promise<number | null> => {
   const { params } = context
+  const { binary, nextBinary } = k3sPrograms(host)
   const isStaged = await reconcileStartedBinary(host, params)
-  const target = isStaged ? HOST_PATHS.nextBinary : HOST_PATHS.binary
-  if (isStaged && !isExecutableFile(await host.files.stat(HOST_PATHS.binary)))
-    await host.files.setMode(HOST_PATHS.binary, 0o755)
+  const target = isStaged ? nextBinary : binary
+  if (isStaged && !isExecutableFile(await host.files.stat(binary))) await host.files.setMode(binary, 0o755)
   const found = await findInstalled(host, context)
   if (found !== null) {
     await reuseBinary(host, context, { found, target })
@@ -198,20 +203,21 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
     releaseName: k3sBinaryAssetName(params.arch),
     maxBytes: MAX_DOWNLOAD_BYTES.binary,
   }
+  const incoming = incomingBinary(host)
   context.reportProgress(`downloading k3s ${params.version}`)
   try {
-    const bytes = await fetchReleaseFile(host, context, { wanted, to: INCOMING })
-    await host.files.setMode(INCOMING, 0o755)
-    await verifyRunnable(host, INCOMING, params.version)
-    if (isStaged || (await isUnstartedBinary(host))) await host.files.duplicate(HOST_PATHS.binary, PREVIOUS)
-    if (!isStaged) await host.files.remove(HOST_PATHS.nextBinary)
+    const bytes = await fetchReleaseFile(host, context, { wanted, to: incoming })
+    await host.files.setMode(incoming, 0o755)
+    await verifyRunnable(host, incoming, params.version)
+    if (isStaged || (await isUnstartedBinary(host))) await host.files.duplicate(binary, PREVIOUS)
+    if (!isStaged) await host.files.remove(nextBinary)
     // Write the install record before the rename. The host's state may be reported at any moment, and a k3s
     // binary without a record counts as not installed by Drover.
-    await writeInstallRecord(host, context, { file: INCOMING })
-    await host.files.rename(INCOMING, target)
+    await writeInstallRecord(host, context, { file: incoming })
+    await host.files.rename(incoming, target)
     return bytes
   } finally {
-    await host.files.remove(INCOMING).catch(() => undefined)
+    await host.files.remove(incoming).catch(() => undefined)
   }
 }
 
@@ -239,9 +245,9 @@ const installImages = async (host: HostWriter, context: Context): Promise<number
  */
 const makeLinks = async (host: HostWriter): Promise<string[]> => {
   const ours: string[] = []
-  for (const path of LINKS) {
+  for (const path of k3sPrograms(host).links) {
     const target = await host.files.readLink(path)
-    if (target === 'k3s' || target === K3S_LAYOUT.binary) ours.push(path)
+    if (target === 'k3s' || target === k3sPrograms(host).binary) ours.push(path)
     else if ((await host.tools.which(path.slice(path.lastIndexOf('/') + 1))) === null) {
       await host.files.symlink('k3s', path)
       ours.push(path)
@@ -252,11 +258,12 @@ const makeLinks = async (host: HostWriter): Promise<string[]> => {
 
 /** Makes k3s unpack itself in advance, so that it starts faster. Errors are left for that start to report. */
 const unpack = async (host: HostWriter, { params, reportProgress }: Context): Promise<void> => {
-  const isUpgrade = (await latestBinaryPath(host)) === HOST_PATHS.nextBinary
+  const isUpgrade = (await latestBinaryPath(host)) === k3sPrograms(host).nextBinary
   if (!isUpgrade && (await host.files.has(K3S_CURRENT_LINK))) return removePreUnpackedK3s(host)
   reportProgress('unpacking k3s')
-  if (isUpgrade) await preUnpackK3s(host, params.sha256)
-  else await host.kube.kubectl(['version', '--client'], UNPACK_TIMEOUT_MS)
+  if (isUpgrade) return preUnpackK3s(host, params)
+  await labelNewDataFolder(host)
+  await host.kube.kubectl(['version', '--client'], UNPACK_TIMEOUT_MS)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number; fetched: boolean }> => {
@@ -287,11 +294,13 @@ export const binaryInstallStep: StepModule<'binary.install'> = {
   apply,
   verify,
   undo: async (host, { params }, notes) => {
-    for (const path of [INCOMING, ...params.images.map((image) => incomingImage(image.name))])
+    for (const path of [incomingBinary(host), ...params.images.map((image) => incomingImage(image.name))])
       await host.files.remove(path)
     await removePreUnpackedK3s(host)
     const saved = SavedFilesSchema.parse(notes)
     if (saved.folders.includes(K3S_UNPACK_DIR)) await host.files.removeTree(K3S_UNPACK_DIR)
     await restoreFiles(host, saved)
+    const { binary } = k3sPrograms(host)
+    if (await host.files.has(binary)) await labelK3sBinary(host, binary)
   },
 }

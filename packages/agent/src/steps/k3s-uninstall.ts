@@ -11,7 +11,7 @@ import {
 } from '../core/k3s/install/leftovers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
+import { readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
 import { readSnapshot, snapshotNames } from '../host/read/snapshots.ts'
@@ -36,13 +36,15 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
+import { removeLinkedFolders } from './folders/unlink-folders.ts'
+import { k3sPrograms, onHost } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']
 
-const keptPathsOf = ({ params }: Context): readonly string[] => [
+const keptPathsOf = (host: HostReader, { params }: Context): readonly string[] => [
   ...(params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []),
-  ...(params.keepsBinary === true ? K3S_RELEASE_PATHS : []),
+  ...(params.keepsBinary === true ? onHost(host, K3S_RELEASE_PATHS) : []),
 ]
 
 /**
@@ -71,8 +73,10 @@ const checkOwnership = async (host: HostReader, { params }: Context): Promise<Bl
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
   }
   const isUnmarked =
-    claim === null && (await readK3sInstallRecord(host)) === null && (await host.files.has(HOST_PATHS.binary))
-  const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [K3S_LAYOUT.binary] : [])]
+    claim === null &&
+    (await readK3sInstallRecord(host)) === null &&
+    (await host.files.has(k3sPrograms(host).binary))
+  const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [k3sPrograms(host).binary] : [])]
   return foreign.length === 0
     ? null
     : blocked('k3s.foreign', `not installed by Drover: ${foreign.join(', ')}`)
@@ -83,7 +87,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (blocker !== null) return blocker
   const unsafeLinks = await findUnsafeK3sLinks(host)
   if (unsafeLinks.length > 0) return blocked('k3s.mounts', unsafeLinks.join('; '))
-  const left = await findK3sLeftovers(host, keptPathsOf(context))
+  const left = await findK3sLeftovers(host, keptPathsOf(host, context))
   return left.length === 0
     ? { is: 'satisfied', said: 'there is no k3s here' }
     : { is: 'needed', said: `still here: ${left.slice(0, 8).join(', ')}` }
@@ -152,7 +156,7 @@ const removeFiles = async (host: HostWriter, kept: readonly string[]): Promise<r
   for (const link of links)
     if ((await host.files.readLink(absolutePath(link))) === 'k3s')
       await removeIfPresent(link, () => host.files.remove(absolutePath(link)))
-  for (const file of K3S_FILES) {
+  for (const file of onHost(host, K3S_FILES)) {
     const text = /\.(?:sh|service)$/.test(file) ? await host.files.text(absolutePath(file)) : null
     if (text === null || hasDroverHeader(text))
       await removeIfPresent(file, () => host.files.remove(absolutePath(file)))
@@ -193,8 +197,9 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
     ...(await removeK3sPacketRules(host)),
   ]
   context.reportProgress('removing files')
-  const kept = keptPathsOf(context)
+  const kept = keptPathsOf(host, context)
   const files = await removeFiles(host, kept)
+  if (kept.length === 0) await removeLinkedFolders(host)
   const sysctls = await restoreSysctls(host)
   await host.units.reload()
   for (const mark of K3S_MARKER_FILES.filter((one) => !kept.includes(one)))
@@ -211,13 +216,13 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
 }
 
 const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, context, receipt) => {
-  const left = await findK3sLeftovers(host, keptPathsOf(context))
+  const left = await findK3sLeftovers(host, keptPathsOf(host, context))
   if (left.length > 0)
     throw new DroverError('k3s.leftovers', `still there: ${left.slice(0, 20).join(', ')}`, {
       evidence: left.join('\n'),
     })
   const removed = (receipt as { removed?: string[] } | null)?.removed ?? []
-  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host, keptPathsOf(context)) }
+  return { removed: removed.slice(0, 256), kept: await listKeptFiles(host, keptPathsOf(host, context)) }
 }
 
 /**

@@ -3,7 +3,12 @@ import { describeCopySpaceShortage } from '../core/copy-budget.ts'
 import { RECOVERY_COMMAND, RECOVERY_COMMAND_MARK } from '../core/recovery-command.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { joinPath } from '../host/path.ts'
-import { COPY_PATHS, hasSystemCommand, readStoredReleaseId } from '../host/read/backup-copies.ts'
+import {
+  COPY_PATHS,
+  hasSystemCommand,
+  readStoredReleaseId,
+  recoveryCommandPath,
+} from '../host/read/backup-copies.ts'
 import { fetchFile } from './copies/fetch-file.ts'
 import { bytesBelow, listCopies, readCopySpace } from './copies/stored-copies.ts'
 import { isStoredReleaseIntact, RELEASE_CHECKSUMS_FILE } from './copies/stored-release.ts'
@@ -19,14 +24,14 @@ const idOf = (files: readonly ReleaseFile[]): string | null =>
 
 /** Returns the text of the command if this step wrote it, otherwise null. */
 const readOwnCommand = async (host: HostReader): Promise<string | null> => {
-  const stat = await host.files.stat(COPY_PATHS.command)
+  const stat = await host.files.stat(recoveryCommandPath(host))
   if (stat?.kind !== 'file' || stat.bytes > MAX_COMMAND_BYTES) return null
-  const text = await host.files.text(COPY_PATHS.command)
+  const text = await host.files.text(recoveryCommandPath(host))
   return text?.includes(RECOVERY_COMMAND_MARK) === true ? text : null
 }
 
 const isCommandDue = async (host: HostReader): Promise<boolean> => {
-  if (await host.files.has(COPY_PATHS.command))
+  if (await host.files.has(recoveryCommandPath(host)))
     return ![null, RECOVERY_COMMAND].includes(await readOwnCommand(host))
   return !(await hasSystemCommand(host))
 }
@@ -74,12 +79,12 @@ const storeRelease = async (host: HostWriter, context: Context, id: string): Pro
   }
   await host.files.write(joinPath(folder, RELEASE_CHECKSUMS_FILE), renderReleaseChecksums(files), 0o600)
   await host.files.symlink(id, COPY_PATHS.release)
-  if (await isCommandDue(host)) await host.files.write(COPY_PATHS.command, RECOVERY_COMMAND, 0o755)
+  if (await isCommandDue(host)) await host.files.write(recoveryCommandPath(host), RECOVERY_COMMAND, 0o755)
   await removeOtherReleases(host, [id])
 }
 
 const removeRelease = async (host: HostWriter): Promise<void> => {
-  if ((await readOwnCommand(host)) !== null) await host.files.remove(COPY_PATHS.command)
+  if ((await readOwnCommand(host)) !== null) await host.files.remove(recoveryCommandPath(host))
   await host.files.remove(COPY_PATHS.release)
   await host.files.removeTree(COPY_PATHS.releases)
 }

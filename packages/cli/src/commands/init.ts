@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { type ApiTokenResponse, completeHttpsUrl, hasPermission } from '@drover/protocol'
+import { BIN_FOLDERS } from '@drover/protocol/systems'
 import * as z from 'zod'
 import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
 import { CliError } from '../cli-error.ts'
@@ -13,7 +14,7 @@ import { contextNotice, type Profile, profilePath, writeProfile } from '../clien
 import { outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
-const COORDINATOR_BINARY = '/usr/local/bin/drover-coordinator'
+const COORDINATOR_BINARIES = BIN_FOLDERS.map((folder) => `${folder}/drover-coordinator`)
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
 /** The deb and rpm packages have this file. Their command sets up the service at the first `init`. */
 const PACKAGE_MARK = '/usr/lib/drover/PACKAGE'
@@ -78,7 +79,8 @@ export const init: CliCommand = (program, io) => {
     })
     .action(async (options: InitOptions) => {
       const isPackaged = existsSync(PACKAGE_MARK)
-      if (!isPackaged && ![COORDINATOR_BINARY, COORDINATOR_UNIT_FILE].every((file) => existsSync(file)))
+      const binary = isPackaged ? PACKAGED_BINARY : COORDINATOR_BINARIES.find((file) => existsSync(file))
+      if (binary === undefined || !(isPackaged || existsSync(COORDINATOR_UNIT_FILE)))
         throw new CliError(1, "the coordinator isn't installed on this machine", {
           remedy:
             'Run `sudo drover-coordinator install`, or ./install-coordinator.sh in the unpacked archive. On any other machine, use drover login.',
@@ -87,7 +89,7 @@ export const init: CliCommand = (program, io) => {
         throw new CliError(1, 'this command needs root', {
           remedy: `Run it with sudo: sudo drover init --advertise ${options.advertise[0] ?? 'https://ADDRESS:8443'}`,
         })
-      const output = run(isPackaged ? PACKAGED_BINARY : COORDINATOR_BINARY, [
+      const output = run(binary, [
         'init',
         // The key is created below, because the coordinator's user may not be able to write the user's file.
         '--no-recovery-key',

@@ -18,7 +18,7 @@ export type SudoPasswordSource = (connection: SshConnection, failures: number) =
  * read.
  */
 const READ_SCRIPT = `sh -c 'while read -r l && [ "$l" != script ]; do :; done; IFS= read -r s && eval "$(printf %b "$s")"'`
-const PREAMBLE = 'export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"; cd /\n'
+const PREAMBLE = 'export LC_ALL=C PATH="$PATH:/usr/local/bin:/opt/bin:/usr/sbin:/sbin"; cd /\n'
 /** `-k` makes sudo ignore a cached login, which could expire between two commands. */
 const SUDO_WITH_PASSWORD = 'sudo -k -S -p ""'
 const MAX_PASSWORD_ATTEMPTS = 3

@@ -174,7 +174,8 @@ export const CHECK_CAUSES = {
   },
   PodBridgeMissing: {
     message: 'pods on {host} are cut off from the network, because the bridge cni0 was deleted',
-    advice: 'run `sudo /usr/local/bin/k3s-killall.sh` on {host}, which stops k3s and its pods',
+    advice:
+      'run `sudo /usr/local/bin/k3s-killall.sh` on {host}, which stops k3s and its pods; with a read-only /usr it is in /opt/bin',
     command: APPLY_COMMAND,
   },
   CNIPluginMissing: {

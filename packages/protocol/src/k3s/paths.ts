@@ -1,6 +1,9 @@
 import type { Role } from '../view.ts'
 
-/** Paths of k3s on a host. The standard ones match those of the k3s installer. */
+/**
+ * Paths of k3s on a host. The standard ones match those of the k3s installer. With another `data-dir`, `data`
+ * is a link to it. The programs may be in /opt/bin instead: on a host, ask `k3sPrograms`.
+ */
 export const K3S_LAYOUT = {
   binary: '/usr/local/bin/k3s',
   /** The new binary is staged here until the host is upgraded, because k3s may restart on its own before then. */

@@ -7,6 +7,7 @@ import { FALLBACK_ROUTE } from '../k3s/route.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import type { K3sFolders } from '../systems/folders.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 
 const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undefined }): readonly string[] =>
@@ -16,6 +17,10 @@ const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undef
         ...(role === 'server' ? [DROVER_LAYOUT.snapshots] : []),
       ]
     : [K3S_LAYOUT.data]
+
+/** The links to other folders stay while anything in them is kept. */
+const foldersAfter = (keeps: Readonly<Record<string, true | undefined>>): { folders?: K3sFolders } =>
+  Object.values(keeps).includes(true) ? {} : { folders: {} }
 
 /** Uninstalls k3s and verifies that nothing is left behind. */
 export const k3sUninstallStep = defineStep({
@@ -62,7 +67,7 @@ export const k3sUninstallStep = defineStep({
     { what: 'file', name: DROVER_LAYOUT.claim, how: 'removed' },
     { what: 'file', name: DROVER_LAYOUT.schedules, how: 'removed' },
   ],
-  effect: (view, host, { request, keepsBinary }) => {
+  effect: (view, host, { request, keepsBinary, rejoins }) => {
     const own = view.hosts[host]?.own
     const was = own?.sysctls ?? EMPTY_SYSCTL_STATE
     const sysctls = {
@@ -73,6 +78,7 @@ export const k3sUninstallStep = defineStep({
     }
     const gone = {
       ...(keepsBinary === true ? {} : { binary: null, images: {} }),
+      ...foldersAfter({ keepsBinary, rejoins }),
       config: null,
       claim: null,
       sysctls,

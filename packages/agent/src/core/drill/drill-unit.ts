@@ -41,12 +41,17 @@ export const drillSeconds = ({ bytes }: Size): number => Math.min(2400, 300 + Ma
 
 /**
  * The unit has no network, and can write only to the drill's folder. Empty file systems hide the live k3s's
- * configuration, data and sockets, and Drover's keys.
+ * configuration, data and sockets, and Drover's keys. `liveFolders` are the real paths of other data
+ * folders.
  */
-export const drillUnitProperties = (snapshot: Size): readonly string[] => [
+export const drillUnitProperties = (
+  snapshot: Size,
+  liveFolders: readonly string[] = [],
+): readonly string[] => [
   'PrivateNetwork=yes',
   'ProtectSystem=strict',
   'TemporaryFileSystem=/etc/rancher /run /tmp /var',
+  ...liveFolders.map((folder) => `InaccessiblePaths=-${folder}`),
   `BindPaths=${FOLDER}`,
   'ProtectHome=yes',
   'PrivateDevices=yes',

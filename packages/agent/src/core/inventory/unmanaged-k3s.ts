@@ -9,6 +9,7 @@ export const K3S_INSTALL_INDICATORS: readonly string[] = [
   k3sUnitFileOf('server'),
   k3sUnitFileOf('agent'),
   K3S_LAYOUT.killall,
+  '/opt/bin/k3s',
   `${K3S_LAYOUT.data}/server/db/state.db`,
   `${K3S_LAYOUT.data}/server/db/etcd/member`,
   `${K3S_LAYOUT.data}/server/token`,

@@ -1,14 +1,15 @@
 import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
 import type { FileStat } from '../../host/files.ts'
 import type { HostReader } from '../../host/host.ts'
-import { HOST_PATHS, readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
+import { readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
 import { failed, type K3sCheck, PASSED, unknown } from '../check.ts'
 import { readOwnNode } from './node.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 const readVersion = async (host: HostReader, file: FileStat): Promise<string | null> => {
   const record = await readK3sInstallRecord(host)
   if (record !== null && recordedBinaryHash(record, file) !== null) return record.version
-  return parseK3sVersionOutput((await host.tools.runVersion(HOST_PATHS.binary)).stdout)
+  return parseK3sVersionOutput((await host.tools.runVersion(k3sPrograms(host).binary)).stdout)
 }
 
 /**
@@ -18,7 +19,7 @@ const readVersion = async (host: HostReader, file: FileStat): Promise<string | n
 export const createInstallationCheck = (): K3sCheck => {
   let known: { readonly file: string; readonly version: string | null } | null = null
   return async (context) => {
-    const subject = HOST_PATHS.binary
+    const subject = k3sPrograms(context.host).binary
     const path = await context.host.files.realPath(subject)
     const stat = path === null ? null : await context.host.files.stat(path)
     if (stat === null) return failed('BinaryReplaced', { subject, evidence: `${subject} is missing` })

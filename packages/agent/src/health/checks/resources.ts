@@ -1,4 +1,5 @@
 import { K3S_LAYOUT } from '@drover/protocol'
+import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
 import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
@@ -11,6 +12,7 @@ const FOLDERS = [
   `${K3S_LAYOUT.data}/server/db`,
   `${K3S_LAYOUT.data}/agent/containerd`,
   '/var/lib/kubelet',
+  FOLDER_LINKS.kubelet,
   '/var/log',
   '/run',
 ].map((path) => absolutePath(path))

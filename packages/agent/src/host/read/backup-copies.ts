@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
+import { inBinFolder } from '@drover/protocol/systems'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../path.ts'
 
@@ -7,8 +8,10 @@ export const COPY_PATHS = {
   copies: absolutePath(HOST_COPY_LAYOUT.copies),
   releases: absolutePath(HOST_COPY_LAYOUT.releases),
   release: absolutePath(HOST_COPY_LAYOUT.release),
-  command: absolutePath(HOST_COPY_LAYOUT.command),
 } as const
+
+export const recoveryCommandPath = ({ files }: HostReader): AbsolutePath =>
+  absolutePath(inBinFolder(HOST_COPY_LAYOUT.command, files.binFolder(['drover-coordinator'])))
 
 export type StoredFile = { readonly path: AbsolutePath; readonly bytes: number; readonly modifiedMs: number }
 
@@ -32,7 +35,7 @@ export const hasSystemCommand = async (host: HostReader): Promise<boolean> =>
 export const readStoredReleaseId = async (host: HostReader): Promise<string | null> => {
   const id = await host.files.readLink(COPY_PATHS.release)
   if (id === null || !/^[0-9a-f]{64}$/.test(id)) return null
-  return (await host.files.has(COPY_PATHS.command)) || (await hasSystemCommand(host)) ? id : null
+  return (await host.files.has(recoveryCommandPath(host))) || (await hasSystemCommand(host)) ? id : null
 }
 
 /** Returns a short text that changes with the stored copies and release, without reading their contents. */

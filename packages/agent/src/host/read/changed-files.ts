@@ -14,6 +14,7 @@ import { type AbsolutePath, absolutePath } from '../path.ts'
 import { HOST_PATHS, k3sSettingsDigests, readClaimFile, readK3sStartRecord } from './k3s-markers.ts'
 import { readChangedSpecFiles } from './spec-files.ts'
 import { tokenFiles } from './tokens.ts'
+import { k3sPrograms } from './k3s-programs.ts'
 
 export const FILE_HASHES_PATH = absolutePath(DROVER_LAYOUT.fileHashes)
 const TOKEN_PATHS: readonly string[] = [HOST_PATHS.serverToken, HOST_PATHS.agentToken]
@@ -60,7 +61,7 @@ const stateOf = async (
   if (text === null || text === '') return 'missing'
   const isIntact =
     path === k3sUnitFileOf(role)
-      ? toFirstReleaseUnitText(text) === toFirstReleaseUnitText(renderK3sUnit(role))
+      ? toFirstReleaseUnitText(text) === toFirstReleaseUnitText(renderK3sUnit(role, k3sPrograms(host)))
       : (hashes[path]?.includes(hashOfK3sFile(path, text)) ??
         !(TOKEN_PATHS.includes(path) && (await isNewerThanDroversUse(host, path))))
   return isIntact ? 'intact' : 'different'

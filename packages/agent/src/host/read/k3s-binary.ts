@@ -9,14 +9,15 @@ import {
   readK3sStartRecord,
   recordedBinaryHash,
 } from './k3s-markers.ts'
+import { k3sPrograms } from './k3s-programs.ts'
 
-/** What the file at /usr/local/bin/k3s really is. `version` is null if it doesn't run as k3s. */
+/** What the k3s binary really is. `version` is null if it doesn't run as k3s. */
 type InspectedBinary = { readonly sha256: string | null; readonly version: string | null }
 export type BinaryInspector = (host: HostReader, stat: FileStat) => Promise<InspectedBinary>
 
 export const inspectBinary: BinaryInspector = async (host) => {
-  const sha256 = await host.files.sha256(HOST_PATHS.binary)
-  const ran = await host.tools.runVersion(HOST_PATHS.binary).catch(() => null)
+  const sha256 = await host.files.sha256(k3sPrograms(host).binary)
+  const ran = await host.tools.runVersion(k3sPrograms(host).binary).catch(() => null)
   const version = ran?.code === 0 ? parseK3sVersionOutput(ran.stdout) : null
   return { sha256, version: K3sVersionSchema.max(64).safeParse(version).data ?? null }
 }
@@ -47,14 +48,14 @@ export type BinaryOnDisk = { readonly binary: ReportedFacts['binary']; readonly 
 export const readBinaryOnDisk = async (host: HostReader, inspect: BinaryInspector): Promise<BinaryOnDisk> => {
   const [record, active, path] = await Promise.all([
     readK3sInstallRecord(host),
-    host.files.stat(HOST_PATHS.binary),
+    host.files.stat(k3sPrograms(host).binary),
     latestBinaryPath(host),
   ])
   if (record === null || active === null) return { binary: null, isChanged: record !== null }
   const recorded = { version: record.version, sha256: record.sha256 }
   const isChanged = !isExecutableFile(active)
   if (recordedBinaryHash(record, await host.files.stat(path)) !== null) return { binary: recorded, isChanged }
-  if (path !== HOST_PATHS.binary) return { binary: null, isChanged }
+  if (path !== k3sPrograms(host).binary) return { binary: null, isChanged }
   const { sha256, version } = await inspect(host, active)
   if (sha256 === record.sha256) return { binary: recorded, isChanged }
   return {
@@ -67,7 +68,7 @@ export const readBinaryOnDisk = async (host: HostReader, inspect: BinaryInspecto
 /** False only if the binary is missing, or the server has stayed up since before the file was written. */
 export const mayHaveRunBinary = async (host: HostReader): Promise<boolean> => {
   const [binary, activated] = await Promise.all([
-    host.files.stat(HOST_PATHS.binary),
+    host.files.stat(k3sPrograms(host).binary),
     host.files.stat(HOST_PATHS.wasActive),
   ])
   if (binary === null || activated === null) return false

@@ -25,15 +25,13 @@ import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { readFileRecord } from './spec-files.ts'
 import { tokenHash } from './tokens.ts'
+import { k3sPrograms } from './k3s-programs.ts'
 
 /** The paths of k3s's and Drover's files, as AbsolutePath values. */
 export const HOST_PATHS = {
-  binary: absolutePath(K3S_LAYOUT.binary),
-  nextBinary: absolutePath(K3S_LAYOUT.nextBinary),
   dropIn: absolutePath(K3S_LAYOUT.dropIn),
   serverToken: absolutePath(K3S_LAYOUT.serverToken),
   agentToken: absolutePath(K3S_LAYOUT.agentToken),
-  killall: absolutePath(K3S_LAYOUT.killall),
   data: absolutePath(K3S_LAYOUT.data),
   images: absolutePath(K3S_LAYOUT.images),
   kubeconfig: absolutePath(K3S_LAYOUT.kubeconfig),
@@ -70,8 +68,10 @@ export const readCredentialsMarker = async (host: HostReader): Promise<Credentia
  * Returns the most recently installed k3s binary: a staged upgrade awaiting restart, or else the current
  * binary.
  */
-export const latestBinaryPath = async (host: HostReader): Promise<AbsolutePath> =>
-  (await host.files.has(HOST_PATHS.nextBinary)) ? HOST_PATHS.nextBinary : HOST_PATHS.binary
+export const latestBinaryPath = async (host: HostReader): Promise<AbsolutePath> => {
+  const { binary, nextBinary } = k3sPrograms(host)
+  return (await host.files.has(nextBinary)) ? nextBinary : binary
+}
 
 /** Returns the binary's recorded hash if its size and modification time still match, and null otherwise. */
 export const recordedBinaryHash = (

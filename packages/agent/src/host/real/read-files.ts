@@ -6,6 +6,7 @@ import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
 import { nullIfMissing } from './errno.ts'
+import { findBinFolder } from './bin-folder.ts'
 
 /**
  * The read buffer size for hashing. It is small because it is allocated for every file, and small files are
@@ -123,6 +124,7 @@ export const createFileReader = (root: string): FilesReader => {
     nullIfMissing(readEntireFile(at(path), maxBytes))
   return {
     stat,
+    binFolder: (names) => findBinFolder(root, names),
     freeBytes: (path) => bytesIn(path, 'bavail'),
     diskBytes: (path) => bytesIn(path, 'blocks'),
     read,

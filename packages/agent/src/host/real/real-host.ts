@@ -5,6 +5,8 @@ import { K3S_LAYOUT } from '@drover/protocol'
 import { createEtcdReader, etcdMemberRequest, ETCD_SNAPSHOT_REQUEST } from '../etcd.ts'
 import { createHostFromSubsystems, type HostWriter } from '../host.ts'
 import { createKubeReader, buildChangeRequest, buildSupervisorRequest } from '../kube.ts'
+import type { LoopbackClient, LoopbackRequest } from '../loopback.ts'
+import { absolutePath } from '../path.ts'
 import { createWhich } from '../tools.ts'
 import { createUnitActions } from '../units.ts'
 import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
@@ -19,10 +21,30 @@ import { setSysctl } from './set-sysctl.ts'
 import { runUnitVerb, readUnitLog, readUnitState, reloadUnits, runTool } from './systemd.ts'
 import { getUploadStatus, sendFile, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
+import { k3sPrograms } from '../read/k3s-programs.ts'
 
-/** Creates the host implementation for this machine. `signal` aborts pauses and downloads. */
-export const createRealHost = (signal: AbortSignal = new AbortController().signal): HostWriter => {
-  const loopback = createLoopbackClient()
+/** Returns a request whose certificates are read from `data`. */
+const withCertificatesIn = (data: string, request: LoopbackRequest): LoopbackRequest => {
+  const moved = (['ca', 'cert', 'key'] as const).flatMap((name) => {
+    const path = request[name]
+    return path === undefined
+      ? []
+      : [[name, absolutePath(path.replace(K3S_LAYOUT.data, () => data))] as const]
+  })
+  return { ...request, ...Object.fromEntries(moved) }
+}
+
+/**
+ * Creates the host implementation for this machine. `signal` aborts pauses and downloads. `data` is the data
+ * folder of a k3s that Drover hasn't linked the standard path to.
+ */
+export const createRealHost = (
+  signal: AbortSignal = new AbortController().signal,
+  data?: string,
+): HostWriter => {
+  const client = createLoopbackClient()
+  const loopback: LoopbackClient =
+    data === undefined ? client : (request) => client(withCertificatesIn(data, request))
   const files = { ...createFileReader(''), ...createFileWriter('') }
   return createHostFromSubsystems({
     files,
@@ -54,7 +76,7 @@ export const createRealHost = (signal: AbortSignal = new AbortController().signa
     kube: {
       ...createKubeReader(loopback, createHttpClient(10_000)),
       kubectl: (args, timeoutMs) =>
-        runProgram({ file: K3S_LAYOUT.binary, args: ['kubectl', ...args], timeoutMs }),
+        runProgram({ file: k3sPrograms({ files }).binary, args: ['kubectl', ...args], timeoutMs }),
       change: (change) => loopback(buildChangeRequest(change)),
       changeShared: (change) => loopback(buildSupervisorRequest(change)),
     },

@@ -3,19 +3,13 @@ import { hostname } from 'node:os'
 import type { HostTraits } from '@drover/protocol'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../existing-paths.ts'
-import { readText } from '../read-text.ts'
+import { hasK3sSelinuxPolicy, readSelinuxMode } from '../../host/read/selinux.ts'
 
-/** The locations of k3s's SELinux policy: the packaged file, and the module store of each distribution family. */
-const SELINUX_POLICY_PATHS = [
-  '/usr/share/selinux/packages/k3s.pp',
-  ...['/var/lib/selinux', '/etc/selinux'].flatMap((store) =>
-    ['100', '200', '400'].map((priority) => `${store}/targeted/active/modules/${priority}/k3s`),
-  ),
-]
-
-export const readSelinux = async (): Promise<NonNullable<HostTraits['selinux']>> => ({
-  enforcing: (await readText('/sys/fs/selinux/enforce', 8))?.trim() === '1',
-  policy: (await existingPaths(SELINUX_POLICY_PATHS)).size > 0,
+export const readSelinux = async ({
+  host,
+}: CollectorContext): Promise<NonNullable<HostTraits['selinux']>> => ({
+  enforcing: (await readSelinuxMode(host)) === 'enforcing',
+  policy: await hasK3sSelinuxPolicy(host),
 })
 
 export const readNmCloudSetupUnits = async ({ host }: CollectorContext): Promise<string[]> => {

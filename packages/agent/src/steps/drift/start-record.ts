@@ -7,6 +7,7 @@ import {
   readK3sStartRecord,
   recordedBinaryHash,
 } from '../../host/read/k3s-markers.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 /** Matches no binary and no settings, so k3s counts as outdated until Drover starts it again. */
 const UNKNOWN_HASH = '0'.repeat(64)
@@ -22,13 +23,13 @@ export const markSettingsUnknown = async (host: HostWriter): Promise<void> => {
 }
 
 const readActiveBinaryHash = async (host: HostReader): Promise<string | null> =>
-  recordedBinaryHash(await readK3sInstallRecord(host), await host.files.stat(HOST_PATHS.binary)) ??
-  host.files.sha256(HOST_PATHS.binary)
+  recordedBinaryHash(await readK3sInstallRecord(host), await host.files.stat(k3sPrograms(host).binary)) ??
+  host.files.sha256(k3sPrograms(host).binary)
 
 /**
- * Returns true if /usr/local/bin/k3s is the binary that Drover last started. If it was deleted or replaced,
- * records that k3s may be running another one. If it was replaced with the wanted release, k3s has been
- * upgraded by hand, and that version is recorded.
+ * Returns true if the k3s binary is the one that Drover last started. If it was deleted or replaced, records
+ * that k3s may be running another one. If it was replaced with the wanted release, k3s has been upgraded by
+ * hand, and that version is recorded.
  */
 export const reconcileStartedBinary = async (
   host: HostWriter,

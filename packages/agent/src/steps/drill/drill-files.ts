@@ -9,20 +9,19 @@ import {
 import { readK3sService, readK3sStartFlags } from '../../core/k3s/settings/startup.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath, parentFolderOf } from '../../host/path.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { fileSourceOf } from '../../host/read/k3s-settings.ts'
 import { fetchReleaseFile } from '../download/fetch-release-file.ts'
 import type { StepContext } from '../shared/step.ts'
 import { sendBackupRequest } from '../snapshots/backup-request.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 type Context = StepContext<'backup.drill'>
 
 const BINARY = absolutePath(DRILL_LAYOUT.binary)
-const LOCAL_BINARIES = [HOST_PATHS.binary, absolutePath(DROVER_LAYOUT.previousBinary)]
 
 /** Hashes the copy too, because an upgrade may replace the original meanwhile. */
 const copyLocalBinary = async (host: HostWriter, sha256: string): Promise<boolean> => {
-  for (const path of LOCAL_BINARIES) {
+  for (const path of [k3sPrograms(host).binary, absolutePath(DROVER_LAYOUT.previousBinary)]) {
     if ((await host.files.sha256(path)) !== sha256) continue
     await host.files.copy(path, BINARY)
     if ((await host.files.sha256(BINARY)) === sha256) return true

@@ -18,6 +18,7 @@ import { scanK3sFiles, readK3sDirLocations } from './k3s-files.ts'
 import { findPodRoutes } from '../network/pod-routes.ts'
 import { findK3sPacketRules } from '../network/packet-rules.ts'
 import { SYSCTL_STEP_FILES } from '../shared/restore-sysctls.ts'
+import { onHost } from '../../host/read/k3s-programs.ts'
 
 /**
  * The units that Drover writes for k3s, in stop order. keepalived stops first, so that the virtual IP moves
@@ -47,7 +48,12 @@ export const findK3sProcessesAndMounts = async (
 
 const leftoverFiles = async (host: HostReader, kept: readonly string[]): Promise<readonly string[]> => {
   const left: string[] = []
-  for (const path of [...K3S_FILES, ...K3S_MARKER_FILES, DROVER_LAYOUT.claim, ...SYSCTL_STEP_FILES]) {
+  for (const path of [
+    ...onHost(host, K3S_FILES),
+    ...K3S_MARKER_FILES,
+    DROVER_LAYOUT.claim,
+    ...SYSCTL_STEP_FILES,
+  ]) {
     if (kept.includes(path) || !(await host.files.has(absolutePath(path)))) continue
     const text = /\.(?:sh|service)$/.test(path) ? await host.files.text(absolutePath(path)) : null
     if (text === null || hasDroverHeader(text)) left.push(path)

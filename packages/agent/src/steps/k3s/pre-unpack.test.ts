@@ -29,7 +29,7 @@ beforeEach(async () => {
       },
     },
   })
-  await preUnpackK3s(host, 'hash')
+  await preUnpackK3s(host, { sha256: 'hash', version: 'v1.36.3+k3s1' })
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 

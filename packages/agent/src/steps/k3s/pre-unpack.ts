@@ -1,8 +1,11 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
+import { firstReleaseWith } from '@drover/protocol/systems'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { runAsUnit } from '../../host/run-as-unit.ts'
+import { readSelinuxMode } from '../../host/read/selinux.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 /** The directory into which k3s unpacks itself on first use. */
 export const K3S_UNPACK_DIR = joinPath(HOST_PATHS.data, 'data')
@@ -24,16 +27,21 @@ export const removePreUnpackedK3s = async (host: HostWriter): Promise<void> => {
 
 /**
  * Unpacks a staged k3s binary before its restart, because unpacking is a large part of the downtime. If this
- * fails, k3s unpacks at startup and reports the error then.
+ * fails, k3s unpacks at startup and reports the error then. So it does under SELinux, where files get their
+ * labels from the folder that they are unpacked in.
  */
-export const preUnpackK3s = async (host: HostWriter, sha256: string): Promise<void> => {
+export const preUnpackK3s = async (
+  host: HostWriter,
+  { sha256, version }: { readonly sha256: string; readonly version: string },
+): Promise<void> => {
   await removePreUnpackedK3s(host)
+  if (firstReleaseWith('K3S_DATA_DIR', version) !== null || (await readSelinuxMode(host)) !== 'off') return
   try {
     await runAsUnit(host.tools, {
       unit: 'drover-k3s-unpack',
       options: ['--wait', '--collect', `--setenv=K3S_DATA_DIR=${STAGING_DIR}`],
       properties: ['Nice=10', 'RuntimeMaxSec=300'],
-      command: [HOST_PATHS.nextBinary, 'kubectl', 'version', '--client'],
+      command: [k3sPrograms(host).nextBinary, 'kubectl', 'version', '--client'],
     })
   } catch {
     return removePreUnpackedK3s(host)

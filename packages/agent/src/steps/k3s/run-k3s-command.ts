@@ -1,8 +1,9 @@
-import { DroverError, type ErrorCode, K3S_LAYOUT } from '@drover/protocol'
+import { DroverError, type ErrorCode } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { runAsUnit } from '../../host/run-as-unit.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { poll } from '../../host/poll.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 const TIMEOUT_SECONDS = 100
 const MAX_POLLS = 240
@@ -32,7 +33,7 @@ export const runK3sCommand = async (host: HostWriter, { unit, args, fails }: K3s
       unit,
       options: ['--wait', '--collect'],
       properties: ['WorkingDirectory=/', 'UMask=0077', `RuntimeMaxSec=${String(TIMEOUT_SECONDS)}`],
-      command: [K3S_LAYOUT.binary, ...args],
+      command: [k3sPrograms(host).binary, ...args],
     })
   } catch {
     const { lines } = await host.units.log(unit, '')

@@ -22,7 +22,8 @@ type Entry = z.infer<typeof EntrySchema>
 export const undoDirOf = (order: { readonly id: string; readonly attempt: number }): AbsolutePath =>
   absolutePath(`/var/lib/drover/undo/${order.id}-${String(order.attempt)}`)
 
-const absentFolders = async (
+/** Lists the parent folders of these paths that don't exist, deepest first. */
+export const absentFolders = async (
   host: HostReader,
   paths: readonly AbsolutePath[],
 ): Promise<readonly string[]> => {

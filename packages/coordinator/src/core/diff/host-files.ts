@@ -16,6 +16,7 @@ import {
   uninstallScriptOf,
   VIP_SETTINGS,
 } from '@drover/protocol'
+import { BIN_FOLDERS } from '@drover/protocol/systems'
 import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
 import { desiredManifests } from '../planner/addons/index.ts'
 import { configAfterEtcdMigration, hostConfig } from '../planner/desired-state/host-config.ts'
@@ -148,6 +149,9 @@ const IMPLIED_PATHS: readonly (readonly [(facts: Facts) => unknown, readonly str
 
 /** True if the facts show that a file or unit exists. */
 export const hasPath = (facts: Facts, path: string): boolean =>
+  hasStandardPath(facts, path.replace(`${BIN_FOLDERS[1]}/`, `${BIN_FOLDERS[0]}/`))
+
+const hasStandardPath = (facts: Facts, path: string): boolean =>
   contentOf(facts, path) !== null ||
   k3sPaths(facts).includes(path) ||
   IMPLIED_PATHS.some(([fact, paths]) => paths.includes(path) && fact(facts) !== null) ||

@@ -1,4 +1,5 @@
 import {
+  type Action,
   type Finding,
   type Plan,
   type PlannedAction,
@@ -9,6 +10,7 @@ import {
   type View,
   type Wait,
 } from '@drover/protocol'
+import { inBinFolder } from '@drover/protocol/systems'
 import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { finding } from '../planner/finding.ts'
 import { checkOverwrittenManifests } from '../planner/preflight/overwritten-manifests.ts'
@@ -25,6 +27,14 @@ type Prediction = {
   readonly converges: boolean
 }
 
+const touchesOf = ({ view }: PlannerInput, { kind, host, params }: Action): PlannedAction['touches'] => {
+  const folder = view.hosts[host]?.measured?.value.traits?.binFolder
+  const touches = stepDefinitionOf(kind).touches(params)
+  return folder === undefined
+    ? touches
+    : touches.map((one) => ({ ...one, name: inBinFolder(one.name, folder) }))
+}
+
 /**
  * Converts actions to plan lines, dropping each action's `authority`. A plan is hashed and stored, so it
  * omits fields that matter only during execution.
@@ -33,7 +43,7 @@ const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[]
   const tolerance = faultToleranceOf({ ...input, view: after })
   return plan.actions.map(({ authority: _authority, ...action }) => ({
     action,
-    touches: stepDefinitionOf(action.kind).touches(action.params),
+    touches: touchesOf(input, action),
     waits: [],
     ...tolerance,
   }))

@@ -34,7 +34,7 @@ export const HOST_CHECKS = {
     about: 'cgroup version',
     is: '{host} uses cgroup v1',
     why: 'Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
-    fix: 'boot {host} with cgroup v2 (systemd.unified_cgroup_hierarchy=1), or set options.kubelet-arg: [fail-cgroupv1=false]',
+    fix: 'boot {host} with cgroup v2 (systemd.unified_cgroup_hierarchy=1), or put this in the spec: {setting}',
   },
   'finding.modules': {
     about: 'kernel modules',
@@ -52,7 +52,7 @@ export const HOST_CHECKS = {
     about: 'free disk space',
     is: '{host} has {free} MB free for k3s and needs {need} MB',
     why: 'on a full disk pods are evicted',
-    fix: 'free up space under /var/lib/rancher on {host}, or choose another host',
+    fix: "free up space for k3s's data folder on {host}, set data-dir under options to a folder on a larger disk, or choose another host",
   },
   'finding.read-only': {
     about: 'folders for k3s',
@@ -68,9 +68,9 @@ export const HOST_CHECKS = {
   },
   'finding.filesystem': {
     about: 'file system of the data disk',
-    is: '/var/lib/rancher on {host} is on {filesystem}',
+    is: "k3s's data folder on {host} is on {filesystem}",
     why: "containers can't be unpacked there",
-    fix: 'mount a disk with ext4 or xfs at /var/lib/rancher on {host}, or set snapshotter: native under options, which takes more space',
+    fix: 'mount a disk with ext4 or xfs at that folder on {host} (by default /var/lib/rancher), or set snapshotter: native under options, which takes more space',
   },
   'finding.latency': {
     about: 'disk latency',
@@ -101,6 +101,18 @@ export const HOST_CHECKS = {
     is: "SELinux is enforcing on {host}, without k3s's policy",
     why: 'it may stop containers from starting or from accessing their files',
     fix: 'install the package k3s-selinux on {host}, from rpm.rancher.io: docs.k3s.io/advanced#selinux-support has the command',
+  },
+  'finding.selinux-folder': {
+    about: 'SELinux labels of other folders',
+    is: "SELinux is enforcing on {host}, and k3s's policy doesn't cover {folder}",
+    why: 'containers may be denied their files',
+    fix: 'mount the disk at {standard} instead, or run this on {host}: sudo semanage fcontext -a -e {standard} {folder} && sudo mkdir -p {folder} && sudo restorecon -R {folder}',
+  },
+  'finding.fapolicyd': {
+    about: 'fapolicyd',
+    is: 'fapolicyd is enforcing on {host}, without rules for k3s',
+    why: 'it may stop k3s and its containers from running',
+    fix: "run this on {host}: printf 'allow perm=any all : dir=%s\\n' {folders} | sudo tee -a /etc/fapolicyd/rules.d/35-drover.rules && sudo fagenrules --load && sudo systemctl restart fapolicyd",
   },
   'finding.cloud-setup': {
     about: 'nm-cloud-setup',

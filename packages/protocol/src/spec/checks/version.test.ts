@@ -8,14 +8,9 @@ describe('versions', () => {
     ['testing', tag],
     ['v1.36.2+rke2r1', tag],
     [
-      'v1.32.0+k3s1',
-      'opens the read-only kubelet port 10255 to anyone (CVE-2025-46599); use v1.32.4+k3s1 or later',
+      'v1.27.16+k3s1',
+      'is too old: a new cluster needs v1.32.4+k3s1 or later, and a running one v1.28 or later',
     ],
-    [
-      'v1.32.3+k3s1',
-      'opens the read-only kubelet port 10255 to anyone (CVE-2025-46599); use v1.32.4+k3s1 or later',
-    ],
-    ['v1.29.1+k3s2', 'is older than v1.32.4+k3s1, the oldest version that Drover installs'],
   ])('rejects the k3s version %s', (version, reason) => {
     expect(specErrorsOf(validSpecReplacing('v1.36.2+k3s1', version))).toContain(`2:8 k3s.version: ${reason}`)
   })
@@ -24,6 +19,6 @@ describe('versions', () => {
     expect(specErrorsOf(validSpecReplacing('version: v1.36.2+k3s1, ', ''))).toEqual([
       '2:1 k3s.version: is missing: add version: stable',
     ]))
-  it('accepts v1.32.4, the oldest supported version', () =>
-    expect(specErrorsOf(validSpecReplacing('v1.36.2+k3s1', 'v1.32.4+k3s1'))).toEqual([]))
+  it('accepts v1.28.0, the oldest version of a running cluster', () =>
+    expect(specErrorsOf(validSpecReplacing('v1.36.2+k3s1', 'v1.28.0+k3s1'))).toEqual([]))
 })

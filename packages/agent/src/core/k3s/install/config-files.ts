@@ -6,7 +6,6 @@ import {
   type K3sConfig,
   renderK3sConfig,
   type Role,
-  uninstallScriptOf,
   k3sUnitFileOf,
 } from '@drover/protocol'
 import { renderKillallScript } from './killall-script.ts'
@@ -14,6 +13,7 @@ import { renderCredentialsMarker, renderStateFile } from './markers.ts'
 import { toSecureToken } from './token.ts'
 import { renderUninstallScript } from './uninstall-script.ts'
 import { renderK3sUnit } from './unit.ts'
+import { type K3sPrograms, STANDARD_PROGRAMS } from './programs.ts'
 
 /** A file that should exist, with its full contents and mode. */
 export type DesiredFile = { readonly path: string; readonly text: string; readonly mode: number }
@@ -32,6 +32,7 @@ export type K3sConfigInput = {
   readonly held?: CredentialGenerations | undefined
   /** Hashes of the cluster's previous server tokens, which older snapshots need; see `CredentialsMarker`. */
   readonly earlier?: readonly string[]
+  readonly programs?: K3sPrograms
   readonly secrets: Readonly<Record<string, string>>
 }
 
@@ -47,6 +48,7 @@ export const desiredK3sFiles = ({
   ca,
   held,
   earlier = [],
+  programs = STANDARD_PROGRAMS,
 }: K3sConfigInput): readonly DesiredFile[] => [
   ...(role === 'server'
     ? [
@@ -63,9 +65,9 @@ export const desiredK3sFiles = ({
     mode: 0o600,
   },
   { path: K3S_LAYOUT.dropIn, text: renderK3sConfig(config), mode: 0o600 },
-  { path: K3S_LAYOUT.killall, text: renderKillallScript(), mode: 0o755 },
-  { path: uninstallScriptOf(role), text: renderUninstallScript(role), mode: 0o755 },
-  { path: k3sUnitFileOf(role), text: renderK3sUnit(role), mode: 0o644 },
+  { path: programs.killall, text: renderKillallScript(), mode: 0o755 },
+  { path: programs.uninstall[role], text: renderUninstallScript(role, programs), mode: 0o755 },
+  { path: k3sUnitFileOf(role), text: renderK3sUnit(role, programs), mode: 0o644 },
   ...(held === undefined
     ? []
     : [

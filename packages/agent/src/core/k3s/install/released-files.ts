@@ -1,8 +1,9 @@
-import { K3S_LAYOUT, type Role, uninstallScriptOf, k3sUnitFileOf } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
 import type { DesiredFile } from './config-files.ts'
 import { renderKillallScript } from './killall-script.ts'
 import { renderUninstallScript } from './uninstall-script.ts'
 import { DROVER_FILE_HEADER, renderK3sUnit } from './unit.ts'
+import { STANDARD_PROGRAMS } from './programs.ts'
 
 /** Removes the Drover-specific lines from a generated unit or script. */
 const stripDroverLines = (text: string): string =>
@@ -33,8 +34,15 @@ export const renderUnmanagedConfig = (dropIn: string, role: Role): string => {
 }
 
 /** Returns the unit and scripts for a k3s role that Drover no longer manages. */
-export const unmanagedK3sServiceFiles = (role: Role): readonly DesiredFile[] => [
-  { path: K3S_LAYOUT.killall, text: stripDroverLines(renderKillallScript()), mode: 0o755 },
-  { path: uninstallScriptOf(role), text: stripDroverLines(renderUninstallScript(role)), mode: 0o755 },
-  { path: k3sUnitFileOf(role), text: stripDroverLines(renderK3sUnit(role)), mode: 0o644 },
+export const unmanagedK3sServiceFiles = (
+  role: Role,
+  programs = STANDARD_PROGRAMS,
+): readonly DesiredFile[] => [
+  { path: programs.killall, text: stripDroverLines(renderKillallScript()), mode: 0o755 },
+  {
+    path: programs.uninstall[role],
+    text: stripDroverLines(renderUninstallScript(role, programs)),
+    mode: 0o755,
+  },
+  { path: k3sUnitFileOf(role), text: stripDroverLines(renderK3sUnit(role, programs)), mode: 0o644 },
 ]

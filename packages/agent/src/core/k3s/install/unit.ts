@@ -1,4 +1,5 @@
-import { DROVER_LAYOUT, K3S_LAYOUT, type Role, k3sUnitOf } from '@drover/protocol'
+import { DROVER_LAYOUT, type Role, k3sUnitOf } from '@drover/protocol'
+import { STANDARD_PROGRAMS } from './programs.ts'
 
 const TOUCH_WAS_ACTIVE = `/bin/sh -c 'touch ${DROVER_LAYOUT.wasActive}'`
 
@@ -19,7 +20,7 @@ export const hasDroverHeader = (text: string): boolean => text.includes(DROVER_F
  * no flags, because settings live in config.yaml. Once k3s is ready, the unit creates a marker file to record
  * that k3s has run successfully on this host.
  */
-export const renderK3sUnit = (role: Role): string => `${DROVER_FILE_HEADER}
+export const renderK3sUnit = (role: Role, { binary } = STANDARD_PROGRAMS): string => `${DROVER_FILE_HEADER}
 [Unit]
 Description=Lightweight Kubernetes, ${role} (k3s)
 Documentation=https://docs.k3s.io
@@ -34,7 +35,7 @@ EnvironmentFile=-/etc/sysconfig/%N
 EnvironmentFile=-/etc/systemd/system/${k3sUnitOf(role)}.service.env
 ExecStartPre=-/sbin/modprobe br_netfilter
 ExecStartPre=-/sbin/modprobe overlay
-ExecStart=${K3S_LAYOUT.binary} ${role}
+ExecStart=${binary} ${role}
 ExecStartPost=${TOUCH_WAS_ACTIVE}
 KillMode=process
 Delegate=yes

@@ -1,5 +1,6 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { USER_DATA_FOLDERS, K3S_FOLDER_CONTENTS, SYSTEM_FOLDERS } from './folder-contents.ts'
+import { SYSTEM_FOLDERS } from '@drover/protocol/systems'
+import { USER_DATA_FOLDERS, K3S_FOLDER_CONTENTS } from './folder-contents.ts'
 import { K3S_FOLDERS } from './leftovers.ts'
 
 /** Converts a path to a shell pattern that uses the script's $DATA folder. */

@@ -12,17 +12,19 @@ import { hasCurrentCredentials } from './rotated-credentials.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import { fileOrdersFor } from './spec-files.ts'
 import type { Member } from '../cluster-state/members.ts'
+import { hasDesiredFolders } from './host-folders.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
 export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
   input.settled.artifacts[member.arch]
 
-/** True if the host has the binary and images of the resolved config. */
+/** True if the host has the binary and images of the resolved config, in the folders of the spec. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
   const wanted = k3sArtifactsOf(input, member)
   const { binary, images, drift } = member.own
   return (
     wanted !== undefined &&
+    hasDesiredFolders(input, member) &&
     drift.binary === undefined &&
     binary?.sha256 === wanted.binary &&
     wanted.images.every(({ name, sha256 }) => images[name] === sha256)

@@ -3,14 +3,17 @@ import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { k3sArtifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
+import { linkFoldersAction } from './link-folders.ts'
 
 /**
- * Returns the action that installs the resolved binary and images, or null if they are installed or no hashes
- * are known.
+ * Returns the next action that installs the resolved binary and images, or null if they are installed or no
+ * hashes are known. Their folders are prepared first.
  */
 export const installBinaryAction = (input: PlannerInput, member: Member): Action | null => {
   const wanted = k3sArtifactsOf(input, member)
   if (wanted === undefined || hasDesiredBinary(input, member)) return null
+  const linking = linkFoldersAction(input, member)
+  if (linking !== null) return linking
   const { version, origin } = input.spec.k3s
   const { arch, name } = member
   const params = { version, arch, sha256: wanted.binary, origin, images: [...wanted.images] }

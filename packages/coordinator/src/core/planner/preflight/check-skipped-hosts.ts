@@ -5,6 +5,7 @@ import {
   createMessage,
   uninstallScriptOf,
 } from '@drover/protocol'
+import { BIN_FOLDERS, inBinFolder } from '@drover/protocol/systems'
 import { finding } from '../finding.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { hostsSkippedByDeletion } from '../requests.ts'
@@ -17,9 +18,8 @@ export const checkDeletionSkippedHosts = (
   const skipped = hostsSkippedByDeletion(deletion)
   return membersOf(input)
     .filter(({ id }) => skipped.has(id))
-    .map(({ id, role, name }) =>
-      finding('note', createMessage('finding.left-behind', { host: name, script: uninstallScriptOf(role) }), [
-        id,
-      ]),
-    )
+    .map(({ id, role, name, measured }) => {
+      const script = inBinFolder(uninstallScriptOf(role), measured?.value.traits?.binFolder ?? BIN_FOLDERS[0])
+      return finding('note', createMessage('finding.left-behind', { host: name, script }), [id])
+    })
 }

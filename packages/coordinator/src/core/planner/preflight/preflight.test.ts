@@ -89,7 +89,7 @@ describe('host requirements', () => {
       'cgroup v1',
       { cgroup: 'v1' },
       [
-        'note one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
+        'fatal one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
       ],
     ],
   ])('preflight reports the right finding, or none, for a server with %s', (_what, measured, findings) =>

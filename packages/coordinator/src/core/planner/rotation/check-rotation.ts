@@ -15,6 +15,7 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { agentTooOldFinding } from '../agent-too-old.ts'
 import { finding } from '../finding.ts'
+import { checkK3sFeature } from '../upgrade/check-old-release.ts'
 
 type Code = Extract<MessageCode, `finding.rotate-${string}`>
 
@@ -69,6 +70,7 @@ export const checkRotation = (
     ...(waitsForAllServerNodes === true && hostless.length > 0
       ? [finding('fatal', createMessage('finding.rotate-hostless', blocking), [])]
       : []),
+    ...checkK3sFeature(input.spec.k3s.version, [`rotate ${kind}`, `drover rotate ${kind}`]),
     ...findingsFor('finding.rotate-away', away),
     ...findingsFor(
       'finding.rotate-changing',

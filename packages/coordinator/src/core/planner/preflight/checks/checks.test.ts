@@ -42,7 +42,7 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
       level: 'fatal',
       is: 'one runs without the cgroup controller memory',
     },
-    'finding.cgroup': { measured: { cgroup: 'v1' }, level: 'note', is: 'one uses cgroup v1' },
+    'finding.cgroup': { measured: { cgroup: 'v1' }, level: 'fatal', is: 'one uses cgroup v1' },
     'finding.memory': {
       measured: { memoryMb: 1_024 },
       level: 'note',
@@ -86,7 +86,7 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
     'finding.filesystem': {
       measured: { filesystem: 'overlay' },
       level: 'fatal',
-      is: '/var/lib/rancher on one is on overlay',
+      is: "k3s's data folder on one is on overlay",
     },
     'finding.clock-apart': {
       measured: { clockOffsetMs: -1_500 },
@@ -103,6 +103,17 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
       traits: { selinux: { enforcing: true, policy: false } },
       level: 'asks',
       is: "SELinux is enforcing on one, without k3s's policy",
+    },
+    'finding.selinux-folder': {
+      traits: { selinux: { enforcing: true, policy: true } },
+      spec: { options: { 'data-dir': '/srv/k3s' } },
+      level: 'asks',
+      is: "SELinux is enforcing on one, and k3s's policy doesn't cover /srv/k3s",
+    },
+    'finding.fapolicyd': {
+      traits: { fapolicyd: { allowed: ['/opt/drover/'] } },
+      level: 'asks',
+      is: 'fapolicyd is enforcing on one, without rules for k3s',
     },
     'finding.cloud-setup': {
       traits: { cloudSetup: ['nm-cloud-setup.timer'] },

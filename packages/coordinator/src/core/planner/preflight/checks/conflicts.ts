@@ -1,5 +1,4 @@
 import { datastoreOf, ETCD_PORTS } from '@drover/protocol'
-import { k3sOptionsFor } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
 const COMMON_PORTS = ['tcp/6444', 'tcp/10010', 'tcp/10248', 'tcp/10249', 'tcp/10250', 'tcp/10256', 'udp/8472']
@@ -35,13 +34,6 @@ export const checkOtherKubernetes: HostCheck = ({ measured: { traits } }) =>
       UNINSTALL_COMMANDS.find(([prefix]) => what.startsWith(prefix))?.[1] ?? 'its own uninstaller'
     return ['fatal', { what, command }] as const
   }) ?? null
-
-export const checkSelinux: HostCheck = ({ measured: { traits }, role, spec }) => {
-  if (traits?.selinux === undefined) return null
-  const { enforcing, policy } = traits.selinux
-  if (!enforcing || policy) return []
-  return [[k3sOptionsFor(spec, role)['selinux'] === true ? 'fatal' : 'asks']]
-}
 
 export const checkHostname: HostCheck = ({ measured: { traits } }) => {
   if (traits?.hostname === undefined) return null

@@ -1,5 +1,7 @@
+import type { HostTraits } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import type { HostCheck } from './check.ts'
+import { k3sFoldersOf } from '@drover/protocol/systems'
+import type { HostCheck, HostCheckInput } from './check.ts'
 
 /**
  * Below `least`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
@@ -9,7 +11,20 @@ export const FREE_DISK_MB = { least: 2_048, good: 10_240 } as const
 /** A datastore with a slower p99 fsync makes the API server slow. */
 export const MAX_FSYNC_P99_US = 10_000
 
-export const checkDiskSpace: HostCheck = ({ measured: { diskFreeMb: free } }) => {
+type Mount = NonNullable<HostTraits['mounts']>[number]
+
+/** Returns the disk of the spec's `data-dir` while the host still measures the standard folder. */
+const plannedDisk = ({ spec, role, host, measured }: HostCheckInput): Mount | undefined => {
+  const { data } = k3sFoldersOf(k3sOptionsFor(spec, role, host.name))
+  if (data === undefined || (data === host.own.folders.data && host.own.k3s?.wasActive === true))
+    return undefined
+  return measured.traits?.mounts
+    ?.filter(({ point }) => point === '/' || `${data}/`.startsWith(`${point}/`))
+    .toSorted((a, b) => b.point.length - a.point.length)[0]
+}
+
+export const checkDiskSpace: HostCheck = (target) => {
+  const free = plannedDisk(target)?.freeMb ?? target.measured.diskFreeMb
   if (free >= FREE_DISK_MB.good) return []
   return [
     free < FREE_DISK_MB.least
@@ -18,25 +33,33 @@ export const checkDiskSpace: HostCheck = ({ measured: { diskFreeMb: free } }) =>
   ]
 }
 
-export const checkDiskLatency: HostCheck = ({ role, measured: { fsyncP99Us: us } }) => {
-  if (role === 'agent') return []
-  if (us === null) return null
+export const checkDiskLatency: HostCheck = (target) => {
+  const { fsyncP99Us: us, traits } = target.measured
+  if (target.role === 'agent') return []
+  const disk = plannedDisk(target)
+  if (us === null || (disk !== undefined && disk.point !== traits?.data?.point)) return null
   return us > MAX_FSYNC_P99_US ? [['note', { us }]] : []
 }
 
-export const checkReadOnlyFolders: HostCheck = ({ measured: { traits } }) =>
-  traits?.readOnly?.map((folder) => ['fatal', { folder }] as const) ?? null
+export const checkReadOnlyFolders: HostCheck = (target) => {
+  const disk = plannedDisk(target)
+  const folders = target.measured.traits?.readOnly?.concat(disk?.readOnly === true ? [disk.point] : [])
+  return folders?.map((folder) => ['fatal', { folder }] as const) ?? null
+}
 
-export const checkNoexec: HostCheck = ({ measured: { traits } }) => {
-  if (traits?.data === undefined) return null
-  return traits.data.noexec ? [['fatal', { point: traits.data.point }]] : []
+export const checkNoexec: HostCheck = (target) => {
+  const disk = plannedDisk(target) ?? target.measured.traits?.data
+  if (disk === undefined) return null
+  return disk.noexec ? [['fatal', { point: disk.point }]] : []
 }
 
 /** File systems that can't back containerd's overlayfs snapshotter. */
 const NO_OVERLAY = /^(?:overlay|nfs|cifs|smb|9p|vfat|exfat|fuse|ecryptfs)/
 
-export const checkFilesystem: HostCheck = ({ measured: { filesystem }, spec, role }) => {
+export const checkFilesystem: HostCheck = (target) => {
+  const { spec, role, host } = target
+  const { filesystem } = plannedDisk(target) ?? target.measured
   if (filesystem === undefined || filesystem === '') return null
-  const snapshotter = k3sOptionsFor(spec, role)['snapshotter'] ?? 'overlayfs'
+  const snapshotter = k3sOptionsFor(spec, role, host.name)['snapshotter'] ?? 'overlayfs'
   return snapshotter === 'overlayfs' && NO_OVERLAY.test(filesystem) ? [['fatal', { filesystem }]] : []
 }

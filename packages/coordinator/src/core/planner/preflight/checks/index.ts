@@ -8,7 +8,6 @@ import {
   checkDiskSpace,
 } from './disk.ts'
 import {
-  checkCgroupVersion,
   checkClock,
   checkClockSkew,
   checkCgroupControllers,
@@ -25,13 +24,9 @@ import {
   checkDefaultRoute,
   checkWebPorts,
 } from './network.ts'
-import {
-  checkForeignK3s,
-  checkHostname,
-  checkOtherKubernetes,
-  checkUsedPorts,
-  checkSelinux,
-} from './conflicts.ts'
+import { checkForeignK3s, checkHostname, checkOtherKubernetes, checkUsedPorts } from './conflicts.ts'
+import { checkCgroupVersion } from './cgroup-version.ts'
+import { checkFapolicyd, checkSelinux, checkSelinuxFolders } from './security-modules.ts'
 
 /** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */
 export const HOST_CHECK_EVALUATORS: Readonly<Record<HostCheckCode, HostCheck>> = {
@@ -48,6 +43,8 @@ export const HOST_CHECK_EVALUATORS: Readonly<Record<HostCheckCode, HostCheck>> =
   'finding.clock-apart': checkClockSkew,
   'finding.hostname': checkHostname,
   'finding.selinux': checkSelinux,
+  'finding.selinux-folder': checkSelinuxFolders,
+  'finding.fapolicyd': checkFapolicyd,
   'finding.cloud-setup': checkCloudSetup,
   'finding.firewall-in-charge': checkOtherFirewall,
   'finding.cidr-overlap': checkCidrOverlap,

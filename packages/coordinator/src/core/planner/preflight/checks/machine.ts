@@ -1,5 +1,5 @@
-import { compareK3sVersions, type Role } from '@drover/protocol'
-import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { type Role } from '@drover/protocol'
+import { podNetworkOf } from '@drover/protocol/spec'
 import type { HostCheck } from './check.ts'
 
 /** The minimum memory from the k3s requirements page. */
@@ -28,12 +28,6 @@ export const checkCgroupControllers: HostCheck = ({ measured: { traits } }) => {
     'fatal',
     { missing, command: enableControllerCommand(missing, traits?.bootLine) },
   ])
-}
-
-export const checkCgroupVersion: HostCheck = ({ measured, role, spec }) => {
-  if (measured.cgroup === 'v2') return []
-  const isAllowed = [k3sOptionsFor(spec, role)['kubelet-arg'] ?? []].flat().includes('fail-cgroupv1=false')
-  return compareK3sVersions(spec.k3s.version, 'v1.35.0+k3s0') >= 0 && !isAllowed ? [['note']] : []
 }
 
 export const checkMemory: HostCheck = ({ role, measured: { memoryMb: have } }) =>

@@ -1,0 +1,35 @@
+import { unescapeOctal } from '../../parse/linux/mount-info.ts'
+import { isInsideFolder } from './leftovers.ts'
+import { DROVER_FILE_HEADER } from './unit.ts'
+
+const holds = (point: string, folder: string): boolean =>
+  point !== '/' && (folder === point || isInsideFolder(folder, point))
+
+/** Returns a mount point that /etc/fstab has for a folder, and that isn't mounted. */
+export const findMissingMount = (
+  fstab: string,
+  mounts: readonly string[],
+  folder: string,
+): string | undefined =>
+  fstab
+    .split('\n')
+    .filter((line) => !line.trimStart().startsWith('#'))
+    .map((line) => unescapeOctal(line.trim().split(/\s+/)[1] ?? '').replace(/(?<=.)\/$/, ''))
+    .find((point) => point.startsWith('/') && holds(point, folder) && !mounts.includes(point))
+
+const escaped = (path: string): string => path.replaceAll('%', '%%')
+
+/**
+ * Renders the drop-in that makes k3s wait for the mounts of its folders, given as real paths. systemd knows
+ * nothing of a disk that was mounted by hand, so the assertion keeps k3s from starting empty without it.
+ */
+export const renderMountDropIn = (folders: readonly string[], mounts: readonly string[]): string => {
+  const points = new Set(mounts.filter((point) => folders.some((folder) => holds(point, folder))))
+  return [
+    DROVER_FILE_HEADER,
+    '[Unit]',
+    ...folders.map((folder) => `RequiresMountsFor=${escaped(folder)}`),
+    ...[...points].map((point) => `AssertPathIsMountPoint=${escaped(point)}`),
+    '',
+  ].join('\n')
+}

@@ -1,0 +1,36 @@
+import { K3S_LAYOUT } from '@drover/protocol'
+import { kubeletArgOf, mentionsCgroupV1Consent } from '@drover/protocol/systems'
+import { type FileSource, isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
+import { readConfiguredFlags } from '../../host/read/configured-flags.ts'
+import { fileSourceOf } from '../../host/read/k3s-settings.ts'
+import type { CollectorContext } from '../collector.ts'
+
+const filesIn = async (files: FileSource, folder: string): Promise<readonly string[]> =>
+  (await files.list(folder)).map((name) => `${folder}/${name}`)
+
+/** The files that the kubelet gets settings from, with k3s's config last, because a spec may override that. */
+const kubeletSources = async ({ host, data }: CollectorContext): Promise<readonly string[]> => {
+  const files = fileSourceOf(host)
+  const args = (await readConfiguredFlags(host)).flatMap(([name, value]) =>
+    name === 'kubelet-arg' ? [value] : [],
+  )
+  const folders = [`${data}/agent/etc/kubelet.conf.d`, kubeletArgOf(args, 'config-dir') ?? '']
+  const dropIns = (await Promise.all(folders.map((folder) => filesIn(files, folder)))).flat()
+  const services = await Promise.all([readK3sService(files, 'server'), readK3sService(files, 'agent')])
+  const configs = (await filesIn(files, K3S_LAYOUT.dropIns)).filter((path) => path !== K3S_LAYOUT.dropIn)
+  return [
+    ...dropIns.filter((path) => path.endsWith('.conf')),
+    kubeletArgOf(args, 'config') ?? '',
+    ...new Set(services.flatMap(({ directives }) => directives.map(({ file }) => file))),
+    ...configs.filter(isConfigDropIn).toReversed(),
+    K3S_LAYOUT.configFile,
+  ]
+}
+
+/** Returns the file outside the spec that lets the kubelet run on cgroup v1, or null. */
+export const findCgroupV1Consent = async (tools: CollectorContext): Promise<string | null> => {
+  const files = fileSourceOf(tools.host)
+  for (const path of await kubeletSources(tools))
+    if (mentionsCgroupV1Consent(await files.text(path))) return path.slice(0, 200)
+  return null
+}

@@ -1,0 +1,67 @@
+import { type Action, createMessage, type Finding, K3S_LAYOUT, type PlannerInput } from '@drover/protocol'
+import { type K3sFolders, k3sFoldersOf, KUBELET_FOLDER } from '@drover/protocol/systems'
+import { makeAction } from '../actions/action.ts'
+import { existingK3sOn, isAdopted } from '../cluster-state/adoption-state.ts'
+import { isDropInChanged } from '../cluster-state/drift.ts'
+import type { Member } from '../cluster-state/members.ts'
+import { desiredFolders, hasDesiredFolders } from '../desired-state/host-folders.ts'
+import { finding } from '../finding.ts'
+
+const isToBeAdopted = (input: PlannerInput, { id, own }: Member): boolean =>
+  isAdopted(input, id) && own.claim === null
+
+/** Returns the action that prepares the host's folders, or null. It comes before all that writes to them. */
+export const linkFoldersAction = (input: PlannerInput, member: Member): Action | null => {
+  if (hasDesiredFolders(input, member)) return null
+  const params = {
+    ...desiredFolders(input, member),
+    ...(isToBeAdopted(input, member) ? { adopts: true as const } : {}),
+  }
+  return makeAction(['folders.link', member.id], params, createMessage('why.folders', { host: member.name }))
+}
+
+const foldersInDropIn = (text: string): K3sFolders =>
+  k3sFoldersOf({
+    'data-dir': /^data-dir: "(.*)"$/m.exec(text)?.[1],
+    'kubelet-arg': [...(/^kubelet-arg:.*(?:\n {2}- .*)*/m.exec(text)?.[0] ?? '').matchAll(/"(.*)"/g)].map(
+      ([, arg]) => arg,
+    ),
+  })
+
+/** Returns the folders that a host's k3s has its data in, or null if it has never run. */
+const foldersInUse = (input: PlannerInput, member: Member): K3sFolders | null => {
+  const { config, k3s, folders } = member.own
+  const existing = isToBeAdopted(input, member) ? existingK3sOn(member) : undefined
+  if (existing !== undefined) return k3sFoldersOf(existing.flags)
+  if (k3s === null || (!k3s.wasActive && k3s.state === 'stopped')) return null
+  // Without the drop-in, the links tell. Without the links, they are made again.
+  return config === null || isDropInChanged(member)
+    ? folders
+    : { ...foldersInDropIn(config.text), ...folders }
+}
+
+const SETTINGS = [
+  { key: 'data', setting: 'data-dir', standard: K3S_LAYOUT.data },
+  { key: 'kubelet', setting: "the kubelet's root-dir", standard: KUBELET_FOLDER },
+] as const
+
+/** Refuses other folders for a k3s that has run. */
+export const checkFolderChange = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const used = foldersInUse(input, member)
+  if (used === null) return []
+  const desired = desiredFolders(input, member)
+  // A later drop-in, as an older adoption wrote it, decides the kubelet's arguments.
+  const isOverridden =
+    member.own.config?.overridden['kubelet-arg'] !== undefined && used.kubelet === undefined
+  return SETTINGS.filter(({ key }) => used[key] !== desired[key] && !(key === 'kubelet' && isOverridden)).map(
+    ({ key, setting, standard }) => {
+      const args = {
+        host: member.name,
+        setting,
+        was: used[key] ?? standard,
+        wanted: desired[key] ?? standard,
+      }
+      return finding('fatal', createMessage('finding.folder-moved', args), [member.id])
+    },
+  )
+}

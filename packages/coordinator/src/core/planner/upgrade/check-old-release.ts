@@ -1,0 +1,83 @@
+import {
+  compareK3sVersions,
+  createMessage,
+  type Finding,
+  parseK3sVersion,
+  type PlannerInput,
+} from '@drover/protocol'
+import { firstReleaseWith, type K3sFeature, kubeletArgOf, OLDEST_NEW_K3S } from '@drover/protocol/systems'
+import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
+import { remainingMembersOf } from '../cluster-state/members.ts'
+import { optionsOfHost } from '../desired-state/host-folders.ts'
+import { finding } from '../finding.ts'
+import { restoreRequestOf } from '../requests.ts'
+import { runningVersionOf } from './check-upgrade.ts'
+
+type Use = readonly [feature: K3sFeature, what: string]
+
+/** Refuses a feature that the spec's k3s release lacks. */
+export const checkK3sFeature = (version: string, [feature, what]: Use): readonly Finding[] => {
+  const first = firstReleaseWith(feature, version)
+  return first === null
+    ? []
+    : [finding('fatal', createMessage('finding.k3s-lacks', { version, what, first }))]
+}
+
+/** The options that an adopted k3s already has stay: it ignores those that it doesn't know. */
+const featuresInSpec = (input: PlannerInput): readonly Use[] => {
+  const members = remainingMembersOf(input)
+  const names = members.flatMap((member) =>
+    Object.keys(optionsOfHost(input, member)).filter(
+      (name) =>
+        existingK3sOn(member)?.flags[name] === undefined &&
+        member.own.config?.text.includes(`\n${name}:`) !== true,
+    ),
+  )
+  const hasCgroupArg = members.some(
+    (member) => kubeletArgOf(optionsOfHost(input, member)['kubelet-arg'], 'fail-cgroupv1') !== undefined,
+  )
+  const dropIns = (input.spec.files ?? []).filter(({ path }) => path.includes('/kubelet.conf.d/'))
+  return [
+    ...[...new Set(names)].map((name): Use => [`option ${name}`, `the option ${name}`]),
+    ...(hasCgroupArg ? [['kubelet-arg fail-cgroupv1', 'the kubelet argument fail-cgroupv1'] as const] : []),
+    ...dropIns.map(({ path }): Use => ['kubelet drop-ins', `kubelet drop-ins such as ${path}`]),
+  ]
+}
+
+const checkEtcd = ({ spec, settled: resolved }: PlannerInput): readonly Finding[] => {
+  const { version } = spec.k3s
+  const first = resolved.etcd === undefined ? null : firstReleaseWith('etcd', version)
+  return first === null ? [] : [finding('fatal', createMessage('finding.k3s-etcd-old', { version, first }))]
+}
+
+const isNewCluster = (input: PlannerInput): boolean =>
+  input.settled.adopts === undefined &&
+  input.settled.incarnation === 1 &&
+  restoreRequestOf(input) === undefined &&
+  remainingMembersOf(input).every(({ own }) => own.claim === null)
+
+/** v1.32.0 to v1.32.3 aren't a step on the way up. A cluster that already runs one gets a note. */
+const checkUnsafeRelease = (input: PlannerInput): readonly Finding[] => {
+  const { version } = input.spec.k3s
+  if (parseK3sVersion(version)[1] !== 32) return []
+  const isRunning =
+    membersToAdopt(input).length > 0 ||
+    restoreRequestOf(input) !== undefined ||
+    remainingMembersOf(input).some((member) => runningVersionOf(member) === version)
+  return [finding(isRunning ? 'note' : 'fatal', createMessage('finding.k3s-unsafe', { version }))]
+}
+
+/** Allows a release from before `OLDEST_NEW_K3S` only for an existing cluster, and only with what it supports. */
+export const checkOldRelease = (input: PlannerInput): readonly Finding[] => {
+  const { version } = input.spec.k3s
+  if (compareK3sVersions(version, OLDEST_NEW_K3S) >= 0) return []
+  const args = { version, oldest: OLDEST_NEW_K3S }
+  if (isNewCluster(input)) return [finding('fatal', createMessage('finding.k3s-too-old', args))]
+  const next = `v1.${String(Math.min(parseK3sVersion(version)[1] + 1, 32))}`
+  return [
+    finding('note', createMessage('finding.k3s-old', { ...args, next })),
+    ...checkUnsafeRelease(input),
+    ...checkEtcd(input),
+    ...featuresInSpec(input).flatMap((use) => checkK3sFeature(version, use)),
+  ]
+}

@@ -1,0 +1,65 @@
+import { compareK3sVersions, parseK3sVersion } from '../k3s/version.ts'
+
+/** The oldest k3s that Drover creates a cluster with. */
+export const OLDEST_NEW_K3S = 'v1.32.4+k3s1'
+/** The oldest k3s that Drover adopts and manages, so that it can be upgraded. */
+export const OLDEST_ADOPTABLE_K3S = 'v1.28.0+k3s1'
+
+/** k3s adds a feature to all maintained minor versions in the same month. These are those months' releases. */
+const RELEASES = {
+  october2023: ['1.28.3'],
+  november2023: ['1.28.4'],
+  december2023: ['1.28.5'],
+  january2024: ['1.28.6', '1.29.1'],
+  april2024: ['1.28.9', '1.29.4'],
+  june2024: ['1.28.11', '1.29.6', '1.30.2'],
+  july2024: ['1.28.12', '1.29.7', '1.30.3'],
+  august2024: ['1.28.13', '1.29.8', '1.30.4'],
+  october2024: ['1.28.15', '1.29.10', '1.30.6', '1.31.2'],
+  november2024: ['1.29.11', '1.30.7', '1.31.3'],
+  january2025: ['1.29.13', '1.30.9', '1.31.5', '1.32.1'],
+  march2025: ['1.29.15', '1.30.11', '1.31.7', '1.32.3'],
+  april2025: ['1.30.12', '1.31.8', '1.32.4'],
+} as const
+
+/** What Drover or a spec may use and some releases from v1.28 on lack, with the first ones that have it. */
+const FEATURES = {
+  // etcd's HTTP port 2382, and the Node condition EtcdIsVoter.
+  etcd: RELEASES.november2023,
+  'rotate server-token': RELEASES.october2023,
+  'rotate agent-token': RELEASES.october2023,
+  // Earlier releases don't renew all certificates of an agent.
+  'rotate certificates': RELEASES.april2024,
+  // Earlier releases replace the token list and the IPsec key with the CA.
+  'rotate ca': RELEASES.october2024,
+  // Earlier releases ignore the variable, and set it themselves.
+  K3S_DATA_DIR: RELEASES.august2024,
+  'kubelet drop-ins': ['1.32.0'],
+  'kubelet-arg fail-cgroupv1': ['1.31.0'],
+  'option image-service-endpoint': RELEASES.october2023,
+  'option disable-apiserver-lb': RELEASES.december2023,
+  'option default-runtime': RELEASES.december2023,
+  'option embedded-registry': RELEASES.january2024,
+  'option disable-default-registry-endpoint': RELEASES.january2024,
+  'option supervisor-metrics': RELEASES.june2024,
+  'option write-kubeconfig-group': RELEASES.june2024,
+  'option etcd-s3-proxy': RELEASES.july2024,
+  'option etcd-s3-config-secret': RELEASES.july2024,
+  'option node-internal-dns': RELEASES.october2024,
+  'option node-external-dns': RELEASES.october2024,
+  'option nonroot-devices': RELEASES.november2024,
+  'option apiserver-bind-address': RELEASES.january2025,
+  'option etcd-snapshot-reconcile-interval': RELEASES.march2025,
+  'option secrets-encryption-provider': RELEASES.april2025,
+} as const
+
+export type K3sFeature = keyof typeof FEATURES | `${'option' | 'rotate'} ${string}`
+
+/** Returns the release to upgrade to for a feature, or null if this release has it. */
+export const firstReleaseWith = (feature: K3sFeature, version: string): string | null => {
+  const features: Readonly<Record<string, readonly string[] | undefined>> = FEATURES
+  const first = features[feature]
+    ?.map((number) => `v${number}+k3s1`)
+    .find((tag) => parseK3sVersion(tag)[1] >= parseK3sVersion(version)[1])
+  return first !== undefined && compareK3sVersions(version, first) < 0 ? first : null
+}

@@ -1,0 +1,15 @@
+// What differs between hosts and between k3s releases: folders, and features.
+export { type K3sFeature, firstReleaseWith, OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from './features.ts'
+export { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from './kubelet-args.ts'
+export {
+  BIN_FOLDERS,
+  type BinFolder,
+  FOLDER_LINKS,
+  inBinFolder,
+  type K3sFolders,
+  k3sFoldersOf,
+  KUBELET_FOLDER,
+  MOUNT_DROP_INS,
+  SYSTEM_FOLDERS,
+  unusableFolderReason,
+} from './folders.ts'
