@@ -3,6 +3,7 @@ import { ACCESS_ERRORS } from './errors/access.ts'
 import { AGENT_ERRORS } from './errors/agents.ts'
 import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
+import { SYSTEM_ERRORS } from './errors/systems.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
 import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
@@ -21,6 +22,7 @@ export const ERRORS = {
   ...SNAPSHOT_ERRORS,
   ...TARGET_ERRORS,
   ...DRILL_ERRORS,
+  ...SYSTEM_ERRORS,
   ...ACCESS_ERRORS,
   ...KUBECONFIG_ERRORS,
 } as const

@@ -92,6 +92,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     origin: 'release',
     images: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: sha(IMAGE) }],
   },
+  'folders.link': { data: '/srv/k3s', kubelet: '/srv/kubelet' },
   'sysctl.set': { values: KUBELET_SYSCTLS },
   'k3s.config': {
     role: 'server',
@@ -220,6 +221,7 @@ const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
 /** The steps that must run on a host before each step kind. */
 const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'binary.install': [],
+  'folders.link': [],
   'sysctl.set': [],
   'k3s.config': ['binary.install'],
   'k3s.adopt': RUNNING,

@@ -8,6 +8,7 @@ import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
 import { etcdRemoveStep } from './etcd-remove.ts'
+import { foldersLinkStep } from './folders-link.ts'
 import { firewallCommitStep } from './firewall-commit.ts'
 import { firewallMembersStep } from './firewall-members.ts'
 import { firewallRemoveStep } from './firewall-remove.ts'
@@ -48,6 +49,7 @@ import { etcdDiscardStep } from './etcd-discard.ts'
 
 /** The implementation of every step kind. */
 const STEP_MODULES = {
+  'folders.link': foldersLinkStep,
   'binary.install': binaryInstallStep,
   'sysctl.set': sysctlSetStep,
   'k3s.adopt': k3sAdoptStep,

@@ -33,6 +33,7 @@ import {
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.adopt'>
 
@@ -56,7 +57,16 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
   const { role, claim, config, kept } = context.params
   const tokens = await tokensFor(host, context)
   const secrets = { 'server-token': tokens.server, 'agent-token': tokens.agent }
-  const files = withFileHashes(desiredK3sFiles({ role, claim, config, secrets, ca: tokens.ca ?? undefined }))
+  const files = withFileHashes(
+    desiredK3sFiles({
+      role,
+      claim,
+      config,
+      secrets,
+      ca: tokens.ca ?? undefined,
+      programs: k3sPrograms(host),
+    }),
+  )
   return Object.keys(kept).length === 0
     ? files
     : [{ path: K3S_LAYOUT.adopted, text: renderK3sConfig(kept, ADOPTED_HEADER), mode: 0o600 }, ...files]
@@ -99,8 +109,8 @@ const checkRunningK3s = async (host: HostReader, context: Context): Promise<stri
   const other = k3sUnitFileOf(role === 'server' ? 'agent' : 'server')
   if (await host.files.has(absolutePath(other)))
     return `${other} exists too, and isn't what runs: disable and delete it`
-  if ((await host.files.sha256(HOST_PATHS.binary)) !== sha256)
-    return `${K3S_LAYOUT.binary} isn't the file that was there when the plan was made`
+  if ((await host.files.sha256(k3sPrograms(host).binary)) !== sha256)
+    return `${k3sPrograms(host).binary} isn't the file that was there when the plan was made`
   const obstacle = await checkAdoptionSettings(host, context.params)
   return obstacle ?? (role === 'agent' ? null : checkServerData(host, context))
 }
@@ -132,9 +142,9 @@ const pathsOf = async (host: HostReader, context: Context): Promise<readonly Abs
 
 /** Records the existing binary as installed, so that upgrades replace it like one that Drover installed. */
 const recordBinary = async (host: HostWriter, { params }: Context): Promise<void> => {
-  const stat = await host.files.stat(HOST_PATHS.binary)
+  const stat = await host.files.stat(k3sPrograms(host).binary)
   const links: string[] = []
-  for (const link of K3S_LAYOUT.links)
+  for (const link of k3sPrograms(host).links)
     if ((await host.files.readLink(absolutePath(link))) === 'k3s') links.push(link)
   const { version, sha256 } = params
   const mark = {

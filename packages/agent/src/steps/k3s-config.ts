@@ -1,11 +1,4 @@
-import {
-  DroverError,
-  K3S_LAYOUT,
-  type Role,
-  uninstallScriptOf,
-  k3sUnitFileOf,
-  k3sUnitOf,
-} from '@drover/protocol'
+import { DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
@@ -39,6 +32,7 @@ import { FILE_RECORD_PATH } from '../host/read/spec-files.ts'
 import { checkFileDestinations } from './files/check-destinations.ts'
 import { outdatedSpecFiles, prepareSpecFiles, specFilePaths, syncSpecFiles } from './files/sync-files.ts'
 import { kubeletConfigCopyOf } from './files/working-files.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.config'>
 
@@ -63,6 +57,7 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
     ...(await desiredProxyEnvFiles(host, context)),
     ...desiredK3sFiles({
       ...context.params,
+      programs: k3sPrograms(host),
       secrets: context.secrets,
       earlier: await earlierTokenFingerprints(host, context.secrets['server-token'] ?? ''),
     }),
@@ -93,15 +88,14 @@ const findForeignFiles = async (host: HostReader): Promise<readonly string[]> =>
   for (const path of [
     k3sUnitFileOf('server'),
     k3sUnitFileOf('agent'),
-    K3S_LAYOUT.killall,
-    uninstallScriptOf('server'),
-    uninstallScriptOf('agent'),
+    k3sPrograms(host).killall,
+    ...Object.values(k3sPrograms(host).uninstall),
   ]) {
     const text = await host.files.text(absolutePath(path))
     if (text !== null && !hasDroverHeader(text)) found.push(path)
   }
-  if ((await readK3sInstallRecord(host)) === null && (await host.files.has(HOST_PATHS.binary)))
-    found.push(HOST_PATHS.binary)
+  if ((await readK3sInstallRecord(host)) === null && (await host.files.has(k3sPrograms(host).binary)))
+    found.push(k3sPrograms(host).binary)
   return found
 }
 

@@ -9,6 +9,7 @@ import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.release'>
 
@@ -22,12 +23,7 @@ const RENAMED_FILES: readonly (readonly [from: string, to: string])[] = [
  * The files deleted when Drover stops managing k3s. Snapshots aren't among them, nor is Drover's default
  * route, without which k3s can't start.
  */
-const REMOVED_FILES: readonly string[] = [
-  K3S_LAYOUT.dropIn,
-  ...K3S_MARKER_FILES,
-  DROVER_LAYOUT.sysctlBefore,
-  K3S_LAYOUT.nextBinary,
-]
+const REMOVED_FILES: readonly string[] = [K3S_LAYOUT.dropIn, ...K3S_MARKER_FILES, DROVER_LAYOUT.sysctlBefore]
 
 const envOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
 
@@ -41,7 +37,7 @@ const desiredFiles = async (host: HostReader, role: Role): Promise<readonly Desi
     ...(env?.includes(DROVER_FILE_HEADER) === true
       ? [{ path: envOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
       : []),
-    ...unmanagedK3sServiceFiles(role),
+    ...unmanagedK3sServiceFiles(role, k3sPrograms(host)),
   ]
 }
 
@@ -60,6 +56,7 @@ const pathsOf = async (host: HostReader, role: Role): Promise<readonly AbsoluteP
       ...(await desiredFiles(host, role)).map(({ path }) => path),
       ...RENAMED_FILES.flat(),
       ...REMOVED_FILES,
+      k3sPrograms(host).nextBinary,
       DROVER_LAYOUT.claim,
     ].map((path) => absolutePath(path)),
   ),
@@ -75,7 +72,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: 
   for (const [from, to] of RENAMED_FILES)
     if (await host.files.has(absolutePath(from))) await host.files.copy(absolutePath(from), absolutePath(to))
   for (const { path, text, mode } of files) await host.files.write(absolutePath(path), text, mode)
-  for (const path of [...RENAMED_FILES.map(([from]) => from), ...REMOVED_FILES])
+  for (const path of [...RENAMED_FILES.map(([from]) => from), ...REMOVED_FILES, k3sPrograms(host).nextBinary])
     await host.files.remove(absolutePath(path))
   await removePreUnpackedK3s(host)
   await host.units.reload()

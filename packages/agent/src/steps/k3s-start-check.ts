@@ -1,4 +1,4 @@
-import { K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { requiredK3sPorts } from '../core/k3s/required-ports.ts'
@@ -18,6 +18,7 @@ import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
 import { checkFirstServerStart, hasServerToJoin } from './preconditions/first-server.ts'
 import { needsCertificateRenewal } from './rotation/renew-certificates.ts'
 import { type BlockedCheck, blocked, type StepCheckResult, type StepContext } from './shared/step.ts'
+import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.start'>
 
@@ -46,8 +47,8 @@ const checkInstallation = async (host: HostReader, { params }: Context): Promise
   if (unit === null) return blocked('k3s.start', `${k3sUnitFileOf(params.role)} is missing`)
   if (!hasDroverHeader(unit))
     return blocked('k3s.foreign', `${k3sUnitFileOf(params.role)} wasn't written by Drover`)
-  if (!(await host.files.has(HOST_PATHS.binary)))
-    return blocked('k3s.start', `${K3S_LAYOUT.binary} is missing`)
+  if (!(await host.files.has(k3sPrograms(host).binary)))
+    return blocked('k3s.start', `${k3sPrograms(host).binary} is missing`)
   const backupBlocker = await checkUnplannedEtcdMigration(
     host,
     yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? ''),

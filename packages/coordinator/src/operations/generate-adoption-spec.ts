@@ -1,4 +1,5 @@
-import { Capability, DroverError, type HostId } from '@drover/protocol'
+import { Capability, compareK3sVersions, DroverError, type HostId } from '@drover/protocol'
+import { OLDEST_ADOPTABLE_K3S } from '@drover/protocol/systems'
 import type { Context, PlanningDeps } from '../context/context.ts'
 import type { AdoptableHost } from '../core/adoption/adoptable-host.ts'
 import { writeAdoptedSpec } from '../core/adoption/write-spec.ts'
@@ -81,6 +82,12 @@ export const generateAdoptionSpec = async (
       `no running k3s is reported by ${hostsWithoutK3s.join(', ')}: check that k3s.service or k3s-agent.service is active there, and that the Drover agent is connected and up to date`,
     )
   const all = found.filter((one) => typeof one !== 'string')
+  const tooOld = all.find(({ existing }) => compareK3sVersions(existing.version, OLDEST_ADOPTABLE_K3S) < 0)
+  if (tooOld !== undefined)
+    throw new DroverError(
+      'k3s.adopt',
+      `${tooOld.name} runs k3s ${tooOld.existing.version}, and Drover adopts v1.28 and later: first upgrade the cluster to v1.28 by hand, one minor version at a time (docs.k3s.io/upgrades/manual)`,
+    )
   const server = all.find(({ existing }) => existing.role === 'server')
   if (server === undefined)
     throw new DroverError('k3s.adopt', 'none of these hosts is a server: name the servers of the cluster too')

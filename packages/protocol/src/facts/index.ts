@@ -7,6 +7,7 @@ import { k3sConfigFact } from './config.ts'
 import { deniedOptionsFact } from './denied-options.ts'
 import { etcdFact } from './etcd.ts'
 import { firewallFact } from './firewall.ts'
+import { k3sFoldersFact } from './folders.ts'
 import { healthFact } from './health.ts'
 import { imagesFact } from './images.ts'
 import { installablePackagesFact } from './installable.ts'
@@ -28,6 +29,7 @@ import { driftFact, nodePasswordFact } from './drift.ts'
  * planner input types, agent and tests are derived from this list.
  */
 export const HOST_FACTS = {
+  folders: k3sFoldersFact,
   binary: k3sBinaryFact,
   images: imagesFact,
   config: k3sConfigFact,

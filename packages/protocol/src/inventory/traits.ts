@@ -19,6 +19,30 @@ export const HostTraitsSchema = z.strictObject({
     .strictObject({ point: shortText, noexec: z.boolean() })
     .describe("the mount that k3s's data is or will be on")
     .optional(),
+  mounts: z
+    .array(
+      z.strictObject({
+        point: shortText,
+        filesystem: z.string().max(32),
+        freeMb: z.int().min(0),
+        noexec: z.boolean(),
+        readOnly: z.boolean(),
+      }),
+    )
+    .max(32)
+    .describe('the disks that another data folder may be on')
+    .optional(),
+  binFolder: z
+    .literal('/opt/bin')
+    .describe("where k3s's programs are or go; absent: /usr/local/bin")
+    .optional(),
+  cgroupV1AllowedBy: shortText
+    .describe("a file outside the spec that sets the kubelet's fail-cgroupv1=false")
+    .optional(),
+  fapolicyd: z
+    .strictObject({ allowed: z.array(shortText).max(64).describe('folders whose programs anybody may run') })
+    .describe("absent: fapolicyd doesn't enforce")
+    .optional(),
   selinux: z
     .strictObject({ enforcing: z.boolean(), policy: z.boolean().describe("k3s's own policy is installed") })
     .optional(),

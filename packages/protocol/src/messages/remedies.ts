@@ -19,6 +19,7 @@ import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
+import { SYSTEM_FIXES } from './catalog/system-messages.ts'
 import { WEB_TLS_FIXES } from './catalog/web-tls-messages.ts'
 
 type FindingCode = Extract<MessageCode, `finding.${string}`>
@@ -47,6 +48,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,
   ...ROLE_CHANGE_FIXES,
+  ...SYSTEM_FIXES,
   ...WEB_TLS_FIXES,
   ...INFORMATIONAL_REMEDIES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover join-command',

@@ -21,8 +21,8 @@ describe('checkSpecOffline', () => {
   )
 
   it('names an alias as it was typed, never the placeholder release', () => {
-    expect(errorsOf(specOf('version: 1.30', 'servers: 1\noptions: { debug: 3 }'))).toEqual([
-      '2 k3s.version: is older than v1.32.4+k3s1, the oldest version that Drover installs (1.30)',
+    expect(errorsOf(specOf('version: 1.27', 'servers: 1\noptions: { debug: 3 }'))).toEqual([
+      '2 k3s.version: is too old: a new cluster needs v1.32.4+k3s1 or later, and a running one v1.28 or later (1.27)',
       '4 options.debug: must be true or false: type debug: true (3)',
     ])
     expect(checkSpecOffline(specOf('version: 1.99')).remarks).toEqual([

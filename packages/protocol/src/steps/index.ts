@@ -8,6 +8,7 @@ import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
 import { etcdRemoveStep } from './etcd-remove.ts'
+import { foldersLinkStep } from './folders-link.ts'
 import { firewallCommitStep } from './firewall-commit.ts'
 import { firewallMembersStep } from './firewall-members.ts'
 import { firewallRemoveStep } from './firewall-remove.ts'
@@ -46,6 +47,7 @@ import { etcdDiscardStep } from './etcd-discard.ts'
 
 /** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
 export const STEPS = {
+  'folders.link': foldersLinkStep,
   'binary.install': binaryInstallStep,
   'sysctl.set': sysctlSetStep,
   'k3s.adopt': k3sAdoptStep,

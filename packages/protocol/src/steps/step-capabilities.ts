@@ -21,6 +21,7 @@ const BASE: StepCapability = { min: Capability.base }
 
 /** The minimum capability of each step, and of each parameter that was added after its step. */
 export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
+  'folders.link': { min: Capability.otherLayouts },
   'binary.install': BASE,
   'sysctl.set': BASE,
   // Older Drover agents misread k3s settings, so they must not take over a running k3s. Every plan sets the

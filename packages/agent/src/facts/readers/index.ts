@@ -11,6 +11,7 @@ import { readImageArchives } from './images.ts'
 import { createK3sReader, readK3sFact } from './k3s.ts'
 import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
+import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
 import { readNodePassword } from '../../host/read/node-password.ts'
 import { readInstallablePackages } from '../../host/read/packages.ts'
 import { readSnapshots } from '../../host/read/snapshots.ts'
@@ -29,6 +30,7 @@ export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> 
 
 /** The default, stateless fact readers. */
 export const FACT_READERS: FactReaders = {
+  folders: readLinkedFolders,
   binary: readK3sBinaryFact,
   images: readImageArchives,
   config: readK3sConfigFact,

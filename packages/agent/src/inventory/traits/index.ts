@@ -11,7 +11,9 @@ import { findKernelCmdlineFile, readCgroupControllers, readInotifyLimits, readSw
 import { readFoundFiles } from './k3s-files.ts'
 import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
-import { readDataMount, findReadOnlyInstallFolders } from './mounts.ts'
+import { findCgroupV1Consent } from './cgroup-v1.ts'
+import { readFapolicyd } from './fapolicyd.ts'
+import { readBinFolder, readDataMount, readDiskMounts, findReadOnlyInstallFolders } from './mounts.ts'
 import { readOldK3sData } from './old-data.ts'
 import { readRunTmpfsUsage } from './run-folder.ts'
 import { readNmCloudSetupUnits, readHostname, findOtherKubernetesInstalls, readSelinux } from './software.ts'
@@ -33,6 +35,10 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   bootLine: findKernelCmdlineFile,
   readOnly: findReadOnlyInstallFolders,
   data: readDataMount,
+  mounts: readDiskMounts,
+  binFolder: readBinFolder,
+  cgroupV1AllowedBy: findCgroupV1Consent,
+  fapolicyd: readFapolicyd,
   selinux: readSelinux,
   cloudSetup: readNmCloudSetupUnits,
   inotify: readInotifyLimits,

@@ -27,6 +27,7 @@ import {
   restoreWorkingSettings,
   type WorkingSettings,
 } from './working-settings.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.start'>
 
@@ -115,8 +116,11 @@ const planRollback = async (
 }
 
 const restoreBinary = async (host: HostWriter, binary: NonNullable<Rollback['binary']>): Promise<void> => {
-  await host.files.duplicate(PREVIOUS_BINARY, HOST_PATHS.binary)
-  const [record, stat] = await Promise.all([readK3sInstallRecord(host), host.files.stat(HOST_PATHS.binary)])
+  await host.files.duplicate(PREVIOUS_BINARY, k3sPrograms(host).binary)
+  const [record, stat] = await Promise.all([
+    readK3sInstallRecord(host),
+    host.files.stat(k3sPrograms(host).binary),
+  ])
   const file = { bytes: stat?.bytes ?? 0, modifiedMs: stat?.modifiedMs ?? 0 }
   const restored = { links: [], images: {}, ...record, ...binary, ...file }
   await host.files.write(HOST_PATHS.installed, renderStateFile(restored), 0o644)

@@ -18,6 +18,8 @@ import {
 import { readLocalPods } from '../../host/read/local-pods.ts'
 import { readPackagedDeployments } from '../../host/read/packaged-deployments.ts'
 import { activatePreUnpackedK3s } from './pre-unpack.ts'
+import { labelK3sService } from './selinux-labels.ts'
+import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 /**
  * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
@@ -73,9 +75,9 @@ export const logCursorOfOrder = async (host: HostReader, role: Role, order: stri
 
 /** Moves a staged binary into place, so that k3s starts with it from now on. */
 const activateStagedBinary = async (host: HostWriter, { binary }: InstalledK3sState): Promise<void> => {
-  if ((await latestBinaryPath(host)) !== HOST_PATHS.nextBinary) return
+  if ((await latestBinaryPath(host)) !== k3sPrograms(host).nextBinary) return
   await activatePreUnpackedK3s(host, binary ?? '')
-  await host.files.rename(HOST_PATHS.nextBinary, HOST_PATHS.binary)
+  await host.files.rename(k3sPrograms(host).nextBinary, k3sPrograms(host).binary)
 }
 
 /**
@@ -90,6 +92,7 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
   const before = await readK3sStartRecord(host)
   if (isUnitRunning(unit) && isRunningK3sUpToDate(before, onDisk, start)) return
   await activateStagedBinary(host, onDisk)
+  await labelK3sService(host, role)
   const { cursor } = await host.units.log(name, '')
   // Keep the recorded certificate revision unless this start renews the certificates.
   const certificates = start.certificates ?? before?.certificates

@@ -30,6 +30,7 @@ import { RUN_MESSAGES } from './run-messages.ts'
 import { SECRET_MESSAGES } from './secret-messages.ts'
 import { SPEC_MESSAGES } from './spec-messages.ts'
 import { STEP_MESSAGES } from './step-messages.ts'
+import { SYSTEM_MESSAGES } from './system-messages.ts'
 import { VIP_MESSAGES } from './vip-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
 import { WEB_TLS_MESSAGES } from './web-tls-messages.ts'
@@ -42,6 +43,7 @@ export const MESSAGES = {
   ...STEP_MESSAGES,
   ...PLAN_MESSAGES,
   ...WAIT_MESSAGES,
+  ...SYSTEM_MESSAGES,
   ...VIP_MESSAGES,
   ...WEB_TLS_MESSAGES,
   ...ADDON_MESSAGES,

@@ -4,6 +4,7 @@ import { checkAddons } from './addons.ts'
 import { checkCni } from './cni.ts'
 import { checkFiles } from './files.ts'
 import { checkFirewallSpec } from './firewall.ts'
+import { checkFolders } from './folders.ts'
 import { checkHostSelection } from './hosts.ts'
 import { checkLabels } from './labels.ts'
 import { checkApiEndpointAndSans } from './names.ts'
@@ -20,6 +21,7 @@ export type SpecCheck = (spec: ClusterSpec) => readonly SpecIssue[]
 
 const CHECKS: readonly SpecCheck[] = [
   checkK3sVersion,
+  checkFolders,
   checkHostSelection,
   checkLabels,
   checkNetwork,

@@ -1,4 +1,5 @@
 import { K3S_LAYOUT } from '@drover/protocol'
+import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { CALICO_FOLDER, CALICO_ROUTE_FLUSHES, CILIUM_BPF_LINKS, CNI_LINK_PATTERN } from './cni-leftovers.ts'
 import {
   IPTABLES_COMMANDS,
@@ -89,7 +90,7 @@ release() {
     awk -v at="$real/" 'index($2, at) == 1 { print $2 }' /proc/self/mounts | sort -r |
         while read -r point; do umount -f "$point" 2>/dev/null || umount -l "$point"; done
 }
-for path in /run/k3s/containerd /var/lib/kubelet/pods /var/lib/kubelet/plugins; do release "$path"; done
+for path in /run/k3s/containerd /var/lib/kubelet/pods /var/lib/kubelet/plugins ${FOLDER_LINKS.kubelet}/pods ${FOLDER_LINKS.kubelet}/plugins; do release "$path"; done
 for space in /run/netns/cni-*; do
     if [ -e "$space" ]; then umount "$space" 2>/dev/null; ip netns delete "$(basename "$space")" 2>/dev/null; fi
 done

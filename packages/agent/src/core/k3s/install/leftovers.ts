@@ -7,6 +7,8 @@ import {
   VIP_SETTINGS,
 } from '@drover/protocol'
 import { CNI_FILES, isCniLink } from './cni-leftovers.ts'
+import { FOLDER_LINKS } from '@drover/protocol/systems'
+import { isK3sBinaryPath } from './programs.ts'
 
 /** The network interfaces created by k3s, flannel and Drover's dummy default route. */
 const K3S_INTERFACES: readonly string[] = [
@@ -31,6 +33,7 @@ export const K3S_FOLDERS = [
   '/run/k3s',
   '/run/flannel',
   '/var/lib/kubelet',
+  FOLDER_LINKS.kubelet,
   '/var/lib/cni',
   '/var/log/pods',
   '/var/log/containers',
@@ -116,6 +119,8 @@ const K3S_MOUNT_PREFIXES = [
   '/run/k3s/containerd',
   '/var/lib/kubelet/pods/',
   '/var/lib/kubelet/plugins/',
+  `${FOLDER_LINKS.kubelet}/pods/`,
+  `${FOLDER_LINKS.kubelet}/plugins/`,
   '/run/netns/cni-',
 ] as const
 
@@ -163,8 +168,7 @@ export const k3sProcessTree = (
       .filter(({ contained }) => contained !== true)
       .filter(
         ({ exe }) =>
-          isInsideFolder(toLogicalPath(realPaths, exe), `${K3S_LAYOUT.data}/data`) ||
-          exe === K3S_LAYOUT.binary,
+          isInsideFolder(toLogicalPath(realPaths, exe), `${K3S_LAYOUT.data}/data`) || isK3sBinaryPath(exe),
       )
       .map((one) => one.pid),
   )

@@ -93,6 +93,8 @@ export const withEnvironmentFlags = (
   const more = Object.entries(env).flatMap(([variable, value]): readonly K3sFlag[] => {
     const name = K3S_FLAG_BY_ENV_VAR.get(variable)
     if (name === undefined || given.has(name)) return []
+    // Until August 2024, k3s set this variable itself, to the folder that it had unpacked into.
+    if (name === 'data-dir' && /\/data\/[0-9a-f]{64}$/.test(value)) return []
     return role === 'server' || K3S_AGENT_ENV_FLAGS.has(name) ? [[name, value]] : []
   })
   return [...flags, ...more]

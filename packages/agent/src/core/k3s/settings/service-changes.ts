@@ -3,6 +3,7 @@ import { stripK3sFlagVariables } from './adopted-env.ts'
 import { renderK3sUnit } from '../install/unit.ts'
 import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
 import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
+import { isK3sBinaryPath } from '../install/programs.ts'
 
 /** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
 export const readServiceAfterAdoption = (files: FileSource, role: Role): Promise<K3sService> => {
@@ -20,7 +21,8 @@ export const readServiceAfterAdoption = (files: FileSource, role: Role): Promise
  */
 export const serviceOverrides = ({ role, command, env, envFiles }: K3sService): Record<string, string> => {
   const isPlain =
-    command.file === k3sUnitFileOf(role) || command.words.join(' ') === `${K3S_LAYOUT.binary} ${role}`
+    command.file === k3sUnitFileOf(role) ||
+    (isK3sBinaryPath(command.words[0] ?? '') && command.words.slice(1).join(' ') === role)
   const isHidden = ![undefined, '', K3S_LAYOUT.configFile].includes(env['K3S_CONFIG_FILE'])
   return {
     ...(isPlain ? {} : { ExecStart: command.file }),
@@ -58,6 +60,6 @@ export const lostServiceSettings = (current: K3sService, next: K3sService): read
     .filter(([name, value]) => !K3S_FLAG_BY_ENV_VAR.has(name) && next.env[name] !== value)
     .map(([name]) => `$${name}`)
   const [program = K3S_LAYOUT.binary] = current.command.words
-  const wrapper = program === next.command.words[0] ? [] : ['ExecStart']
+  const wrapper = program === next.command.words[0] || isK3sBinaryPath(program) ? [] : ['ExecStart']
   return [...new Set([...lostDirectives(current, next), ...wrapper, ...variables])].toSorted()
 }

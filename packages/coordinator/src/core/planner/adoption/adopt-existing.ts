@@ -8,6 +8,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
+import { linkFoldersAction } from '../host-setup/link-folders.ts'
 
 /** Compares the k3s settings running on a host with those that the spec gives it. */
 export const diffK3sSettingsOnHost = (
@@ -43,7 +44,9 @@ const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Acti
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const existing = existingK3sOn(member)
   // If no k3s is running, the preflight reports that and nothing is sent.
-  return existing === undefined ? null : { action: adopt(input, member, existing) }
+  return existing === undefined
+    ? null
+    : { action: linkFoldersAction(input, member) ?? adopt(input, member, existing) }
 }
 
 /**

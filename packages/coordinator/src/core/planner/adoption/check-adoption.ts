@@ -17,7 +17,6 @@ type RunningHost = { readonly id: HostId; readonly name: string; readonly existi
 const UNSUPPORTED_FLAGS: readonly string[] = [
   'apiserver-port',
   'cluster-reset',
-  'data-dir',
   'disable-agent',
   'disable-apiserver',
   'disable-controller-manager',
@@ -32,7 +31,6 @@ const UNSUPPORTED_FLAGS: readonly string[] = [
 /** These unsupported flags are accepted when they are set to their default value. */
 const ALLOWED_DEFAULTS: Readonly<Record<string, string>> = {
   'apiserver-port': '6443',
-  'data-dir': '/var/lib/rancher/k3s',
   'https-listen-port': '6443',
   'supervisor-port': '6443',
   'write-kubeconfig': '/etc/rancher/k3s/k3s.yaml',

@@ -19,6 +19,9 @@ import { checkOwnership } from './owner.ts'
 import { checkClusterRelease } from '../adoption/check-release.ts'
 import { checkRestore } from '../restore/check-restore.ts'
 import { checkUpgrade } from '../upgrade/check-upgrade.ts'
+import { checkCgroupsForUpgrade } from '../upgrade/check-cgroups.ts'
+import { checkOldRelease } from '../upgrade/check-old-release.ts'
+import { checkFolderChange } from '../host-setup/link-folders.ts'
 import { checkVersionChange } from '../upgrade/check-version-change.ts'
 import { checkAgentCanServe } from '../restore/take-down-agent.ts'
 import { firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
@@ -45,6 +48,8 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkUfwOrFirewalld(input, member),
     ...checkKernelDefaults(input, member),
     ...checkVersionChange(input, member),
+    ...checkCgroupsForUpgrade(input, member),
+    ...checkFolderChange(input, member),
     ...checkImageArchives(input, member),
     ...checkNodePassword(input, member),
   ])
@@ -59,6 +64,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkFiles(input),
     ...checkUpgrade(input),
     ...checkCniNeeded(input),
+    ...checkOldRelease(input),
     ...checkFirewallRequirements(input),
     ...checkAddonRequirements(input),
     ...checkAddonPlacement(input),
