@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { NameSchema, Sha256Schema } from '../ids.ts'
 import { SecretRevisionsSchema } from '../secrets/references.ts'
+import { ChartStatusSchema } from './chart-status.ts'
 import { defineFact } from './define-fact.ts'
 
 const ManifestFactSchema = z.lazy(() =>
@@ -13,6 +14,7 @@ const ManifestFactSchema = z.lazy(() =>
       .boolean()
       .describe('what it made is there, and its pods are ready; of an empty one: all that it made is gone'),
     said: z.string().max(400).nullable().describe('why not, as k3s or the pod says it'),
+    chart: ChartStatusSchema.optional(),
   }),
 )
 

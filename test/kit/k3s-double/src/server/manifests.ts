@@ -31,6 +31,18 @@ const targetOf = (object: KubeObject): ApiTarget => {
     : { resource, name }
 }
 
+/** Marks a Deployment as rolled out, because no controller would. */
+const rolledOut = (object: KubeObject): KubeObject => {
+  const { replicas = 1 } = objectAt(object, 'spec')
+  const status = {
+    observedGeneration: object.metadata['generation'],
+    replicas,
+    updatedReplicas: replicas,
+    availableReplicas: replicas,
+  }
+  return object['kind'] === 'Deployment' ? { ...object, status } : object
+}
+
 /** Creates a Deployment's pod as already ready, because no kubelet would run it. */
 const podOf = (object: KubeObject): readonly KubeObject[] =>
   object['kind'] === 'Deployment'
@@ -50,7 +62,7 @@ const podOf = (object: KubeObject): readonly KubeObject[] =>
 const objectsIn = (text: string): readonly KubeObject[] =>
   parseAllDocuments(text).flatMap((doc) => {
     const object = parseKubeObject(JSON.stringify(doc.toJS()))
-    return object === undefined ? [] : [object, ...podOf(object)]
+    return object === undefined ? [] : [rolledOut(object), ...podOf(object)]
   })
 
 /** Deletes the objects that a manifest file created earlier but no longer contains. */

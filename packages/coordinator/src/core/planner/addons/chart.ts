@@ -98,7 +98,7 @@ export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: V
       spec,
       layers.reduce((all, layer) => mergeValues(all, layer), chart.values),
     ),
-    // Only Drover agents before 0.7.0 look at the pods of a whole namespace.
+    // The namespace marks the file as a chart's. Only Drover agents before 0.7.0 look at all its pods.
     watch: { charts: [`kube-system/${k3sAddonName(addon.name)}`], pods: [`${namespace}/`] },
   }
 }

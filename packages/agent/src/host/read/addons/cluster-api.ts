@@ -1,0 +1,68 @@
+import * as z from 'zod'
+import { parseJson, parseJsonAs } from '../../../core/parse/json.ts'
+import { type KubeTableRow, parseKubeTableRows } from '../../../core/parse/kubernetes/table.ts'
+import { type Metadata, MetadataSchema } from '../../../core/parse/kubernetes/workload.ts'
+import type { HostReader } from '../../host.ts'
+
+type Path = `/${string}`
+
+/** The API didn't answer, which must not be mistaken for an object that doesn't exist. */
+export class ApiUnavailableError extends Error {}
+
+/** Reads this server's Kubernetes API. What doesn't exist reads as empty. */
+export type ClusterApi = {
+  readonly text: (path: Path) => Promise<string>
+  readonly object: <T>(path: Path, schema: z.ZodType<T>) => Promise<T | null>
+  /** Lists objects page by page. `path` has a query. */
+  readonly list: <T>(path: Path, schema: z.ZodType<T>) => Promise<readonly T[]>
+  /** Lists only the metadata of objects. */
+  readonly metadata: (path: Path) => Promise<readonly Metadata[]>
+  readonly rows: (path: Path) => Promise<readonly KubeTableRow[]>
+}
+
+const PAGE_SIZE = 50
+
+const PageSchema = z.lazy(() =>
+  z.object({
+    metadata: z.object({ continue: z.string().default('') }).prefault({}),
+    items: z.array(z.unknown()),
+  }),
+)
+const MetadataTableSchema = z.lazy(() =>
+  z.object({ rows: z.array(z.object({ object: z.object({ metadata: MetadataSchema }) })) }),
+)
+
+export const labelQuery = (selector: string): string => `labelSelector=${encodeURIComponent(selector)}`
+
+/** Creates a client for one poll. It sends each request only once. */
+export const createClusterApi = (host: HostReader): ClusterApi => {
+  const requests = new Map<string, Promise<string>>()
+  const send = async (path: Path, isTable: boolean): Promise<string> => {
+    const response = await host.kube.get({ who: 'admin', port: 6443 }, path, isTable)
+    if (response?.status === 200) return response.body
+    // The API answers 400 for the log of a container that hasn't run.
+    if (response?.status === 404 || response?.status === 400) return ''
+    throw new ApiUnavailableError("the Kubernetes API doesn't answer")
+  }
+  const get = (path: Path, isTable = false): Promise<string> => {
+    const request = requests.get(path) ?? send(path, isTable)
+    requests.set(path, request)
+    return request
+  }
+  const list = async <T>(path: Path, schema: z.ZodType<T>, from = ''): Promise<readonly T[]> => {
+    const next = from === '' ? '' : `&continue=${encodeURIComponent(from)}`
+    const page = parseJsonAs(PageSchema, await send(`${path}&limit=${String(PAGE_SIZE)}${next}`, false))
+    const items = (page?.items ?? []).flatMap((item) => schema.safeParse(item).data ?? [])
+    const token = page?.metadata.continue ?? ''
+    return token === '' ? items : [...items, ...(await list(path, schema, token))]
+  }
+  return {
+    text: (path) => get(path),
+    object: async (path, schema) => parseJsonAs(schema, await get(path)),
+    list,
+    metadata: async (path) =>
+      parseJsonAs(MetadataTableSchema, await get(path, true))?.rows.map(({ object }) => object.metadata) ??
+      [],
+    rows: async (path) => parseKubeTableRows(parseJson(await get(path, true))) ?? [],
+  }
+}

@@ -1,0 +1,33 @@
+import * as z from 'zod'
+import { ClusterNameSchema, NameSchema } from '../ids.ts'
+import { createMessage } from '../messages/format-message.ts'
+import { defineStep } from '../step.ts'
+
+export const chartRestartStep = defineStep({
+  kind: 'chart.restart',
+  summary:
+    "Deletes an add-on's failed Helm job and Helm's records of failed revisions, so that k3s runs the job again. The chart's objects stay.",
+  params: () =>
+    z.strictObject({
+      cluster: ClusterNameSchema.describe('must be the cluster of the claim'),
+      name: NameSchema.describe('the add-on'),
+      job: z.string().max(64).describe('the UID of the job; a newer job is left alone'),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  consent: 'allow',
+  describe: ({ name }) => createMessage('step.chart.restart', { name }),
+  touches: () => [],
+  effect: (view, _host, { name }) => ({
+    hosts: Object.fromEntries(
+      Object.entries(view.hosts).flatMap(([id, { own }]) => {
+        const { chart, ...status } = own.manifests[name] ?? {}
+        return chart?.failed === undefined ? [] : [[id, { manifests: { ...own.manifests, [name]: status } }]]
+      }),
+    ),
+  }),
+  secrets: () => [],
+  timeout: 60_000,
+  undo: { irreversible: createMessage('step.chart.restart.irreversible') },
+  example: { cluster: ClusterNameSchema.parse('home'), name: 'metallb', job: '6c1f1f0e' },
+})
