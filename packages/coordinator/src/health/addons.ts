@@ -12,21 +12,32 @@ export const findAddonProblems = (
   addons: NonNullable<ClusterResponse['addons']>,
 ): readonly Finding[] => {
   if (state.runs.get(cluster.name)?.endedAt === null) return []
-  return addons.flatMap(({ name, ready, said: message, changedOn }): readonly Finding[] => {
-    const args = { cluster: cluster.name, name }
-    if (changedOn.length > 0)
-      return [
-        {
-          level: 'asks',
-          said: createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') }),
-          on: [],
-        },
-      ]
-    if (ready) return []
-    const why =
-      message === null
-        ? createMessage('finding.addon-late', args)
-        : createMessage('finding.addon-late.why', { ...args, why: message })
-    return [{ level: 'asks', said: why, on: [] }]
-  })
+  return addons.flatMap(
+    ({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
+      const args = { cluster: cluster.name, name }
+      if (changedOn.length > 0)
+        return [
+          {
+            level: 'asks',
+            said: createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') }),
+            on: [],
+          },
+        ]
+      if (rolledBack)
+        return [
+          {
+            level: 'asks',
+            said: createMessage('finding.addon-rolled-back', { ...args, why: message ?? '' }),
+            on: [],
+          },
+        ]
+      if (ready)
+        return hasUpdate ? [{ level: 'note', said: createMessage('finding.addon-update', args), on: [] }] : []
+      const why =
+        message === null
+          ? createMessage('finding.addon-late', args)
+          : createMessage('finding.addon-late.why', { ...args, why: message })
+      return [{ level: 'asks', said: why, on: [] }]
+    },
+  )
 }

@@ -1,37 +1,76 @@
-import { type ClusterResponse, type HostId, builtInAddonChart, type ReportedFacts } from '@drover/protocol'
+import { type AddonSpec, type ClusterResponse, type HostId, type ReportedFacts } from '@drover/protocol'
 import { type AddonManifest, desiredManifests } from '../core/planner/addons/index.ts'
+import { addonsWithPendingUpdate } from '../core/planner/addons/pending-updates.ts'
+import { resolvedChartOf } from '../core/planner/addons/resolve-charts.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
 type ManifestReport = ReportedFacts['manifests'][string]
-/** One server's report on a manifest file. The report is undefined if the server doesn't have the file. */
-type Observation = { readonly host: string; readonly report: ManifestReport | undefined }
+type AddonView = NonNullable<ClusterResponse['addons']>[number]
+type Server = { readonly host: string; readonly manifests: ReportedFacts['manifests'] }
 
-const observationsOf = (
-  state: FleetState,
-  { settled: { roles } }: ClusterRow,
-  name: string,
-): readonly Observation[] =>
-  Object.keys(roles)
-    .filter((id) => roles[id as HostId] === 'server')
+const serversOf = (state: FleetState, { settled: { roles } }: ClusterRow): readonly Server[] =>
+  (Object.keys(roles) as HostId[])
+    .filter((id) => roles[id] === 'server')
     .map((id) => ({
-      host: hostNameOf(state, id as HostId),
-      report: state.hosts.get(id as HostId)?.facts?.value.facts.manifests[name],
+      host: hostNameOf(state, id),
+      manifests: state.hosts.get(id)?.facts?.value.facts.manifests ?? {},
     }))
 
-/**
- * Returns the best server report on this version of a manifest: ready, else applied, else any. All servers
- * see the same objects, so one positive report is enough.
- */
-const bestReportOf = (
-  observations: readonly Observation[],
-  { sha256 }: AddonManifest,
-): ManifestReport | undefined => {
-  const reports = observations.flatMap((observation) =>
-    observation.report?.sha256 === sha256 ? [observation.report] : [],
+const reportsOn = (servers: readonly Server[], { name }: AddonManifest): readonly ManifestReport[] =>
+  servers.flatMap(({ manifests }) => manifests[name] ?? [])
+
+/** All servers see the same objects, so one positive report is enough. */
+const bestOf = (reports: readonly ManifestReport[]): ManifestReport | undefined =>
+  reports.find(({ ready }) => ready) ?? reports.find(({ applied }) => applied) ?? reports[0]
+
+const statusOf = (
+  reports: readonly (ManifestReport | undefined)[],
+): Pick<AddonView, 'applied' | 'ready' | 'said'> => ({
+  applied: reports.every((one) => one?.applied === true),
+  ready: reports.every((one) => one?.ready === true),
+  said: reports.find((one) => one?.ready !== true)?.said ?? null,
+})
+
+const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[]): Partial<AddonView> => {
+  const [chart] = files.flatMap((file) =>
+    reportsOn(servers, file).flatMap((report) =>
+      report.chart?.rolledBack?.sha256 === file.sha256 ? [report.chart] : [],
+    ),
   )
-  return reports.find(({ ready }) => ready) ?? reports.find(({ applied }) => applied) ?? reports[0]
+  return chart?.rolledBack === undefined
+    ? {}
+    : {
+        version: chart.version ?? null,
+        applied: false,
+        ready: false,
+        said: chart.rolledBack.said,
+        rolledBack: true,
+      }
+}
+
+const addonView = (cluster: ClusterRow, servers: readonly Server[], addon: AddonSpec): AddonView => {
+  const files = desiredManifests(cluster).filter((manifest) => manifest.addon === addon.name)
+  const hasUpdate = addonsWithPendingUpdate(
+    cluster,
+    servers.map(({ manifests }) => manifests),
+  ).includes(addon.name)
+  // Until an update is approved, the files that the servers have are the right ones.
+  const reports = hasUpdate
+    ? files.flatMap((file) => bestOf(reportsOn(servers, file)) ?? [])
+    : files.map((file) => bestOf(reportsOn(servers, file).filter(({ sha256 }) => sha256 === file.sha256)))
+  const changed = servers.filter(({ manifests }) =>
+    files.some(({ name }) => manifests[name]?.changed === true),
+  )
+  return {
+    name: addon.name,
+    version: resolvedChartOf(cluster.settled, addon).version ?? null,
+    ...statusOf(reports),
+    changedOn: changed.map(({ host }) => host),
+    ...(hasUpdate ? { hasUpdate } : {}),
+    ...rollbackOf(servers, files),
+  }
 }
 
 /**
@@ -39,17 +78,4 @@ const bestReportOf = (
  * reports.
  */
 export const addonsView = (state: FleetState, cluster: ClusterRow): NonNullable<ClusterResponse['addons']> =>
-  (cluster.spec.addons ?? []).map((addon) => {
-    const files = desiredManifests(cluster).filter((manifest) => manifest.addon === addon.name)
-    const observations = files.map((file) => ({ file, seen: observationsOf(state, cluster, file.name) }))
-    const reports = observations.map(({ file, seen }) => bestReportOf(seen, file))
-    const changed = observations.flatMap(({ seen }) => seen.filter((one) => one.report?.changed === true))
-    return {
-      name: addon.name,
-      version: addon.version ?? builtInAddonChart(addon)?.version ?? null,
-      applied: reports.every((one) => one?.applied === true),
-      ready: reports.every((one) => one?.ready === true),
-      said: reports.find((one) => one?.ready !== true)?.said ?? null,
-      changedOn: [...new Set(changed.map(({ host }) => host))],
-    }
-  })
+  (cluster.spec.addons ?? []).map((addon) => addonView(cluster, serversOf(state, cluster), addon))

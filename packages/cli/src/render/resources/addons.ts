@@ -4,9 +4,10 @@ import { renderTable } from '../text/table.ts'
 
 type Addon = NonNullable<ClusterResponse['addons']>[number]
 
-const stateOf = ({ applied, ready, changedOn }: Addon): string => {
+const stateOf = ({ applied, ready, changedOn, rolledBack, hasUpdate }: Addon): string => {
   if (changedOn.length > 0) return `changed by hand on ${changedOn.join(', ')}`
-  if (ready) return 'ready'
+  if (rolledBack) return 'rolled back'
+  if (ready) return hasUpdate ? 'ready, update available' : 'ready'
   return applied ? 'not ready' : 'not applied'
 }
 

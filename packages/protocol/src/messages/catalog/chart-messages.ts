@@ -16,7 +16,7 @@ export const CHART_MESSAGES = {
     "add-on {name} was rolled back, because its change didn't become ready: {why}. The rollback has failed too: {now}. Fix the cause and retry",
   'wait.chart.locked': `Longhorn stays until you confirm that its volumes may be deleted: kubectl -n longhorn-system patch settings.longhorn.io deleting-confirmation-flag --type merge -p '{"value":"true"}'`,
   'wait.chart.locked.ends': 'its removal is confirmed',
-  'agent-too-old.chart': 'install the chart of add-on {name}',
+  'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': 'add-on {name} changes from version {from} to {to}',
   'finding.chart-pin':
     'add-on {name} changes from version {from} to {to}, the default of this Drover release',
@@ -57,6 +57,6 @@ export const CHART_FIXES = {
   'finding.addon-remains': 'delete what you no longer need with kubectl',
   'finding.traefik-returns':
     "before you approve this plan, hand them over: kubectl get crd -o name | grep 'traefik.io$' | xargs -I CRD sh -c 'kubectl label --overwrite CRD app.kubernetes.io/managed-by=Helm && kubectl annotate --overwrite CRD meta.helm.sh/release-name=traefik-crd meta.helm.sh/release-namespace=kube-system'",
-  'finding.addon-update': 'to see and approve it, run drover apply -f SPEC',
+  'finding.addon-update': 'to see and approve it, run drover apply {cluster}',
   'finding.addon-rolled-back': 'correct the spec, or undo the change in it, and run drover apply -f SPEC',
 } as const

@@ -1,6 +1,14 @@
-import { type Finding, parseCidr, type PlannerInput, createMessage } from '@drover/protocol'
-import { checkPoolIsFree, type AddressPool, parseAddressPool } from '@drover/protocol/spec'
+import {
+  type AddonSpec,
+  Capability,
+  type Finding,
+  parseCidr,
+  type PlannerInput,
+  createMessage,
+} from '@drover/protocol'
+import { checkPoolIsFree, knownAddon, type AddressPool, parseAddressPool } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { agentTooOldFinding } from '../agent-too-old.ts'
 import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
 
@@ -61,14 +69,25 @@ const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
     : [finding('asks', createMessage('finding.pool-partly', args), on)]
 }
 
+/** Older Drover agents wait for every pod in a chart's namespace, which suits only the built-in add-ons. */
+const checkAgents = (input: PlannerInput, addon: AddonSpec): readonly Finding[] =>
+  addon.manifest !== undefined || knownAddon(addon) !== undefined
+    ? []
+    : remainingMembersOf(input, 'server')
+        .filter(({ id }) => (input.view.hosts[id]?.capability ?? Infinity) < Capability.anyChart)
+        .map((server) =>
+          agentTooOldFinding(server, createMessage('agent-too-old.chart', { name: addon.name })),
+        )
+
 /**
  * Checks that load balancer pools are unused and inside the hosts' network, and that hosts meet Longhorn's
  * requirements.
  */
 export const checkAddonRequirements = (input: PlannerInput): readonly Finding[] =>
-  (input.spec.addons ?? []).flatMap(({ name, pool = [] }) => [
-    ...pool.flatMap((text) => checkPool(input, text)),
-    ...(name === 'longhorn'
+  (input.spec.addons ?? []).flatMap((addon) => [
+    ...checkAgents(input, addon),
+    ...(addon.pool ?? []).flatMap((text) => checkPool(input, text)),
+    ...(addon.name === 'longhorn'
       ? remainingMembersOf(input).flatMap((member) => checkLonghorn(input, member))
       : []),
   ])

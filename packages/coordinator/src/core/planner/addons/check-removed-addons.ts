@@ -1,5 +1,11 @@
-import { type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
-import { summarizeApprovedManifest } from '@drover/protocol/spec'
+import { type AddonSpec, type ClusterSpec, type Finding, createMessage } from '@drover/protocol'
+import {
+  chartNamespaceOf,
+  disabledComponentsOf,
+  knownAddon,
+  summarizeApprovedManifest,
+} from '@drover/protocol/spec'
+import { installedChartOf } from './check-chart-changes.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../resolve/resolve-input.ts'
 
@@ -13,8 +19,7 @@ const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMa
     }),
   )
 
-/** Objects removed from a spec are deleted, so the operator is warned if that deletes data. */
-export const checkRemovedAddons = ({ approved, spec }: ResolveInput): readonly Finding[] => {
+const checkDataLoss = ({ approved, spec }: ResolveInput): readonly Finding[] => {
   if (approved?.addons === undefined) return []
   const stays = dataObjectsIn(spec)
   const gone = [...dataObjectsIn(approved)].filter(([what]) => !stays.has(what))
@@ -25,4 +30,33 @@ export const checkRemovedAddons = ({ approved, spec }: ResolveInput): readonly F
       createMessage(name === 'longhorn' ? 'finding.longhorn-leaves' : 'finding.addon-data', { name, what }),
     )
   })
+}
+
+/** What Helm leaves of a built-in add-on besides its namespace. */
+const REMAINS: Readonly<Record<string, string>> = {
+  'cert-manager': ', and so do its CRDs, your Certificates and their Secrets, which are no longer renewed',
+  traefik: ', and so do its CRDs and your IngressRoutes',
+  monitoring: ", and so do its CRDs, their objects and the volume with Prometheus's data",
+}
+
+const checkRemovedChart = ({ spec }: ResolveInput, addon: AddonSpec): readonly Finding[] => {
+  const args = { name: addon.name, namespace: chartNamespaceOf(addon) }
+  if (knownAddon(addon) === undefined) return [finding('asks', createMessage('finding.chart-removed', args))]
+  const isBundledTraefikBack = addon.name === 'traefik' && !disabledComponentsOf(spec).includes('traefik')
+  return [
+    finding('note', createMessage('finding.addon-remains', { ...args, rest: REMAINS[addon.name] ?? '' })),
+    ...(isBundledTraefikBack ? [finding('asks', createMessage('finding.traefik-returns'))] : []),
+  ]
+}
+
+const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
+
+/** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
+export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
+  const staying = new Set((input.spec.addons ?? []).filter(isChart).map(({ name }) => name))
+  const removed = (input.approved?.addons ?? []).filter(
+    (addon) =>
+      isChart(addon) && !staying.has(addon.name) && installedChartOf(input, addon.name) !== undefined,
+  )
+  return [...checkDataLoss(input), ...removed.flatMap((addon) => checkRemovedChart(input, addon))]
 }

@@ -20,7 +20,7 @@ import { renderTraefik } from './traefik.ts'
 
 /**
  * The built-in add-ons. To add one, create a file in this folder and list it here, in `known-addons.ts` and
- * in the protocol's `charts.ts`.
+ * in the protocol's `charts.ts`. When one's files change, raise `ADDON_REVISION`.
  */
 const RENDERERS: Readonly<Record<string, AddonRenderer>> = {
   metallb: renderMetallb,

@@ -18,6 +18,8 @@ import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { nextStepFiles } from './manifest-secrets.ts'
+import { addonsWithPendingUpdate } from './pending-updates.ts'
+import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
@@ -116,13 +118,33 @@ const whyWanted: Why = (args) => createMessage('why.manifests', args)
 const whyLeaving: Why = ({ names }) => createMessage('why.manifests.leaving', { names })
 
 /** Waits for the first file that isn't ready, which also blocks the files after it. */
-const awaitFirst = (servers: readonly Member[], due: readonly DueFile[]): readonly Wait[] => {
+const awaitFirst = (input: PlannerInput, servers: readonly Member[], due: readonly DueFile[]): RuleResult => {
   const firstNotReady = due.find(({ file, status }) => file.sha256 !== null && status?.ready === false)
-  if (firstNotReady === undefined) return []
+  if (firstNotReady === undefined) return { kind: 'done' }
   const { file, status } = firstNotReady
-  const isLeaving = file.sha256 === EMPTY_DIGEST
-  return [waitForManifest(servers, { name: file.name, said: status?.said ?? null, isLeaving })]
+  const manifest = desiredManifests(input).find(({ name }) => name === file.name)
+  const pending = {
+    name: file.name,
+    addon: manifest?.addon,
+    said: status?.said ?? null,
+    isLeaving: manifest === undefined,
+  }
+  return (
+    (manifest && recoverChart(input, servers, manifest)) ??
+    ruleResult([], [waitForManifest(input, servers, pending)])
+  )
 }
+
+/** Emptying the manifest of a chart that refuses to be uninstalled would leave its release stuck. */
+const isLocked = (servers: readonly Member[], { file }: DueFile): boolean =>
+  servers.every(({ own }) => own.manifests[file.name]?.sha256 !== EMPTY_DIGEST) &&
+  servers.some(({ own }) => own.manifests[file.name]?.chart?.locked === true)
+
+const awaitUnlock = (input: PlannerInput, servers: readonly Member[], { file: { name } }: DueFile): Wait => ({
+  ...waitForManifest(input, servers, { name, said: null, isLeaving: true }),
+  reason: createMessage('wait.chart.locked'),
+  endsWhen: createMessage('wait.chart.locked.ends'),
+})
 
 const isUp = (server: Member): boolean => isRunningCurrentConfig(server) && server.own.k3s?.state === 'active'
 
@@ -131,17 +153,28 @@ const decide = (input: PlannerInput): RuleResult => {
   const isReady = isApiUp(input) && !needsEtcdMigration(input)
   if (!isReady || servers.some((server) => isReachable(input, server) && !isUp(server)))
     return { kind: 'done' }
-  const wanted = desiredManifests(input)
-  const leaving = { due: nextUnwanted(servers, wanted), why: whyLeaving }
+  const held = addonsWithPendingUpdate(
+    input,
+    servers.map(({ own }) => own.manifests),
+  )
+  const wanted = desiredManifests(input).filter(({ addon }) => !held.includes(addon))
+  const rollback = followRollbacks(input, servers, wanted)
+  if (rollback !== null) return rollback
+  const unwanted = nextUnwanted(servers, desiredManifests(input))
+  const locked = unwanted.filter((one) => isLocked(servers, one))
+  const leaving = { due: unwanted.filter((one) => !locked.includes(one)), why: whyLeaving }
   const installing = { due: nextWanted(servers, manifestsWithPackagesReady(input, wanted)), why: whyWanted }
   const results = [leaving, installing].map((of) =>
     decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
   )
   const actions = results.flatMap((result) => (result.kind === 'act' ? result.actions : []))
-  const waits = results.flatMap((result) => (result.kind === 'done' ? [] : result.waits))
+  const waits = [
+    ...results.flatMap((result) => (result.kind === 'done' ? [] : result.waits)),
+    ...locked.map((one) => awaitUnlock(input, servers, one)),
+  ]
   return actions.length + waits.length > 0
     ? ruleResult(actions, waits)
-    : ruleResult([], awaitFirst(servers, [...leaving.due, ...installing.due]))
+    : awaitFirst(input, servers, [...leaving.due, ...installing.due])
 }
 
 /**

@@ -3,16 +3,17 @@ import {
   type Message,
   createMessage,
   type ClusterViewPatch,
+  type PlannerInput,
   type Wait,
 } from '@drover/protocol'
+import { addonTimeoutMinutes } from '@drover/protocol/spec'
 import type { Member } from '../cluster-state/members.ts'
-
-/** How long an add-on may take to become ready. Large images may have to be pulled over a slow link first. */
-const TIMEOUT_MS = 15 * 60_000
 
 /** A manifest file that isn't ready yet, with the reported reason. */
 export type PendingManifest = {
   readonly name: string
+  /** The add-on that it belongs to, unless it is being removed. */
+  readonly addon?: string | undefined
   readonly said: string | null
   readonly isLeaving: boolean
 }
@@ -22,9 +23,9 @@ const assumeReady = (servers: readonly Member[], name: string): ClusterViewPatch
     servers.flatMap(({ id, own: { manifests } }): [string, Partial<HostFacts>][] => {
       const status = manifests[name]
       const ready = { applied: true, ready: true, said: null }
-      return status === undefined
-        ? []
-        : [[id, { manifests: { ...manifests, [name]: { ...status, ...ready } } }]]
+      if (status === undefined) return []
+      const { chart: _chart, ...rest } = status
+      return [[id, { manifests: { ...manifests, [name]: { ...rest, ...ready } } }]]
     }),
   ),
 })
@@ -43,15 +44,21 @@ const reasonOf = ({ name, said: message, isLeaving }: PendingManifest): Message 
  * Waits until k3s has applied a manifest and its pods are ready, or until a removed manifest's objects are
  * gone.
  */
-export const waitForManifest = (servers: readonly Member[], pending: PendingManifest): Wait => {
+export const waitForManifest = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  pending: PendingManifest,
+): Wait => {
   const { name, isLeaving } = pending
+  const addon = input.spec.addons?.find((one) => one.name === pending.addon)
   return {
     kind: 'manifest',
-    key: `manifest@${name}`,
+    // A run must not inherit the time that has passed before it.
+    key: `manifest@${name}${input.isIdle ? '/idle' : ''}`,
     reason: reasonOf(pending),
     on: servers.slice(0, 1).map(({ id }) => id),
     endsWhen: isLeaving ? createMessage('wait.manifest.gone.ends') : createMessage('wait.manifest.ends'),
-    limit: TIMEOUT_MS,
+    limit: addonTimeoutMinutes(addon ?? {}) * 60_000,
     assume: assumeReady(servers, name),
   }
 }

@@ -1,0 +1,167 @@
+import {
+  type Action,
+  createMessage,
+  type HostFacts,
+  type Message,
+  type PlannerInput,
+  type RuleResult,
+  type Wait,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { ruleResult } from '../actions/rule-result.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import type { Member } from '../cluster-state/members.ts'
+import type { AddonManifest } from './index.ts'
+import { waitForManifest } from './wait-manifest.ts'
+
+type Status = HostFacts['manifests'][string]
+type Report = { readonly server: Member; readonly status: Status }
+
+/** A manifest, the reachable servers' reports on files of its name, and the run's wait for it. */
+type Subject = {
+  readonly input: PlannerInput
+  readonly manifest: AddonManifest
+  readonly reports: readonly Report[]
+  readonly wait: Wait
+  /** Undefined until the run has waited for the manifest. A retry or a new run starts over. */
+  readonly since: number | undefined
+}
+
+/** How long a rollback may take, beyond the add-on's own time limit. */
+const ROLLBACK_MS = 10 * 60_000
+/** A change counts as the run's own if its manifest was written at most this long before the wait began. */
+const RECENT_CHANGE_MS = 10 * 60_000
+
+const subjectOf = (input: PlannerInput, servers: readonly Member[], manifest: AddonManifest): Subject => {
+  const { name, addon } = manifest
+  const wait = waitForManifest(input, servers, { name, addon, said: null, isLeaving: false })
+  const reports = servers.flatMap((server) => {
+    const status = server.own.manifests[name]
+    return status === undefined || !isReachable(input, server) ? [] : [{ server, status }]
+  })
+  return { input, manifest, reports, wait, since: input.isIdle ? undefined : input.waiting[wait.key] }
+}
+
+/** A wait without time stops the run at once, with its reason. */
+const stopRun = (wait: Wait, reason: Message): RuleResult => ruleResult([], [{ ...wait, reason, limit: 0 }])
+
+const restart = (
+  { input, manifest: { name } }: Subject,
+  { server, status }: Report,
+  job: string,
+): Action => ({
+  ...makeAction(
+    ['chart.restart', server.id],
+    { cluster: input.spec.cluster, name, job },
+    createMessage('why.chart.restart', { why: status.said ?? '' }),
+  ),
+  authority: { kind: 'spec' },
+})
+
+const isRolledBack = ({ manifest }: Subject, { chart }: Status): boolean =>
+  chart?.rolledBack?.sha256 === manifest.sha256
+
+const hasRollbackInFlight = ({ input, manifest }: Subject, { server }: Report): boolean =>
+  input.open.some(
+    (order) =>
+      order.kind === 'chart.rollback' && order.host === server.id && order.params.name === manifest.name,
+  )
+
+const rollBack = (subject: Subject, why: string): RuleResult => {
+  const { input, manifest, reports, wait } = subject
+  const { name, sha256 } = manifest
+  const actions = reports
+    .filter(
+      (report) =>
+        report.status.sha256 === sha256 &&
+        !isRolledBack(subject, report.status) &&
+        !hasRollbackInFlight(subject, report),
+    )
+    .map(({ server }): Action => ({
+      ...makeAction(
+        ['chart.rollback', server.id],
+        { cluster: input.spec.cluster, name, sha256, why },
+        createMessage('why.chart.rollback', { why }),
+      ),
+      authority: { kind: 'follow-up', after: [{ kind: 'manifests.set' }] },
+    }))
+  const reason = createMessage('wait.chart.rolling-back', { name, why })
+  return ruleResult(actions, [{ ...wait, reason, limit: wait.limit + ROLLBACK_MS }])
+}
+
+/** Longhorn can't be downgraded. */
+const allowsRollback = ({ input, manifest }: Subject): boolean =>
+  input.spec.addons?.find(({ name }) => name === manifest.addon)?.rollback ?? manifest.addon !== 'longhorn'
+
+/** Every server needs the working copy, because each applies its own file when k3s starts. */
+const canRollBack = (subject: Subject, since: number): boolean =>
+  allowsRollback(subject) &&
+  subject.reports.every(({ status }) => (status.chart?.changedAt ?? -Infinity) >= since - RECENT_CHANGE_MS)
+
+/**
+ * Handles a chart that isn't ready. A failure from before this run or retry restarts its job. One that the
+ * run has seen happen, or the time limit, rolls a change back. Returns null to keep waiting.
+ */
+export const recoverChart = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  manifest: AddonManifest,
+): RuleResult | null => {
+  const subject = subjectOf(input, servers, manifest)
+  const { wait, since } = subject
+  const report = subject.reports.find(({ status }) => status.sha256 === manifest.sha256)
+  if (report === undefined) return null
+  const failed = report.status.chart?.failed
+  if (failed !== undefined && (since === undefined || failed.isStale))
+    return ruleResult([restart(subject, report, failed.job)], [])
+  return since === undefined || (failed === undefined && input.now - since < wait.limit)
+    ? null
+    : giveUp(subject, report.status, since)
+}
+
+const giveUp = (subject: Subject, { said, chart }: Status, since: number): RuleResult | null => {
+  const why = said ?? "k3s hasn't applied it"
+  if (canRollBack(subject, since)) return rollBack(subject, why)
+  return chart?.failed === undefined
+    ? null
+    : stopRun(subject.wait, createMessage('wait.chart.failed', { name: subject.manifest.name, why }))
+}
+
+const followRollback = (subject: Subject): RuleResult | null => {
+  const {
+    manifest: { name },
+    reports,
+    wait,
+    since,
+  } = subject
+  const done = reports.filter(({ status }) => isRolledBack(subject, status))
+  if (
+    since === undefined ||
+    (done.length === 0 && !reports.some((report) => hasRollbackInFlight(subject, report)))
+  )
+    return null
+  const [why = ''] = [
+    ...done.map(({ status }) => status.chart?.rolledBack?.said),
+    ...reports.map(({ status }) => status.said),
+  ].filter((text) => typeof text === 'string')
+  if (done.length < reports.length) return rollBack(subject, why)
+  if (done.some(({ status }) => status.ready))
+    return stopRun(wait, createMessage('wait.chart.rolled-back', { name, why }))
+  const failed = done.find(({ status }) => status.chart?.failed !== undefined)
+  return failed === undefined
+    ? rollBack(subject, why)
+    : stopRun(wait, createMessage('wait.chart.rollback-failed', { name, why, now: failed.status.said ?? '' }))
+}
+
+/**
+ * Follows a rollback that this run has begun, and stops the run when it has ended. Until then, no manifest
+ * may be written, or the change would be applied again. Returns null if there is no rollback.
+ */
+export const followRollbacks = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  wanted: readonly AddonManifest[],
+): RuleResult | null =>
+  wanted
+    .map((manifest) => followRollback(subjectOf(input, servers, manifest)))
+    .find((result) => result !== null) ?? null
