@@ -21,8 +21,10 @@ export const chartRestartStep = defineStep({
   effect: (view, _host, { name }) => ({
     hosts: Object.fromEntries(
       Object.entries(view.hosts).flatMap(([id, { own }]) => {
-        const { chart, ...status } = own.manifests[name] ?? {}
-        return chart?.failed === undefined ? [] : [[id, { manifests: { ...own.manifests, [name]: status } }]]
+        const status = own.manifests[name]
+        if (status?.chart?.failed === undefined) return []
+        const { chart: _chart, ...rest } = status
+        return [[id, { manifests: { ...own.manifests, [name]: rest } }]]
       }),
     ),
   }),

@@ -107,9 +107,9 @@ const createAliasCounter = (): ((value: unknown, at: number) => void) => {
  * A parser that takes linear time and refuses duplicate keys, deep nesting and aliases that expand without
  * bound. It uses js-yaml, which is ten times as fast as the library that reads specs.
  */
-export const createDocumentParser = (): DocumentParser => {
+export const createDocumentParser = (schema = SCHEMA): DocumentParser => {
   const count = createAliasCounter()
-  const options: LoadOptions & { readonly maxDepth: number } = { schema: SCHEMA, maxDepth: MAX_YAML_DEPTH }
+  const options: LoadOptions & { readonly maxDepth: number } = { schema, maxDepth: MAX_YAML_DEPTH }
   // An alias is the only node that has a value but no kind.
   const listener = (event: string, { kind, result, position }: State): void => {
     if (event === 'close' && (kind as string | null) === null && result !== null) count(result, position - 1)
