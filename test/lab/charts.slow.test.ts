@@ -17,7 +17,7 @@ const CHART = fileURLToPath(new URL('../fixtures/charts/hello', import.meta.url)
 const REPOSITORY = fileURLToPath(new URL('drover/chart-repository.ts', import.meta.url))
 const LIMIT = { timeoutMs: 900_000 }
 /** The exit code for a run that needs attention. */
-const STOPPED = 1
+const STOPPED = 3
 const PASSWORD = 'a "quoted": password'
 
 const [JOB_IMAGE = ''] = addonFiles('', '.tar')

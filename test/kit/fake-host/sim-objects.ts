@@ -10,10 +10,10 @@ const respond = (status: number, body: object = {}): LoopbackResponse => ({
   body: JSON.stringify(body),
 })
 
-/** Reads RBAC objects and certificate signing requests. Returns undefined for any other URL. */
+/** Reads RBAC objects, certificate signing requests and Helm's objects. Returns undefined for any other URL. */
 export const readSimObject = (root: string, url: string): LoopbackResponse | undefined => {
   const { pathname, search } = new URL(url)
-  if (!/^\/apis\/(?:rbac|certificates)\./.test(pathname)) return undefined
+  if (!/^\/apis\/(?:rbac\.|certificates\.|helm\.|batch\/.*\/helm-)/.test(pathname)) return undefined
   const { objects } = readHostState(root)
   if (search === '') return respond(pathname in objects ? 200 : 404, objects[pathname])
   const items = Object.entries(objects).flatMap(([path, item]) => (path.startsWith(pathname) ? [item] : []))
@@ -27,7 +27,7 @@ export const changeSimObject = (
 ): LoopbackResponse =>
   updateHostState(root, ({ objects }) => {
     const created = `${path}/${String(objectAt(body, 'metadata')['name'])}`
-    const key = method === 'POST' ? created : path.replace(/\/approval$/, '')
+    const key = method === 'POST' ? created : path.replace(/\/approval$|\?.*/, '')
     if (key in objects === (method === 'POST')) return respond(method === 'POST' ? 409 : 404)
     const status = { ...objectAt(body, 'status'), certificate: btoa(SIM_CERTIFICATE) }
     if (method === 'DELETE') Reflect.deleteProperty(objects, key)

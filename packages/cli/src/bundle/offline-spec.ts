@@ -1,4 +1,5 @@
 import { type AddonSpec, AddonSpecSchema, K3sVersionSchema, normalizePastedYaml } from '@drover/protocol'
+import { expandChartFields, type SpecFiles } from '@drover/protocol/spec'
 import { type Document, isMap, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
@@ -54,8 +55,13 @@ const addonMaps = (document: Document): readonly YAMLMap[] => {
 const BundledAddonSchema = z.object(AddonSpecSchema.omit({ pool: true, email: true }).shape)
 
 /** Returns the spec's add-ons, with only the fields that determine their charts and images. */
-export const addonsInSpec = (text: string): readonly AddonSpec[] => {
+export const addonsInSpec = (text: string, files: SpecFiles): readonly AddonSpec[] => {
   const document = documentOf(text)
+  const faultsInFiles = expandChartFields(document, files).map(
+    ({ path, reason }) => `${path.join('.')} ${reason}`,
+  )
+  if (faultsInFiles.length > 0)
+    throw new CliError(2, faultsInFiles.join('; '), { remedy: 'To find the line: drover plan -f SPEC' })
   return addonMaps(document).map((item, at) => {
     const addon = BundledAddonSchema.safeParse(item.toJS(document))
     if (addon.success) return addon.data
@@ -101,7 +107,9 @@ export const toOfflineSpec = (text: string, { files, manifests }: BundledFiles):
   inlineFiles(document, manifests)
   for (const item of addonMaps(document)) {
     const chart = files.find(({ name }) => name === chartFileName(String(item.get('name'))))
-    if (chart !== undefined) item.set('chart', `sha256:${chart.sha256}`)
+    if (chart === undefined) continue
+    item.set('chart', `sha256:${chart.sha256}`)
+    for (const field of ['repository', 'auth', 'ca', 'plainHttp']) item.delete(field)
   }
   return document.toString({ lineWidth: 0 })
 }

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
-import { type AddonSpec, cachedChartHash, builtInAddonChart, VIP_SETTINGS } from '@drover/protocol'
+import { type AddonSpec, VIP_SETTINGS } from '@drover/protocol'
+import { chartSourceOf } from '@drover/protocol/spec'
 import type { Io } from '../io.ts'
 import { sha256OfFile } from './download-file.ts'
 import { findImages } from './find-images.ts'
@@ -44,15 +45,15 @@ const collectArtifacts = async (
   { folder, k3s, manifests }: PackAddonsOptions,
 ): Promise<AddonArtifacts> => {
   const { manifest = '' } = addon
-  const known = builtInAddonChart(addon)
-  if (known === undefined) {
+  const source = chartSourceOf(addon)
+  if (source === undefined) {
     const text = manifests[manifest] ?? manifest
     const skipped = /\bHelmChart\b/.test(text)
       ? [`add-on ${addon.name}: the charts of its HelmChart objects, and their images`]
       : []
     return { images: findImages(text, 'manifest'), skipped }
   }
-  if (cachedChartHash(addon) !== undefined)
+  if (source.kind === 'cache')
     return {
       skipped: [
         `add-on ${addon.name}: its chart comes from the coordinator's cache; remove its chart field to bundle it`,
@@ -61,7 +62,7 @@ const collectArtifacts = async (
   io.err(`chart of ${addon.name}\n`)
   const name = chartFileName(addon.name)
   const path = resolve(folder, name)
-  const images = await pullChart(addon, known, { path, k3s })
+  const images = await pullChart(addon, source, { path, k3s })
   return { images, files: [{ name, kind: 'chart', arch: 'amd64', sha256: await sha256OfFile(path) }] }
 }
 
@@ -85,7 +86,7 @@ export const packAddons = async (
   const needs = new Map<string, AddonArtifacts>(
     hasKubeVip(spec) ? [['vip', { images: [VIP_SETTINGS.image] }]] : [],
   )
-  for (const addon of addonsInSpec(spec)) {
+  for (const addon of addonsInSpec(spec, options.manifests)) {
     const whose = `add-on ${addon.name}`
     needs.set(whose, await skipIfToolMissing([whose], collectArtifacts(io, addon, options)))
   }

@@ -1,13 +1,58 @@
 import { mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { k3sAddonName, type AddonSpec, type Chart } from '@drover/protocol'
+import { type AddonSpec, builtInAddonChart, k3sAddonName } from '@drover/protocol'
+import { chartNamespaceOf, type ChartSource } from '@drover/protocol/spec'
+import * as z from 'zod'
+import { CliError } from '../cli-error.ts'
 import { findImages } from './find-images.ts'
-import { runTool } from './run-tool.ts'
+import { MissingToolError, runTool } from './run-tool.ts'
 
-const sourceOf = ({ chart, version }: AddonSpec, known: Chart): readonly string[] => {
-  const pinned = ['--version', version ?? known.version]
-  if (chart === undefined) return [known.chart, '--repo', known.repo, ...pinned]
-  return chart.startsWith('oci:') ? [chart, ...pinned] : [chart]
+/** A source that helm can pull from. */
+export type RemoteChartSource = Exclude<ChartSource, { kind: 'cache' }>
+
+const RepositoriesSchema = z.array(z.object({ name: z.string(), url: z.string() }))
+
+const withoutSlash = (url: string): string => url.replace(/\/$/, '')
+
+/** Only hosts can read the spec's login. helm uses the user's own if the repository is given by its name. */
+const repositoryNameOf = async (addon: AddonSpec, url: string): Promise<string> => {
+  const listed = await runTool('helm', ['repo', 'list', '-o', 'json']).catch((error: unknown) => {
+    if (error instanceof MissingToolError) throw error
+    return '[]' // Helm 3 fails if there are no repositories.
+  })
+  const found = RepositoriesSchema.parse(JSON.parse(listed)).find(
+    (one) => withoutSlash(one.url) === withoutSlash(url),
+  )
+  if (found !== undefined) return found.name
+  throw new CliError(1, `the repository of add-on ${addon.name} needs a login, which helm doesn't have`, {
+    remedy: `Log in, then run this again: helm repo add ${addon.name} ${url} --username USER`,
+  })
+}
+
+const sourceArguments = async (addon: AddonSpec, source: RemoteChartSource): Promise<readonly string[]> => {
+  const version = addon.version ?? builtInAddonChart(addon)?.version
+  const pinned = version === undefined || source.kind === 'archive' ? [] : ['--version', version]
+  if (source.kind !== 'repository')
+    return [source.url, ...pinned, ...(addon.plainHttp === true ? ['--plain-http'] : [])]
+  return addon.auth === undefined
+    ? [source.chart, '--repo', source.repo, ...pinned]
+    : [`${await repositoryNameOf(addon, source.repo)}/${source.chart}`, ...pinned]
+}
+
+/** Writes a file for helm, and returns the option that names it. */
+const fileOption = async (option: string, path: string, content: string): Promise<readonly string[]> => {
+  await writeFile(path, content)
+  return [option, path]
+}
+
+/** Includes the values for an upgrade of CRDs, because the cluster may have an older version of the chart. */
+const valuesArguments = async (addon: AddonSpec, folder: string): Promise<readonly string[]> => {
+  const builtIn = builtInAddonChart(addon)
+  const layers = [builtIn?.values, builtIn?.crdUpgradeValues, addon.values].filter((one) => one !== undefined)
+  const options = layers.map((values, at) =>
+    fileOption('-f', join(folder, `${String(at)}.json`), JSON.stringify(values)),
+  )
+  return (await Promise.all(options)).flat()
 }
 
 /**
@@ -16,19 +61,24 @@ const sourceOf = ({ chart, version }: AddonSpec, known: Chart): readonly string[
  */
 export const pullChart = async (
   addon: AddonSpec,
-  known: Chart,
+  source: RemoteChartSource,
   to: { readonly path: string; readonly k3s: string },
 ): Promise<readonly string[]> => {
   const tempDir = await mkdtemp(`${to.path}.part-`)
   try {
-    await runTool('helm', ['pull', ...sourceOf(addon, known), '--destination', tempDir])
-    for (const file of await readdir(tempDir)) await rename(join(tempDir, file), to.path)
-    const [defaultValues, specValues] = [join(tempDir, 'own.json'), join(tempDir, 'asked.json')]
-    await writeFile(defaultValues, JSON.stringify(known.values))
-    await writeFile(specValues, JSON.stringify(addon.values ?? {}))
-    const clusterFlags = [
+    const ca = addon.ca === undefined ? [] : await fileOption('--ca-file', join(tempDir, 'ca.pem'), addon.ca)
+    await runTool('helm', [
+      'pull',
+      ...(await sourceArguments(addon, source)),
+      ...ca,
+      '--destination',
+      tempDir,
+    ])
+    for (const file of await readdir(tempDir))
+      if (file !== 'ca.pem') await rename(join(tempDir, file), to.path)
+    const cluster = [
       '--namespace',
-      known.space,
+      chartNamespaceOf(addon),
       '--kube-version',
       to.k3s,
       '--api-versions',
@@ -37,12 +87,9 @@ export const pullChart = async (
     const args = [
       k3sAddonName(addon.name),
       to.path,
-      ...clusterFlags,
+      ...cluster,
       '--skip-tests',
-      '-f',
-      defaultValues,
-      '-f',
-      specValues,
+      ...(await valuesArguments(addon, tempDir)),
     ]
     return findImages(await runTool('helm', ['template', ...args]), 'chart')
   } finally {

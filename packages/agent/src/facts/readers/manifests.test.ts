@@ -1,166 +1,291 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { EMPTY_MANIFEST, manifestPath, MANIFESTS_DIR, textDigest, renderManifest } from '@drover/protocol'
+import { gzipSync } from 'node:zlib'
+import {
+  EMPTY_MANIFEST,
+  manifestPath,
+  MANIFESTS_DIR,
+  renderManifest,
+  type ReportedFacts,
+  textDigest,
+} from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
-import { createManifestsReader } from './manifests.ts'
+import type { HostWriter } from '../../host/host.ts'
+import { keepWorkingCopy, restoreWorkingCopy } from '../../steps/charts/working-copy.ts'
+import { createManifestsReader, readManifests } from './manifests.ts'
 
 const fresh = createPreparedHostFactory()
 
-type Table = readonly Readonly<Record<string, string>>[]
+/** The fake API server's responses, by a pattern for the URL; the first match counts. A number is a status. */
+type Responses = Readonly<Record<string, object | string | number>>
 
-const tableOf = (rows: Table): string => {
-  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))]
-  return JSON.stringify({
-    kind: 'Table',
-    columnDefinitions: names.map((name) => ({ name })),
-    rows: rows.map((row) => ({ cells: names.map((name) => row[name]) })),
+const APPS = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
+const chartFile = (body: string): string =>
+  renderManifest({ charts: ['kube-system/drover-apps'], pods: ['apps/'] }, body)
+const CHART = chartFile('kind: HelmChart\n')
+
+const hostWith = async (
+  text: string,
+  responses: Responses,
+  { name = 'apps', root = '' } = {},
+): Promise<HostWriter> => {
+  const folder = root || (await fresh('manifests.set'))
+  mkdirSync(`${folder}${MANIFESTS_DIR}`, { recursive: true })
+  writeFileSync(`${folder}${manifestPath(name)}`, text)
+  writeFileSync(`${folder}${MANIFESTS_DIR}/coredns.yaml`, text)
+  const columnDefinitions = [{ name: 'Name' }, { name: 'Checksum' }]
+  const addons = { kind: 'Table', columnDefinitions, rows: [{ cells: [`drover-${name}`, textDigest(text)] }] }
+  const all = Object.entries({ '/addons\\?': addons, ...responses })
+  return fakeHostAt(folder, ({ url }) => {
+    const found = all.find(([pattern]) => new RegExp(pattern).test(decodeURIComponent(url)))?.[1] ?? 404
+    if (typeof found === 'number') return { status: found, body: '' }
+    return { status: 200, body: typeof found === 'string' ? found : JSON.stringify(found) }
   })
 }
-
-/** The fake API server's responses, keyed by path suffix. */
-type ApiResponses = Readonly<Record<string, Table | object | string>>
 
 const readStatus = async (
   text: string,
-  responses: ApiResponses,
-  read = createManifestsReader(),
-): Promise<unknown> => {
-  const name = 'apps'
-  const root = await fresh('manifests.set')
-  mkdirSync(`${root}${MANIFESTS_DIR}`, { recursive: true })
-  writeFileSync(`${root}${manifestPath(name)}`, text)
-  writeFileSync(`${root}${MANIFESTS_DIR}/coredns.yaml`, text)
-  const host = fakeHostAt(root, ({ url }) => {
-    const path = new URL(url).pathname
-    const found =
-      Object.entries(responses).find(([end]) => path.endsWith(end) || url.endsWith(end))?.[1] ?? []
-    if (typeof found === 'string') return { status: 200, body: found }
-    return { status: 200, body: Array.isArray(found) ? tableOf(found) : JSON.stringify(found) }
-  })
-  return (await read(host))[name]
-}
+  responses: Responses,
+  read = readManifests,
+): Promise<ReportedFacts['manifests'][string] | undefined> =>
+  (await read(await hostWith(text, responses)))['apps']
 
-const APPS = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
-const CHART = renderManifest({ charts: ['kube-system/apps'], pods: ['apps/'] }, 'kind: HelmChart\n')
-const applied = (text: string): ApiResponses => ({
-  '/addons': [{ Name: 'drover-apps', Checksum: textDigest(text) }],
-})
-const web = (ready: string, status: string): Table => [
-  { Name: 'other-1', Ready: '0/1', Status: 'Error' },
-  { Name: 'web-1', Ready: ready, Status: status },
-]
 const ready = { applied: true, ready: true, said: null }
-const notReady = (message: string | null): object => ({ applied: true, ready: false, said: message })
+const notReady = (message: string): object => ({ applied: true, ready: false, said: message })
 
-it('reports a manifest as ready once k3s has applied its checksum and its pods are ready', async () => {
-  expect(await readStatus(APPS, { ...applied(APPS), '/pods': web('1/1', 'Running') })).toEqual({
+const NOW = '2100-01-01T00:00:00Z'
+const OWNED = { 'meta.helm.sh/release-name': 'drover-apps', 'meta.helm.sh/release-namespace': 'apps' }
+const selector = { matchLabels: { app: 'web' } }
+const condition = (type: string, status = 'True'): object => ({ conditions: [{ type, status }] })
+const table = (...all: readonly object[]): object => ({
+  rows: all.map((metadata) => ({ object: { metadata } })),
+})
+
+const workload = (status: object = {}, annotations: object = OWNED): object => ({
+  metadata: {
+    name: 'web',
+    namespace: 'other',
+    generation: 2,
+    annotations,
+    labels: { 'helm.sh/chart': 'my-web-1.2.3' },
+  },
+  spec: { selector },
+  status: { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1, ...status },
+})
+const pod = (name: string, phase: string, metadata: object = {}): object => ({
+  metadata: { name, namespace: 'other', ...metadata },
+  spec: { nodeName: 'two' },
+  status: { phase },
+})
+const job = (status: object, { uid = '1', version = '1.2.3', creationTimestamp = NOW } = {}): object => {
+  const env = [{ name: 'VERSION', value: version }, { name: 'REPO' }, { name: 'CHART', value: 'web' }]
+  const metadata = { name: 'job', namespace: 'kube-system', uid, creationTimestamp }
+  return { metadata, spec: { selector, template: { spec: { containers: [{ env }] } } }, status }
+}
+const revision = (version: string, status: string): object => ({
+  name: `v${version}`,
+  namespace: 'apps',
+  creationTimestamp: NOW,
+  labels: { version, status },
+})
+
+const INSTALLED: Responses = {
+  '/helmcharts/drover-apps': {
+    metadata: { name: 'drover-apps', namespace: 'kube-system' },
+    spec: { chart: 'web', version: '1.2.3', targetNamespace: 'apps', valuesContent: 'a: 1' },
+  },
+  '/chart-values-': { data: { values: btoa('a: 1') } },
+  '/jobs/helm-install-': job(condition('Complete')),
+  '/secrets\\?': table(revision('1', 'deployed')),
+}
+const DEPLOYMENTS = '/v1/deployments\\?'
+const withDeployment = (status: object): Responses => ({
+  ...INSTALLED,
+  [DEPLOYMENTS]: { items: [workload(status)] },
+})
+
+it("reports a manifest as ready once k3s has applied it and its workloads are available, else with the pod's error", async () => {
+  expect(await readStatus(APPS, { '/deployments/web': workload() })).toEqual({
     sha256: textDigest(APPS),
     changed: false,
     ...ready,
   })
-  expect(await readStatus(APPS, { ...applied(APPS), '/pods': web('1/2', 'Running') })).toMatchObject(
-    notReady('default/web-1: Running'),
-  )
-  expect(await readStatus(APPS, { ...applied(APPS), '/pods': [] })).toMatchObject(
-    notReady('default/web has no pods yet'),
-  )
-})
-
-it("reports why a pod isn't ready from the pod's status", async () => {
+  expect(await readStatus(APPS, {})).toMatchObject(notReady("workload default/web doesn't exist"))
   const waiting = { reason: 'ErrImageNeverPull', message: 'x is not there' }
-  const pod = { status: { containerStatuses: [{ ready: false, state: { waiting } }] } }
+  const pods = [
+    pod('evicted', 'Failed'),
+    pod('leaving', 'Running', { deletionTimestamp: NOW }),
+    pod('new', 'Pending'),
+  ]
   expect(
     await readStatus(APPS, {
-      ...applied(APPS),
-      '/pods': web('0/1', 'ErrImageNeverPull'),
-      '/pods/web-1': pod,
+      '/statefulsets/web': workload({ availableReplicas: 0 }),
+      '/pods\\?': { items: pods },
+      '/pods/new': { status: { containerStatuses: [{ state: { waiting } }] } },
     }),
-  ).toMatchObject(notReady('default/web-1: ErrImageNeverPull: x is not there'))
+  ).toMatchObject(notReady('other/new: ErrImageNeverPull: x is not there'))
 })
 
 it("reports why k3s hasn't applied a manifest, and whether it was edited", async () => {
-  const failed = {
-    items: [
-      {
-        type: 'Warning',
-        reason: 'ParseManifestFailed',
-        message: 'no YAML',
-        metadata: { resourceVersion: '7' },
-      },
-    ],
+  const event = {
+    type: 'Warning',
+    reason: 'ParseManifestFailed',
+    message: 'no YAML',
+    metadata: { resourceVersion: '7' },
   }
-  expect(
-    await readStatus(APPS.replace('Deployment', 'Pod'), { ...applied(APPS), '/events': failed }),
-  ).toMatchObject({
+  const responses = { '/addons\\?': {}, '/events': { items: [event] } }
+  expect(await readStatus(APPS.replace('Deployment', 'Pod'), responses)).toMatchObject({
     changed: true,
     applied: false,
     ready: false,
     said: 'no YAML',
   })
-  expect(await readStatus('x'.repeat(2_000_000), {})).toMatchObject({ changed: true, applied: false })
+  expect(await readStatus('x'.repeat(5_000_000), responses)).toMatchObject({ changed: true, applied: false })
 })
 
-it('a Helm chart is reported as ready only once its install job has completed and its pods run', async () => {
-  const job = (completions: string): ApiResponses => ({
-    ...applied(CHART),
-    '/jobs': [{ Name: 'helm-install-apps', Completions: completions }],
+it.each<[string, Responses, object]>([
+  ['has no workloads', INSTALLED, ready],
+  [
+    'has a workload in another namespace',
+    withDeployment({}),
+    { ...ready, chart: { installed: true, version: '1.2.3' } },
+  ],
+  [
+    "stands beside another's broken workload",
+    { ...INSTALLED, [DEPLOYMENTS]: { items: [workload({ availableReplicas: 0 }, {})] } },
+    ready,
+  ],
+  [
+    'has a rollout that has not begun',
+    withDeployment({ observedGeneration: 1 }),
+    notReady("Deployment other/web: its rollout hasn't started"),
+  ],
+  [
+    'still runs a pod of the old revision',
+    withDeployment({ replicas: 2 }),
+    notReady('Deployment other/web: its pods are being replaced'),
+  ],
+  [
+    "has the old version's job",
+    { ...INSTALLED, '/jobs/helm-install-': job(condition('Complete'), { version: '1.0.0' }) },
+    { ready: false },
+  ],
+  [
+    "has the old values' job",
+    { ...INSTALLED, '/chart-values-': { data: { values: btoa('a: 0') } } },
+    { ready: false },
+  ],
+  ["can't list its workloads", { ...INSTALLED, [DEPLOYMENTS]: 500 }, { ready: false }],
+  [
+    'has a broken workload on the second page',
+    {
+      ...INSTALLED,
+      'continue=2': { items: [workload({ availableReplicas: 0 })] },
+      [DEPLOYMENTS]: { metadata: { continue: '2' }, items: [] },
+    },
+    notReady('Deployment other/web: 0/1 pods are available'),
+  ],
+])('judges a chart that %s', async (_what, responses, status) => {
+  expect(await readStatus(CHART, responses)).toMatchObject(status)
+})
+
+it.each([
+  ['Unknown', true],
+  ['False', false],
+])('a DaemonSet that lacks a pod on a Node whose Ready is %s is ready: %s', async (node, isReady) => {
+  const daemons = workload({ desiredNumberScheduled: 2, updatedNumberScheduled: 2, numberAvailable: 1 })
+  const responses = {
+    '/v1/daemonsets\\?': { items: [daemons] },
+    '/pods\\?': { items: [pod('a', 'Running')] },
+    '/nodes/two': { status: condition('Ready', node) },
+  }
+  expect((await readStatus(CHART, { ...INSTALLED, ...responses }))?.ready).toBe(isReady)
+})
+
+it("Helm's error is still reported after its pod is deleted, until a new job starts", async () => {
+  const read = createManifestsReader(() => 0)
+  const withJob = (one: object): Responses => ({
+    ...INSTALLED,
+    '/secrets\\?': table(),
+    '/jobs/helm-install-': one,
   })
-  const pods = [{ Name: 'a', Ready: '1/1', Status: 'Running' }]
-  expect(await readStatus(CHART, { ...job('1/1'), '/apps/pods': pods })).toMatchObject(ready)
-  expect(await readStatus(CHART, { ...job('0/1'), '/apps/pods': pods })).toMatchObject(
-    notReady('kube-system/helm-install-apps has no pods yet'),
-  )
-  const failed = [{ Name: 'helm-install-apps', Completions: '0/1', Status: 'Failed' }]
-  expect(await readStatus(CHART, { ...applied(CHART), '/jobs': failed })).toMatchObject(
-    notReady('k3s has tried to install chart apps in vain and given up: change its version or values'),
-  )
-  const running = [{ Name: 'helm-install-apps-x', Ready: '1/1', Status: 'Running' }]
-  expect(await readStatus(CHART, { ...job('0/1'), '/kube-system/pods': running })).toMatchObject(
-    notReady('chart apps is being installed'),
-  )
-})
-
-it('an add-on whose manifest was emptied counts as removed once its chart and pods are gone', async () => {
-  const empty = applied(EMPTY_MANIFEST)
-  expect(await readStatus(EMPTY_MANIFEST, empty)).toMatchObject(ready)
-  expect(await readStatus(EMPTY_MANIFEST, { ...empty, '/v1/pods': [{ Name: 'speaker' }] })).toMatchObject(
-    notReady('pod speaker is still there'),
-  )
-  const deleting = [{ Name: 'helm-delete-drover-apps-x', Ready: '1/1', Status: 'Running' }]
-  const charts = { ...empty, '/helmcharts': [{ Name: 'drover-apps' }] }
-  expect(await readStatus(EMPTY_MANIFEST, { ...charts, '/kube-system/pods': deleting })).toMatchObject(
-    notReady('chart drover-apps is being uninstalled'),
-  )
-})
-
-it("helm's error is still reported after its pod is deleted, until a new install job starts", async () => {
-  const read = createManifestsReader()
-  const job = (Selector: string, Status: string): ApiResponses => ({
-    ...applied(CHART),
-    '/jobs': [{ Name: 'helm-install-apps', Completions: '0/1', Status, Selector }],
-  })
-  const pods = { '/pods': [{ Name: 'helm-install-apps-x', Ready: '0/1', Status: 'Error' }] }
+  const pods = { '/pods\\?': { items: [pod('x', 'Running')] } }
   const harmless = '+ helm repo remove stable\nError: no repositories configured\n+ true\n++ helm ls\n'
-  const log = `${harmless}+ helm install apps\nError: INSTALLATION FAILED: no chart version found\nfor apps-9.9.9\n+ exit\n`
-  const message = notReady('helm says: INSTALLATION FAILED: no chart version found for apps-9.9.9')
-  expect(await readStatus(CHART, { ...job('uid=1', 'Running'), ...pods, '/log': log }, read)).toMatchObject(
-    message,
-  )
-  expect(await readStatus(CHART, job('uid=1', 'Failed'), read)).toMatchObject(message)
+  const log = `${harmless}+ helm install apps\nError: no chart version found\nfor apps-9.9.9\n+ exit\n`
+  const message = notReady('Helm: no chart version found for apps-9.9.9')
+  expect(await readStatus(CHART, { ...withJob(job({})), ...pods, '/log': log }, read)).toMatchObject(message)
+  expect(await readStatus(CHART, withJob(job(condition('Failed'))), read)).toMatchObject({
+    ...message,
+    chart: { installed: false, failed: { job: '1', isStale: false } },
+  })
   expect(
-    await readStatus(CHART, { ...job('uid=2', 'Running'), ...pods, '/log': harmless }, read),
-  ).toMatchObject(notReady('kube-system/helm-install-apps-x: Error'))
+    await readStatus(CHART, { ...withJob(job({}, { uid: '2' })), ...pods, '/log': harmless }, read),
+  ).toMatchObject(notReady('other/x: Running, but not ready'))
 })
 
-it('reports a chart as not ready when its latest release failed, even if the job succeeded', async () => {
-  const responses = (deployed: string): ApiResponses => ({
-    ...applied(CHART),
-    '/jobs': [{ Name: 'helm-install-apps', Completions: '1/1' }],
-    '/apps/pods': [{ Name: 'a', Ready: '1/1', Status: 'Running' }],
-    failed: [{ Name: 'sh.helm.release.v1.apps.v9' }],
-    deployed: [{ Name: `sh.helm.release.v1.apps.${deployed}` }],
+it("reports a failed revision with Helm's reason although its job succeeded, and whether it is older than the file", async () => {
+  const record = gzipSync(JSON.stringify({ info: { description: 'hook "a" failed' } })).toString('base64')
+  const failed = (more: object): Responses => ({
+    ...INSTALLED,
+    '/secrets\\?': table(revision('9', 'deployed'), { ...revision('10', 'failed'), ...more }),
+    '/secrets/v10': { data: { release: btoa(record) } },
   })
-  expect(await readStatus(CHART, responses('v8'))).toMatchObject({ ready: false })
-  expect(await readStatus(CHART, responses('v10'))).toMatchObject(ready)
+  expect(await readStatus(CHART, failed({}))).toMatchObject({
+    ...notReady('Helm: hook "a" failed'),
+    chart: { failed: { isStale: false } },
+  })
+  expect(
+    (await readStatus(CHART, failed({ creationTimestamp: '2020-01-01T00:00:00Z' })))?.chart?.failed?.isStale,
+  ).toBe(true)
+})
+
+it('an emptied manifest counts as removed once its chart and running pods are gone, also those of Traefik', async () => {
+  expect(
+    await readStatus(EMPTY_MANIFEST, { '/pods\\?': { items: [pod('hook', 'Succeeded')] } }),
+  ).toMatchObject(ready)
+  expect(await readStatus(EMPTY_MANIFEST, INSTALLED)).toMatchObject(
+    notReady('Helm is uninstalling its chart'),
+  )
+  const left = { 'instance=drover-traefik-ingress': { items: [pod('a', 'Running')] } }
+  expect(await readManifests(await hostWith(EMPTY_MANIFEST, left, { name: 'traefik' }))).toMatchObject({
+    traefik: notReady('pod other/a is still there'),
+  })
+})
+
+it.each([
+  ['false', true],
+  ['true', undefined],
+])('Longhorn with its deletion flag at %s is locked: %s', async (value, locked) => {
+  const host = await hostWith(CHART, { '/deleting-confirmation-flag': { value } }, { name: 'longhorn' })
+  expect((await readManifests(host))['longhorn']?.chart?.locked).toBe(locked)
+})
+
+it('offers a rollback only to a revision that worked, and not if it would delete a new volume claim', async () => {
+  const changed = chartFile('kind: HelmChart # 2\n')
+  const [broken, change] = [
+    withDeployment({ availableReplicas: 0 }),
+    { name: 'apps', sha256: textDigest(changed) },
+  ]
+  const afterChange = async (before: Responses, after: Responses): Promise<HostWriter> => {
+    const root = await fresh('manifests.set')
+    await keepWorkingCopy(await hostWith(CHART, before, { root }), change)
+    return hostWith(changed, after, { root })
+  }
+  const isOffered = async (host: HostWriter): Promise<boolean> =>
+    (await readManifests(host))['apps']?.chart?.changedAt !== undefined
+  const claims = {
+    '/persistentvolumeclaims': table({ name: 'data', annotations: OWNED, creationTimestamp: NOW }),
+  }
+  expect(await isOffered(await afterChange(broken, broken))).toBe(false)
+  expect(await isOffered(await afterChange(INSTALLED, { ...broken, ...claims }))).toBe(false)
+  const host = await afterChange(INSTALLED, broken)
+  expect(await isOffered(host)).toBe(true)
+  await restoreWorkingCopy(host, { ...change, why: 'no image' })
+  expect((await readManifests(host))['apps']).toMatchObject({
+    sha256: textDigest(CHART),
+    chart: { rolledBack: { sha256: change.sha256, said: 'no image' } },
+  })
+  await keepWorkingCopy(host, change)
+  expect((await readManifests(host))['apps']?.chart?.rolledBack).toBeUndefined()
 })

@@ -42,6 +42,9 @@ const subjectOf = (input: PlannerInput, servers: readonly Member[], manifest: Ad
   return { input, manifest, reports, wait, since: input.isIdle ? undefined : input.waiting[wait.key] }
 }
 
+/** Messages continue after a cause, and Helm ends some of its errors with a full stop. */
+const causeOf = ({ said }: Status): string => said?.replace(/\.$/, '') ?? "k3s hasn't applied it"
+
 /** A wait without time stops the run at once, with its reason. */
 const stopRun = (wait: Wait, reason: Message): RuleResult => ruleResult([], [{ ...wait, reason, limit: 0 }])
 
@@ -119,10 +122,10 @@ export const recoverChart = (
     : giveUp(subject, report.status, since)
 }
 
-const giveUp = (subject: Subject, { said, chart }: Status, since: number): RuleResult | null => {
-  const why = said ?? "k3s hasn't applied it"
+const giveUp = (subject: Subject, status: Status, since: number): RuleResult | null => {
+  const why = causeOf(status)
   if (canRollBack(subject, since)) return rollBack(subject, why)
-  return chart?.failed === undefined
+  return status.chart?.failed === undefined
     ? null
     : stopRun(subject.wait, createMessage('wait.chart.failed', { name: subject.manifest.name, why }))
 }
@@ -150,7 +153,7 @@ const followRollback = (subject: Subject): RuleResult | null => {
   const failed = done.find(({ status }) => status.chart?.failed !== undefined)
   return failed === undefined
     ? rollBack(subject, why)
-    : stopRun(wait, createMessage('wait.chart.rollback-failed', { name, why, now: failed.status.said ?? '' }))
+    : stopRun(wait, createMessage('wait.chart.rollback-failed', { name, why, now: causeOf(failed.status) }))
 }
 
 /**

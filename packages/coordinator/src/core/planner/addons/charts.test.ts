@@ -1,0 +1,199 @@
+import { type AddonSpec, formatMessage, type HostFacts, type PlannerInput, remedyFor } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { planRound } from '../plan-round.ts'
+import type { ResolveInput } from '../resolve/resolve-input.ts'
+import { checkChartChanges } from './check-chart-changes.ts'
+import { checkRemovedAddons } from './check-removed-addons.ts'
+import { desiredManifests } from './index.ts'
+import { resolveCharts } from './resolve-charts.ts'
+
+type Status = HostFacts['manifests'][string]
+
+const WEB = { name: 'web', repository: 'https://charts.example.com', chart: 'web', version: '1.0.0' }
+const OLD = 'a'.repeat(64)
+const MINUTE = 60_000
+
+/** Builds a running cluster whose server has the add-on's manifest, with this status. */
+const clusterWith = (addon: AddonSpec, status: Partial<Status> = {}): PlannerInput => {
+  const input = convergedPlannerInput(
+    buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec: buildSpec({ addons: [addon] }) }).input,
+  )
+  const files = desiredManifests(input).map(
+    ({ name, sha256 }) =>
+      [name, { sha256, changed: false, applied: true, ready: true, said: null, ...status }] as const,
+  )
+  return withFacts(input, { [hostIdOf('one')]: { manifests: Object.fromEntries(files) } })
+}
+
+const objectsOf = (input: PlannerInput): unknown[] =>
+  desiredManifests(input).map(({ text }): unknown => parse(text))
+
+const roundOf = (input: PlannerInput, waitedMs?: number): string[] => {
+  const waiting = waitedMs === undefined ? {} : { 'manifest@web': input.now - waitedMs }
+  const { actions, waits } = planRound({ ...input, waiting })
+  return [
+    ...actions.map(({ kind }) => kind),
+    ...waits.map(({ reason, limit }) => `${reason.code}${limit === 0 ? ' stops' : ''}`),
+  ]
+}
+
+it('renders a private chart with its login in a file before it', () => {
+  const auth = { username: 'me', password: 'reference' }
+  const addon = { ...WEB, auth, ca: 'PEM', namespace: 'shop', bootstrap: true, timeout: '1h' }
+  expect(objectsOf(clusterWith(addon))).toMatchObject([
+    { type: 'kubernetes.io/basic-auth', metadata: { name: 'drover-web-login' }, stringData: auth },
+    {
+      spec: {
+        repo: WEB.repository,
+        chart: 'web',
+        version: '1.0.0',
+        targetNamespace: 'shop',
+        repoCA: 'PEM',
+        authSecret: { name: 'drover-web-login' },
+        bootstrap: true,
+        timeout: '60m',
+      },
+    },
+  ])
+  expect(
+    objectsOf(clusterWith({ ...WEB, repository: 'oci://r.example.com/a/', auth: { secretName: 's' } })),
+  ).toMatchObject([
+    { spec: { chart: 'oci://r.example.com/a/web', dockerRegistrySecret: { name: 's' }, timeout: '15m' } },
+  ])
+})
+
+describe("a chart that isn't ready", () => {
+  const { now } = clusterWith(WEB)
+  const failed = { job: '1', isStale: false }
+  const unready = (chart: Status['chart'] & object, addon: AddonSpec = WEB): PlannerInput =>
+    clusterWith(addon, { ready: false, said: 'no image', chart })
+
+  it('stops the run that saw it fail, and gets a new job from a retry or a corrected spec', () => {
+    expect(roundOf(unready({ failed }), 1)).toEqual(['wait.chart.failed stops'])
+    expect(roundOf(unready({ failed }))).toEqual(['chart.restart'])
+    expect(roundOf(unready({ failed: { ...failed, isStale: true } }), 1)).toEqual(['chart.restart'])
+  })
+
+  it("is rolled back after a failure or at its time limit, if the change is the run's own", () => {
+    const rollsBack = ['chart.rollback', 'wait.chart.rolling-back']
+    const changedAt = now - 15 * MINUTE
+    expect(roundOf(unready({ changedAt, failed }), 14 * MINUTE)).toEqual(rollsBack)
+    expect(roundOf(unready({ changedAt }), 15 * MINUTE)).toEqual(rollsBack)
+    for (const [input, waited] of [
+      [unready({ changedAt }), 14],
+      [unready({ changedAt: now - 60 * MINUTE }), 15],
+      [unready({ changedAt }, { ...WEB, rollback: false }), 15],
+    ] as const)
+      expect(roundOf(input, waited * MINUTE)).toEqual(['wait.manifest.why'])
+  })
+
+  it('stops the run once the rollback works, and is only written again by a retry', () => {
+    const chart = {
+      rolledBack: { sha256: desiredManifests(clusterWith(WEB))[0]?.sha256 ?? '', said: 'no image' },
+    }
+    expect(roundOf(clusterWith(WEB, { sha256: OLD, chart, ready: false }), 1)).toEqual([
+      'wait.chart.rolling-back',
+    ])
+    expect(roundOf(clusterWith(WEB, { sha256: OLD, chart }), 1)).toEqual(['wait.chart.rolled-back stops'])
+    expect(roundOf(clusterWith(WEB, { sha256: OLD, chart }))).toEqual(['manifests.set'])
+  })
+})
+
+it("keeps Longhorn's manifest until its removal is confirmed", () => {
+  const removing = (chart: Status['chart'] & object): string[] =>
+    roundOf({ ...clusterWith({ name: 'longhorn' }, { chart }), spec: buildSpec({}) })
+  expect([removing({ locked: true }), removing({})]).toEqual([['wait.chart.locked'], ['manifests.set']])
+})
+
+const changeOf = (input: PlannerInput, addons: AddonSpec[]): ResolveInput => ({
+  ...input,
+  spec: { ...input.spec, addons },
+  approved: input.spec,
+  previous: input.settled,
+  incarnation: 1,
+  artifacts: {},
+  followsAddresses: true,
+})
+const findingsOf = (change: ResolveInput): string =>
+  [...checkChartChanges(change), ...checkRemovedAddons(change)]
+    .map(({ level, said }) => `${level}: ${formatMessage(said)}; ${remedyFor(said) ?? ''}`)
+    .join('\n')
+
+const longhorn = (version: string): AddonSpec => ({ name: 'longhorn', version })
+
+it.each<[AddonSpec, AddonSpec[], RegExp]>([
+  [
+    WEB,
+    [{ ...WEB, version: '1.1.0' }],
+    /^note: .* 1.0.0 to 1.1.0.*\nnote: .*helm show crds web --repo \S+ --version 1.1.0 /,
+  ],
+  [WEB, [{ ...WEB, version: '0.9.0' }], /^asks: add-on web goes back/],
+  [WEB, [{ ...WEB, namespace: 'shop' }], /^fatal: .*can't move it to shop/],
+  [WEB, [{ ...WEB, chart: 'other' }], /^asks: .*Changing it to other deletes/],
+  [WEB, [{ ...WEB, repository: 'https://mirror.example.com' }], /^$/],
+  [WEB, [], /^asks: .*volume claims with their data. Namespace web/],
+  [longhorn('1.10.2'), [longhorn('1.11.0')], /^note: /],
+  [longhorn('1.10.2'), [{ name: 'longhorn' }], /^fatal: .*one minor version at a time.*newest 1.11 /],
+  [longhorn('1.10.2'), [longhorn('1.10.1')], /^fatal: Longhorn can't go back/],
+  [{ name: 'traefik' }, [], /^note: .*IngressRoutes.*\nasks: k3s's own Traefik returns/],
+])('checks the change from %j to %j', (before, after, findings) => {
+  expect(findingsOf(changeOf(clusterWith(before), after))).toMatch(findings)
+})
+
+it('checks a change against what Helm has installed, so that a mistake can be corrected', () => {
+  expect(
+    findingsOf(
+      changeOf(clusterWith(WEB, { ready: false, chart: { installed: false } }), [
+        { ...WEB, namespace: 'shop' },
+      ]),
+    ),
+  ).toBe('')
+  const failedUpgrade = clusterWith(longhorn('1.11.9'), { ready: false, chart: { version: '1.10.2' } })
+  expect(findingsOf(changeOf(failedUpgrade, [longhorn('1.10.2')]))).toBe('')
+})
+
+describe('a new release of Drover', () => {
+  const monitoring = { name: 'monitoring' }
+  const approvedBefore = (input: PlannerInput, charts = {}): PlannerInput => ({
+    ...input,
+    settled: { ...input.settled, charts },
+  })
+  const resolved = (change: ResolveInput): PlannerInput => ({
+    ...change,
+    settled: { ...clusterWith(monitoring).settled, ...resolveCharts(change) },
+  })
+
+  it('renders an unchanged add-on as the older release did, and a changed one with a timeout and quotes', () => {
+    const addon = { name: 'cert-manager', values: { a: 'off' } }
+    const textAfter = (after: AddonSpec): string =>
+      desiredManifests(resolved(changeOf(approvedBefore(clusterWith(addon)), [after])))[0]?.text ?? ''
+    expect(textAfter(addon)).toMatch(/backOffLimit: 5\n {2}valuesContent:.*a: off\n$/s)
+    expect(textAfter({ ...addon, values: { a: 'off', b: 1 } })).toMatch(/timeout: 15m.*a: "off"/s)
+  })
+
+  it("leaves a built-in add-on's files alone until a user applies the spec", () => {
+    const before = approvedBefore(clusterWith(monitoring, { sha256: OLD }))
+    const change = changeOf(before, [monitoring])
+    expect(roundOf(before)).toEqual([])
+    expect(roundOf(resolved({ ...change, followsAddresses: undefined }))).toEqual([])
+    expect(roundOf(resolved(change))).toEqual(['manifests.set'])
+  })
+
+  it('shows a new pinned version in the plan, and upgrades the CRDs with it', () => {
+    const before = approvedBefore(clusterWith(monitoring), { monitoring: { version: '87.0.0', revision: 1 } })
+    const change = changeOf(before, [monitoring])
+    expect(findingsOf(change)).toMatch(
+      /^asks: .*from version 87.0.0 to .*default of this Drover release; to stay on it/,
+    )
+    expect(findingsOf({ ...change, followsAddresses: undefined })).toBe('')
+    expect(
+      [before, resolved(change)].map((input) => desiredManifests(input)[0]?.text.includes('upgradeJob')),
+    ).toEqual([false, true])
+  })
+})
