@@ -34,6 +34,7 @@ import { writeCorruptAdoptedConfig, makeK3sUnmanaged } from '../../kit/fake-host
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
+import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
 
 /** The host that all step test cases run on. */
 export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
@@ -181,6 +182,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12', '10.0.0.13'] },
   },
   'packages.install': { addon: 'longhorn' },
+  ...CHART_STEP_PARAMS,
   'firewall.stage': { ...toRulesetParams(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
   'firewall.commit': { rules: rulesDigest(RULESET) },
   'firewall.members': { rules: rulesDigest(RULESET), members: toMemberListDigest(MEMBERS), list: MEMBERS },
@@ -257,6 +259,8 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'manifests.set': RUNNING,
   'vip.set': ['binary.install', 'k3s.config'],
   'packages.install': [],
+  'chart.restart': RUNNING,
+  'chart.rollback': RUNNING,
   'firewall.stage': [],
   'firewall.commit': ['firewall.stage'],
   'firewall.members': ['firewall.stage', 'firewall.commit'],
@@ -393,6 +397,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
   ...COPY_STEP_SETUP,
+  ...CHART_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,

@@ -32,6 +32,8 @@ import { manifestsSetStep } from './manifests-set.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
 import { nodeLabelStep } from './node-label.ts'
+import { chartRestartStep } from './chart-restart.ts'
+import { chartRollbackStep } from './chart-rollback.ts'
 import { nodeUncordonStep } from './node-uncordon.ts'
 import { routeKeepStep } from './route-keep.ts'
 import { snapshotCopyStep } from './snapshot-copy.ts'
@@ -85,6 +87,8 @@ const STEP_MODULES = {
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,
   'packages.install': packagesInstallStep,
+  'chart.restart': chartRestartStep,
+  'chart.rollback': chartRollbackStep,
   'firewall.stage': firewallStageStep,
   'firewall.commit': firewallCommitStep,
   'firewall.members': firewallMembersStep,

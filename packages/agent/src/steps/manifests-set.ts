@@ -14,6 +14,7 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { readManifestFile } from '../host/read/manifests.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
+import { keepWorkingCopy } from './charts/working-copy.ts'
 import { coordinatorSources, downloadVerified } from './download/download-verified.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
@@ -125,6 +126,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
       await host.files.makeFolder(absolutePath(folder), 0o700)
   for (const file of files) {
     const { sha256, secrets } = file
+    await keepWorkingCopy(host, file)
     await setChart(host, context, file)
     if (sha256 !== null) await installFile(host, context, { path: pathOf(file), sha256, secrets })
     else {

@@ -1,3 +1,4 @@
+import { HELM_YAML_OPTIONS } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
 import { DroverError, type Snapshot } from '@drover/protocol'
 import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
@@ -42,7 +43,12 @@ export const companionFilesOf = async (
     ...(token === null ? [] : [smallArchiveFile(FILES.token, Buffer.concat([token, Buffer.from('\n')]))]),
     ...(spec === null
       ? []
-      : [smallArchiveFile(FILES.spec, stringify(spec, { aliasDuplicateObjects: false }))]),
+      : [
+          smallArchiveFile(
+            FILES.spec,
+            stringify(spec, { aliasDuplicateObjects: false, compat: HELM_YAML_OPTIONS.compat }),
+          ),
+        ]),
     smallArchiveFile(FILES.version, `${snapshot.version}\n`),
   ]
 }

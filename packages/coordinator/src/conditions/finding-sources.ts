@@ -29,6 +29,7 @@ const FINDING_SOURCES: ReadonlyMap<string, FindingSource> = new Map<string, Find
   ['finding.node-password', ['MatchesSpec', 'NodePasswordRejected']],
   ['finding.address-gone', ['MatchesSpec', 'NodeAddressMissing']],
   ['finding.addon-changed', ['MatchesSpec', 'AddonChanged', APPLY]],
+  ['finding.addon-rolled-back', ['MatchesSpec', 'AddonRolledBack']],
   ['finding.no-plan', ['MatchesSpec', 'PlanningFailed']],
   ['finding.catch-up-blocked', ['MatchesSpec', 'CatchUpBlocked', APPLY]],
   ['finding.no-quorum', ['EtcdQuorum']],

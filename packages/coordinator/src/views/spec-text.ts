@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterSpec, SpecText } from '@drover/protocol'
+import { HELM_YAML_OPTIONS } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
 import type { Context } from '../context/context.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds } from '../store/plans.ts'
@@ -15,7 +16,7 @@ type Deps = Pick<Context, 'db'>
 const MAX_PLANS_SEARCHED = 20
 
 const generateSpecText = (spec: ClusterSpec): SpecText => ({
-  text: stringify(spec, { aliasDuplicateObjects: false }),
+  text: stringify(spec, { aliasDuplicateObjects: false, compat: HELM_YAML_OPTIONS.compat }),
   files: {},
   isOriginal: false,
 })

@@ -8,6 +8,7 @@ import { BACKUP_FIXES } from './catalog/backup-messages.ts'
 import { BUILT_IN_ADDON_FIXES } from './catalog/built-in-addon-messages.ts'
 import { ADDRESS_FIXES } from './catalog/address-messages.ts'
 import { ADOPTION_FIXES } from './catalog/adoption-messages.ts'
+import { CHART_FIXES } from './catalog/chart-messages.ts'
 import { HOST_CHECK_FIXES } from './catalog/check-messages.ts'
 import { CNI_FIXES } from './catalog/cni-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
@@ -37,6 +38,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_HEALTH_FIXES,
   ...ADOPTION_FIXES,
   ...OPTION_FIXES,
+  ...CHART_FIXES,
   ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...DRIFT_FIXES,
@@ -193,7 +195,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.pool-partly': 'expect Services to be reachable only while a host of that network runs them',
   'finding.addon-late': 'apply the spec of the cluster again with drover apply -f SPEC, and watch the run',
   'finding.addon-late.why':
-    'look at it with kubectl describe pod and kubectl logs; if the spec is wrong, change it and run drover apply -f SPEC',
+    'look at it with kubectl describe pod and kubectl logs; then run drover apply -f SPEC, which also restarts a failed Helm job',
   'finding.addon-changed':
     'to undo the change, run drover apply -f SPEC; to keep the change, put it into the spec first',
   'finding.addon-data': 'back up what you need before you approve this plan',

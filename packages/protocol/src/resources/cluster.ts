@@ -70,6 +70,11 @@ export const ClusterResponseSchema = z
           ready: z.boolean().describe('its pods are ready'),
           said: z.string().nullable().describe("why it isn't ready, as reported by k3s or a pod"),
           changedOn: z.array(z.string()).describe('servers on which someone has changed its manifests'),
+          rolledBack: z.literal(true).optional().describe('an earlier revision runs; `said` is the reason'),
+          hasUpdate: z
+            .literal(true)
+            .optional()
+            .describe('the next apply brings changes of a newer Drover release'),
         }),
       )
       .optional()

@@ -16,7 +16,8 @@ export {
   type ChartSource,
   chartSourceOf,
 } from './charts/chart-source.ts'
-export { toHelmYaml } from './charts/helm-yaml.ts'
+export { CHART_FILE_NAMES, expandChartFields } from './charts/chart-fields.ts'
+export { HELM_YAML_OPTIONS, toHelmYaml } from './charts/helm-yaml.ts'
 export {
   checkSpecOffline,
   type OfflineSpecCheck,

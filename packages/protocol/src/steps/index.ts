@@ -31,6 +31,8 @@ import { manifestsSetStep } from './manifests-set.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
 import { nodeLabelStep } from './node-label.ts'
+import { chartRestartStep } from './chart-restart.ts'
+import { chartRollbackStep } from './chart-rollback.ts'
 import { nodeUncordonStep } from './node-uncordon.ts'
 import { sysctlSetStep } from './sysctl-set.ts'
 import { packagesInstallStep } from './packages-install.ts'
@@ -78,6 +80,8 @@ export const STEPS = {
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,
   'packages.install': packagesInstallStep,
+  'chart.restart': chartRestartStep,
+  'chart.rollback': chartRollbackStep,
   'firewall.stage': firewallStageStep,
   'firewall.commit': firewallCommitStep,
   'firewall.members': firewallMembersStep,

@@ -79,6 +79,8 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'manifests.set': { min: Capability.addons, required: { secrets: Capability.namedSecrets } },
   'vip.set': { min: Capability.addons },
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
+  'chart.restart': { min: Capability.anyChart },
+  'chart.rollback': { min: Capability.anyChart },
   'firewall.stage': {
     ...BASE,
     required: {

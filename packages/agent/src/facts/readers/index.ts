@@ -68,5 +68,5 @@ const createInstallationReaders = (now: () => number): Partial<FactReaders> => {
 export const createStatefulReaders = (now: () => number): Partial<FactReaders> => ({
   ...createInstallationReaders(now),
   latePods: createUnrecoveredPodsReader(now),
-  manifests: createManifestsReader(),
+  manifests: createManifestsReader(now),
 })

@@ -1,3 +1,4 @@
+import { CHART_MESSAGES } from './chart-messages.ts'
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { ADDRESS_MESSAGES } from './address-messages.ts'
 import { BACKUP_HEALTH_MESSAGES } from './backup-health-messages.ts'
@@ -47,6 +48,7 @@ export const MESSAGES = {
   ...VIP_MESSAGES,
   ...WEB_TLS_MESSAGES,
   ...ADDON_MESSAGES,
+  ...CHART_MESSAGES,
   ...BACKUP_MESSAGES,
   ...BUILT_IN_ADDON_MESSAGES,
   ...BACKUP_HEALTH_MESSAGES,

@@ -115,6 +115,8 @@ const normalizeValue = (
   path: SpecPath,
   [schema, value]: readonly [unknown, unknown],
 ): unknown => {
+  // Helm reads null as the removal of a default.
+  if (path[0] === 'addons' && path.length > 3 && path[2] === 'values') return value
   if (value === null) return normalizeEmpty(context, path, schema)
   if (isObject(value) && OPTION_SECTIONS.test(path.join('.')))
     return normalizeOptions(value, (key) => sourceAt(context, [...path, key]))

@@ -2,6 +2,7 @@ import type { Finding } from '../../plan.ts'
 import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
+import { expandChartFields } from '../charts/chart-fields.ts'
 import { checkSpec } from '../checks/check-spec.ts'
 import { formatValue, locateIssues, type YamlSource } from '../errors/spec-error.ts'
 import { cniWarningsOf } from '../checks/cni.ts'
@@ -116,10 +117,12 @@ const withFileContents = (normalized: NormalizedSpec, files: SpecFiles): Normali
 const read = (
   { source, faults, text }: YamlReadResult & { readonly text: string },
   valueOf: (source: YamlSource) => NormalizedSpec,
-  release: ReleaseChoice | null,
+  { release, files }: { readonly release: ReleaseChoice | null; readonly files: SpecFiles },
 ): ParsedSpec => {
   if (faults.length > 0) return refused(faults)
-  const normalized = valueOf(source)
+  const unreadable = expandChartFields(source.doc, files)
+  if (unreadable.length > 0) return refused(locateIssues(source, unreadable))
+  const normalized = withFileContents(valueOf(source), files)
   const secrets = findSecrets(source, text, normalized.value)
   return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, normalized, release)
 }
@@ -134,14 +137,8 @@ export const parseSpec = (
   files: SpecFiles = {},
 ): ParsedSpec => {
   const written = readYaml(text)
-  const parsed = written.isAmbiguous
-    ? refused([])
-    : read({ ...written, text }, (source) => withFileContents(asWritten(source), files), release)
+  const parsed = written.isAmbiguous ? refused([]) : read({ ...written, text }, asWritten, { release, files })
   if (parsed.spec !== null) return parsed
   const plain = normalizePastedYaml(text)
-  return read(
-    { ...(plain === text ? written : readYaml(plain)), text: plain },
-    (source) => withFileContents(normalizeSpec(source), files),
-    release,
-  )
+  return read({ ...(plain === text ? written : readYaml(plain)), text: plain }, normalizeSpec, { release, files })
 }

@@ -10,6 +10,7 @@ import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adopt
 import { byJoinOrder } from '../cluster-state/join-order.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
+import { checkChartChanges } from '../addons/check-chart-changes.ts'
 import { checkRemovedAddons } from '../addons/check-removed-addons.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
@@ -264,6 +265,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkCniChange(input),
     ...checkLeavingHosts(input, resolved),
     ...checkRemovedAddons(input),
+    ...checkChartChanges(input),
     ...assigned.findings,
     ...addresses.findings,
     ...external.findings,
