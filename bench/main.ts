@@ -6,6 +6,7 @@ import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
 import { measureBackupUpload } from './backup-upload.ts'
+import { measureConfigurations } from './configs.ts'
 import { measureDownloadSize } from './download-size.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
@@ -34,6 +35,7 @@ const BENCHES = [
   { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
+  { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
@@ -62,6 +64,7 @@ const BENCHES = [
 }[]
 
 const HELP = `npm run bench [-- NAME | --only NAME…]
+npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
@@ -87,8 +90,10 @@ const { values, positionals } = parseArgs({
 })
 const named = [...values.only, ...positionals.slice(0, 1)]
 const wanted = BENCHES.filter(({ name }) => named.length === 0 || named.includes(name))
+const [part, ...rest] = positionals
 const options: BenchOptions = {
-  faults: positionals.slice(1),
+  faults: part === 'configs' ? [] : rest,
+  file: part === 'configs' ? rest[0] : undefined,
   site: (['pair', 'ha'] as const).find((site) => site === values.site),
   minutes: values.minutes === undefined ? undefined : Number(values.minutes),
 }

@@ -19,7 +19,14 @@ const COMMON_FLAGS: Readonly<Record<string, Choices>> = {
   'kube-proxy-arg': { kind: 'args', values: ['proxy-mode=ipvs', 'metrics-bind-address=0.0.0.0'] },
   'kubelet-arg': {
     kind: 'args',
-    values: ['max-pods=77', 'v=4', 'system-reserved=cpu=200m,memory=400Mi', 'fail-swap-on', 'root-dir=/a b'],
+    values: [
+      'max-pods=77',
+      'v=4',
+      'system-reserved=cpu=200m,memory=400Mi',
+      'fail-swap-on',
+      'root-dir=/srv/kubelet',
+      'cert-dir=/a b',
+    ],
   },
   'node-external-ip': { kind: 'commas', values: ['203.0.113.11', '2001:db8::11'] },
   'node-label': { kind: 'list', values: ['tier=web', 'example.org/rack=3'] },

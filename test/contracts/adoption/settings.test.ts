@@ -8,6 +8,7 @@ import {
   STEPS,
 } from '@drover/protocol'
 import { parseSpec } from '@drover/protocol/spec'
+import { k3sFoldersOf } from '@drover/protocol/systems'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { parseNodeSettings } from '../../../packages/agent/src/core/k3s/settings/node-settings.ts'
@@ -42,14 +43,24 @@ const report = async (
 }
 
 const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
-  const text = writeAdoptedSpec(
-    found.map((existing) => ({ name: existing.node, existing, network: `${existing.ip}/24` })),
+  const { text } = writeAdoptedSpec(
+    found.map((existing) => ({
+      name: existing.node,
+      existing,
+      addresses: [{ iface: 'eth0', ip: existing.ip, prefix: 24, dynamic: false }],
+      defaultInterface: 'eth0',
+    })),
     { cluster: 'home', sha256: { amd64: unmanagedK3sServer.sha256, arm64: null }, archOf: () => 'amd64' },
   )
   const { spec, faults } = parseSpec(text)
   if (spec === null) throw new Error(`Drover refuses its own spec: ${JSON.stringify(faults)}`)
   const hosts = found.map((existing) =>
-    buildHost({ name: existing.node, ip: existing.ip, measured: { existing } }),
+    buildHost({
+      name: existing.node,
+      ip: existing.ip,
+      measured: { existing },
+      facts: { folders: k3sFoldersOf(existing.flags) },
+    }),
   )
   const base = { now: 0, spec, view: buildClusterView('home', hosts), requests: [], open: [], waiting: {} }
   const { settled: resolved } = resolveConfig({
@@ -114,8 +125,15 @@ const silentLosses = (
     level === 'asks' ? formatMessage(message) : [],
   )
   const addsNames = findings.some(({ said: message }) => message.args['option'] === 'tls-san')
+  const isOtherSpelling = (flag: string, values: readonly string[]): boolean =>
+    (flag === 'write-kubeconfig-mode' &&
+      Number(`0o${String(next[flag])}`) === Number(`0o${values.join()}`)) ||
+    // k3s puts a server's external addresses into its certificate by itself.
+    (flag === 'tls-san' &&
+      normalize(next[flag]) === normalize([...values, ...(intended['node-external-ip'] ?? [])]))
   const isFine = (flag: string, values: readonly string[]): boolean =>
     normalize(next[flag]) === normalize(values) ||
+    isOtherSpelling(flag, values) ||
     (values.join() === 'false' && next[flag] === undefined && flag !== 'tls-san-security') ||
     (flag === 'tls-san' && addsNames && values.every((name) => next[flag]?.includes(name))) ||
     isInSpec(input.spec, flag, values.join()) ||

@@ -12,6 +12,7 @@ export const unmanagedK3sServer: ExistingK3s = {
   flags: {},
   nodes: ['one', 'two'],
   managers: [],
+  files: [],
 }
 
 /** The report of an unmanaged k3s agent named `two` that has joined the server above. */
@@ -24,4 +25,5 @@ export const unmanagedK3sAgent: ExistingK3s = {
   ip: '10.0.0.12',
   flags: { server: ['https://10.0.0.11:6443'] },
   managers: [],
+  files: [],
 }

@@ -28,6 +28,7 @@ export const addUnmanagedK3sCommand: ScenarioCommand = {
       ip: host.measured.addresses[0]?.ip ?? '',
       flags: flagsOf(flags),
       managers: [],
+      files: [],
       ...(isServer
         ? { datastore: hasEtcd ? 'etcd' : 'sqlite', nodes: [...others.map((one) => one.name), name] }
         : {}),

@@ -7,13 +7,21 @@ export const sealTokens = async (order: Order, tokens: object | null): Promise<s
   return toBase64Url(await sealSecret(utf8(JSON.stringify(tokens)), clusterTokensSealContext(order), key))
 }
 
-/** Adds the cluster's encrypted k3s tokens to a step's report if that step adopted the first server. */
+/**
+ * Adds what the adoption of a host reports to the step's result: the first server's tokens, and named
+ * secrets.
+ */
 export const withAdoptedTokens = async (
   ledger: readonly Order[],
   report: OrderReport,
 ): Promise<OrderReport> => {
   const order = ledger.find(({ id, kind }) => id === report.order && kind === 'k3s.adopt')
-  if (order === undefined || report.state !== 'done' || !(order.params as { tells: boolean }).tells)
-    return report
-  return { ...report, result: { sealed: await sealTokens(order, { server: 'adopted', agent: 'adopted' }) } }
+  if (order === undefined || report.state !== 'done') return report
+  const { tells, reports } = order.params as { readonly tells: boolean; readonly reports?: object }
+  const values = Object.fromEntries(Object.keys(reports ?? {}).map((name) => [name, `value of ${name}`]))
+  const result = {
+    ...(tells ? { sealed: await sealTokens(order, { server: 'adopted', agent: 'adopted' }) } : {}),
+    ...(reports === undefined ? {} : { sealedSecrets: await sealTokens(order, values) }),
+  }
+  return { ...report, result }
 }

@@ -53,3 +53,7 @@ export const writeCorruptAdoptedConfig = (root: string): void => {
   writeFileSync(`${root}${K3S_LAYOUT.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
   writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })
 }
+
+/** Gives a host a setting that its adoption kept outside the spec. */
+export const keepSetting = (root: string): void =>
+  writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'write-kubeconfig-mode: "644"\n', { mode: 0o600 })

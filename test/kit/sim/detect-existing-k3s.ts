@@ -53,6 +53,7 @@ export const detectExistingK3s = (
     ip,
     flags: flagsOf(machine),
     managers: [],
+    files: [],
     ...(isServer(machine) ? serverFieldsOf(machine) : {}),
   }
   return { foreignK3s: [K3S_LAYOUT.binary], existing }

@@ -75,6 +75,8 @@ describe('reading an unmanaged k3s', () => {
       flags: { disable: ['traefik'] },
       datastore: 'etcd',
       nodes: ['one', 'two'],
+      files: [],
+      secrets: [],
       managers: ['plan system-upgrade/server-plan of the system upgrade controller'],
     })
   })

@@ -10,6 +10,7 @@ import {
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
+import { readAdoptableFiles } from '../host/read/adoptable-files.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
@@ -114,6 +115,7 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
     tools.host.files.sha256(k3sPrograms(tools.host).binary),
   ])
   if (settings === null || ca === null || sha256 === null) return null
+  const { files, secrets } = await readAdoptableFiles(tools.host, role, settings.flags)
   const found: ExistingK3s = {
     ...settings,
     role,
@@ -121,6 +123,8 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
     ca,
     ...(await readAdoptionImpact(fileSourceOf(tools.host), role, settings.flags)),
     ...(await readExposed(role)),
+    files: [...files],
+    secrets: Object.keys(secrets).toSorted(),
     managers: await readManagers(tools, role),
     ...(role === 'server' ? await readServer(tools, settings) : {}),
   }

@@ -1,11 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
+import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { orderForCase, STEP_TEST_PARAMS, STEP_TEST_SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
+import { createFakeHost, readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { describe, expect, it } from 'vitest'
+import { readK3sConfigFact } from '../facts/readers/config.ts'
+import { readChangedFiles } from '../host/read/changed-files.ts'
 
 const fresh = createPreparedHostFactory()
 const order = (change: Partial<StepParams<'k3s.adopt'>> = {}, place = 0): TypedOrder =>
@@ -36,6 +39,31 @@ describe('k3s.adopt', () => {
       'k3s.service',
       'k3s.service.env',
     ])
+  })
+
+  it('takes over files as they are, moves S3 keys to their own drop-in, and reports secrets only encrypted', async () => {
+    const root = await fresh('k3s.adopt')
+    const registries = 'configs: { r.example.org: { auth: { password: hunter2 } } }\n'
+    writeFileSync(`${root}${K3S}/registries.yaml`, registries)
+    writeFileSync(`${root}${K3S}/config.yaml`, 'etcd-s3-secret-key: "a: b"\n')
+    const reports = { 'registry-r.example.org-password': 1, 's3-secret-key': 1 }
+    const files = [`${K3S}/registries.yaml`, SECRET_OPTIONS_PATH].map((path) => ({
+      path,
+      sha256: 'a'.repeat(64),
+    }))
+    const config = {
+      ...STEP_TEST_PARAMS['k3s.adopt'].config,
+      'etcd-s3-secret-key': '${secret:s3-secret-key}',
+    }
+    const running = { 'etcd-s3-secret-key': ['********'] }
+    const end = await executeStepOnFakeHost({ root, order: order({ files, reports, config, running }) })
+    expect(end).toHaveProperty('result.sealedSecrets')
+    expect(JSON.stringify(end)).not.toContain('hunter2')
+    expect(readFileSync(`${root}${K3S}/registries.yaml`, 'utf8')).toBe(registries)
+    expect(readFileSync(`${root}${SECRET_OPTIONS_PATH}`, 'utf8')).toContain('etcd-s3-secret-key: "a: b"')
+    const host = createFakeHost({ root })
+    expect(Object.keys((await readK3sConfigFact(host))?.files ?? {})).toEqual(files.map(({ path }) => path))
+    expect(await readChangedFiles(host, 'server')).toEqual([])
   })
 
   it('adoption renames old db.before-N directories, so that the next restore keeps the current data', async () => {

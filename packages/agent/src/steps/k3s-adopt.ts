@@ -30,6 +30,7 @@ import {
   originalBackupPath,
   listOriginalConfigFiles,
 } from './k3s/adoption-files.ts'
+import { filesForSpecFiles, readReportedSecrets } from './k3s/adopted-files.ts'
 import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'
@@ -57,16 +58,19 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
   const { role, claim, config, kept } = context.params
   const tokens = await tokensFor(host, context)
   const secrets = { 'server-token': tokens.server, 'agent-token': tokens.agent }
-  const files = withFileHashes(
-    desiredK3sFiles({
-      role,
-      claim,
-      config,
-      secrets,
-      ca: tokens.ca ?? undefined,
-      programs: k3sPrograms(host),
-    }),
-  )
+  const files = [
+    ...(await filesForSpecFiles(host, context)),
+    ...withFileHashes(
+      desiredK3sFiles({
+        role,
+        claim,
+        config,
+        secrets,
+        ca: tokens.ca ?? undefined,
+        programs: k3sPrograms(host),
+      }),
+    ),
+  ]
   return Object.keys(kept).length === 0
     ? files
     : [{ path: K3S_LAYOUT.adopted, text: renderK3sConfig(kept, ADOPTED_HEADER), mode: 0o600 }, ...files]
@@ -211,16 +215,23 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   return { changed: files.map(({ path }) => path) }
 }
 
-const sealTokens = async (host: HostReader, context: Context): Promise<{ sealed?: string }> => {
-  const { order, params } = context
-  if (!params.tells) return {}
+const seal = async ({ order }: Context, values: object): Promise<string> => {
   const key = order.answerTo === null ? null : fromBase64Url(order.answerTo)
   if (key?.length !== 32)
     throw new DroverError('step.secret', 'the order has no key to encrypt the tokens with')
-  const { server, agent } = await tokensFor(host, context)
-  const text = utf8(JSON.stringify({ server, agent }))
-  return { sealed: toBase64Url(await sealSecret(text, clusterTokensSealContext(order), key)) }
+  return toBase64Url(await sealSecret(utf8(JSON.stringify(values)), clusterTokensSealContext(order), key))
 }
+
+const sealTokens = async (host: HostReader, context: Context): Promise<{ sealed?: string }> => {
+  if (!context.params.tells) return {}
+  const { server, agent } = await tokensFor(host, context)
+  return { sealed: await seal(context, { server, agent }) }
+}
+
+const sealNamedSecrets = async (host: HostReader, context: Context): Promise<{ sealedSecrets?: string }> =>
+  context.params.reports === undefined
+    ? {}
+    : { sealedSecrets: await seal(context, await readReportedSecrets(host, context)) }
 
 const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt) => {
   const [file] = await outdatedFiles(host, context)
@@ -229,7 +240,7 @@ const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt)
   if (unit.load !== 'loaded' || unit.stale)
     throw new DroverError('step.tool', `systemd reports the service as ${unit.stale ? 'stale' : unit.load}`)
   const changed = (receipt as { changed?: string[] } | null)?.changed ?? []
-  return { changed, ...(await sealTokens(host, context)) }
+  return { changed, ...(await sealTokens(host, context)), ...(await sealNamedSecrets(host, context)) }
 }
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */

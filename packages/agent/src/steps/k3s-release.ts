@@ -1,4 +1,5 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import type { DesiredFile } from '../core/k3s/install/config-files.ts'
 import { renderUnmanagedConfig, unmanagedK3sServiceFiles } from '../core/k3s/install/released-files.ts'
 import { K3S_MARKER_FILES } from '../core/k3s/install/leftovers.ts'
@@ -23,14 +24,26 @@ const RENAMED_FILES: readonly (readonly [from: string, to: string])[] = [
  * The files deleted when Drover stops managing k3s. Snapshots aren't among them, nor is Drover's default
  * route, without which k3s can't start.
  */
-const REMOVED_FILES: readonly string[] = [K3S_LAYOUT.dropIn, ...K3S_MARKER_FILES, DROVER_LAYOUT.sysctlBefore]
+const REMOVED_FILES: readonly string[] = [
+  K3S_LAYOUT.dropIn,
+  SECRET_OPTIONS_PATH,
+  ...K3S_MARKER_FILES,
+  DROVER_LAYOUT.sysctlBefore,
+]
+
+/** Overrides the references to named secrets in the released config with their values. */
+const RELEASED_SECRETS = `${K3S_LAYOUT.dropIns}/51-k3s-secrets.yaml`
 
 const envOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
 
 const desiredFiles = async (host: HostReader, role: Role): Promise<readonly DesiredFile[]> => {
   const dropIn = await host.files.text(HOST_PATHS.dropIn)
   const env = await host.files.text(envOf(role))
+  const secrets = await host.files.text(absolutePath(SECRET_OPTIONS_PATH))
   return [
+    ...(secrets === null
+      ? []
+      : [{ path: RELEASED_SECRETS, text: secrets.replace(/^#.*\n/, ''), mode: 0o600 }]),
     ...(dropIn === null
       ? []
       : [{ path: K3S_LAYOUT.released, text: renderUnmanagedConfig(dropIn, role), mode: 0o600 }]),

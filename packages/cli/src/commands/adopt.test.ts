@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
@@ -48,6 +48,36 @@ describe('adopt', () => {
     )
     expect(bodies[1]).toEqual({ spec: 'cluster: home\n# mine\n' })
     expect(message.out).toContain('already exists, so the plan uses the spec in it')
+  })
+
+  it("`drover adopt` writes the spec's files beside it, and overwrites no other file", async () => {
+    const file = join(fixture.folder, 'home.yaml')
+    mkdirSync(join(fixture.folder, 'home-files'))
+    writeFileSync(join(fixture.folder, 'home-files/audit.yaml'), 'mine')
+    const spec = `files:\n  - path: /etc/rancher/k3s/audit.yaml\n    content: "rules: []\\n"\n`
+    const { bodies } = await runCliCommand(['adopt', 'home', '--from', 'one', '-f', file], {
+      answers: { [READ]: { spec }, [PLAN]: SAMPLE_PLAN },
+    })
+    const written = 'files:\n  - path: /etc/rancher/k3s/audit.yaml\n    from: home-files/2-audit.yaml\n'
+    expect(bodies[1]).toEqual({ spec: written, files: { 'home-files/2-audit.yaml': 'rules: []\n' } })
+    const read = (name: string): string => readFileSync(join(fixture.folder, name), 'utf8')
+    expect(['home.yaml', 'home-files/audit.yaml', 'home-files/2-audit.yaml'].map(read)).toEqual([
+      written,
+      'mine',
+      'rules: []\n',
+    ])
+  })
+
+  it("`drover adopt` writes no spec for a cluster that it can't adopt", async () => {
+    const said = { code: 'finding.adopt.datastore', args: { host: 'one' } }
+    const plan = { ...SAMPLE_PLAN, findings: [{ level: 'fatal', said, on: [] }] }
+    const { code } = await runCliCommand(
+      ['adopt', 'home', '--from', 'one', '-f', join(fixture.folder, 'home.yaml')],
+      {
+        answers: { [READ]: { spec: SPEC }, [PLAN]: plan },
+      },
+    )
+    expect([code, readdirSync(fixture.folder)]).toEqual([3, []])
   })
 
   it('`drover adopt` exits with 2 without --from', async () => {

@@ -1,8 +1,17 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import type { PlanResponse } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import {
+  hasAdoptionObstacle,
+  type SplitSpec,
+  splitAdoptedSpec,
+  writeFilesBeside,
+} from '../actions/write-adopted-spec.ts'
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
@@ -17,19 +26,36 @@ const collect = (text: string, before: readonly string[] = []): readonly string[
     .map(nameArgument),
 ]
 
-/**
- * Writes the spec to a new file. If the file exists, returns its content instead, because the user may have
- * edited it.
- */
-const writeOrReadSpec = async (io: Io, file: string, spec: string): Promise<string> => {
-  if (existsSync(file)) {
-    io.out(`${file} already exists, so the plan uses the spec in it. To regenerate it, delete it first.\n\n`)
-    return (await readSpec(io, file)).text
+const requestPlan = (io: Io, name: string, { text, files }: SplitSpec): Promise<PlanResponse> =>
+  io.client().call('cluster.forecast', {
+    params: { name },
+    query: { adopt: 'yes' },
+    body: { spec: text, ...(Object.keys(files).length === 0 ? {} : { files }) },
+  })
+
+/** Plans with the spec in an existing file, because the user may have edited it. */
+const planWithFile = async (io: Io, name: string, file: string): Promise<PlanResponse> => {
+  io.out(`${file} already exists, so the plan uses the spec in it. To regenerate it, delete it first.\n\n`)
+  const { text, folder } = await readSpec(io, file)
+  return requestPlan(io, name, { text, files: readManifestFiles(text, folder) })
+}
+
+/** Plans with a generated spec, and writes it with its files unless the cluster can't be adopted. */
+const planAndWrite = async (io: Io, name: string, [file, generated]: readonly [string, string]) => {
+  const spec = splitAdoptedSpec(generated, file)
+  const plan = await requestPlan(io, name, spec)
+  if (hasAdoptionObstacle(plan)) {
+    io.out(`The cluster can't be adopted as it is, so ${file} wasn't written.\n\n`)
+    return plan
   }
-  writeFileSync(file, spec, { flag: 'wx' })
+  writeFilesBeside(file, { ...spec.files, [basename(file)]: spec.text })
   await writeSchemaBeside(io, file)
-  io.out(`The spec of the cluster is now in ${file}. Keep it: to change the cluster, edit and apply it.\n\n`)
-  return spec
+  const [first] = Object.keys(spec.files)
+  const files = first === undefined ? '' : `, and its files in ${join(dirname(file), dirname(first))}`
+  io.out(
+    `The spec of the cluster is now in ${file}${files}. Keep it: to change the cluster, edit and apply it.\n\n`,
+  )
+  return plan
 }
 
 /** `drover adopt NAME --from HOST…` */
@@ -53,17 +79,12 @@ export const adopt: CliCommand = (program, io) => {
     .addHelpText('after', '\nExample: drover adopt home --from node-1,node-2,node-3')
     .action(async (name: string, options: Options) => {
       const file = options.file ?? `${name}.yaml`
-      const client = io.client()
-      const adoption = await client.call('cluster.adopt', {
-        params: { name },
-        body: { from: [...options.from] },
-      })
-      const spec = await writeOrReadSpec(io, file, adoption.spec)
-      const plan = await client.call('cluster.forecast', {
-        params: { name },
-        query: { adopt: 'yes' },
-        body: { spec },
-      })
+      const { spec } = await io
+        .client()
+        .call('cluster.adopt', { params: { name }, body: { from: [...options.from] } })
+      const plan = await (existsSync(file)
+        ? planWithFile(io, name, file)
+        : planAndWrite(io, name, [file, spec]))
       await executePlan(io, plan, options)
     })
 }

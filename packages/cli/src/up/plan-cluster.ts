@@ -2,6 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { formatNameList, type PlanResponse } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
+import {
+  hasAdoptionObstacle,
+  type SplitSpec,
+  splitAdoptedSpec,
+  writeFilesBeside,
+} from '../actions/write-adopted-spec.ts'
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -46,9 +52,11 @@ const newSpec = ({ target, hosts, files, options, coordinatorUrl }: ClusterInput
   })
 }
 
-const adoptionSpec = async (io: Io, { target: { name }, hosts }: ClusterInputs): Promise<string> => {
+/** Returns the spec of the running cluster, and the files that it names. */
+const adoptionSpec = async (io: Io, { target: { name, file }, hosts }: ClusterInputs): Promise<SplitSpec> => {
   const from = hosts.map(({ host }) => host.name)
-  return (await io.client().call('cluster.adopt', { params: { name }, body: { from } })).spec
+  const { spec } = await io.client().call('cluster.adopt', { params: { name }, body: { from } })
+  return splitAdoptedSpec(spec, file)
 }
 
 const writeSpec = async (io: Io, { file, written }: Target, text: string): Promise<void> => {
@@ -68,10 +76,11 @@ const writeSpec = async (io: Io, { file, written }: Target, text: string): Promi
 const requestPlan = (
   io: Io,
   { target, options }: ClusterInputs,
-  draft: { text: string; isDryRun: boolean },
+  draft: { text: string; isDryRun: boolean; files?: SplitSpec['files'] | undefined },
 ) => {
   const { name, file, written, approved } = target
-  const files = written === null ? (approved?.files ?? {}) : readManifestFiles(draft.text, dirname(file))
+  const files =
+    written === null ? (draft.files ?? approved?.files ?? {}) : readManifestFiles(draft.text, dirname(file))
   const isAdoption = options.adopt === true && approved === null
   return io.client().call('cluster.forecast', {
     params: { name },
@@ -94,12 +103,21 @@ const withAllHosts = async (io: Io, inputs: ClusterInputs, text: string): Promis
   })
 }
 
+const planAdoption = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
+  const { text, files } = await adoptionSpec(io, inputs)
+  const plan = await requestPlan(io, inputs, { text, files, isDryRun: false })
+  if (hasAdoptionObstacle(plan)) return plan
+  writeFilesBeside(inputs.target.file, files)
+  await writeSpec(io, inputs.target, text)
+  return plan
+}
+
 /** Writes or extends the spec, and plans it. A spec that the coordinator rejects isn't written. */
 export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
   const { target, options } = inputs
   const existing = target.written ?? target.approved?.text
-  const created = options.adopt === true ? () => adoptionSpec(io, inputs) : () => newSpec(inputs)
-  const text = await (existing === undefined ? created() : withAllHosts(io, inputs, existing))
+  if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
+  const text = existing === undefined ? newSpec(inputs) : await withAllHosts(io, inputs, existing)
   const plan = await requestPlan(io, inputs, { text, isDryRun: false })
   await writeSpec(io, target, text)
   return plan

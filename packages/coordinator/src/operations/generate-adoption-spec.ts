@@ -1,4 +1,10 @@
-import { Capability, compareK3sVersions, DroverError, type HostId } from '@drover/protocol'
+import {
+  Capability,
+  compareK3sVersions,
+  DroverError,
+  type HostId,
+  type NetworkSection,
+} from '@drover/protocol'
 import { OLDEST_ADOPTABLE_K3S } from '@drover/protocol/systems'
 import type { Context, PlanningDeps } from '../context/context.ts'
 import type { AdoptableHost } from '../core/adoption/adoptable-host.ts'
@@ -19,7 +25,7 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
     throw new DroverError(
       'k3s.adopt',
       state.clusters.has(cluster)
-        ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue`
+        ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue; for the settings that it kept outside the spec, run drover plan -f SPEC`
         : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply -f SPEC, and it keeps its data and tokens`,
     )
   if (host.capability < Capability.exactAdoption)
@@ -30,18 +36,17 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
   return host
 }
 
+const interfacesOf = (network: NetworkSection | undefined): Omit<AdoptableHost, 'name' | 'existing'> => ({
+  addresses: network?.nics.flatMap(({ addresses }) => addresses) ?? [],
+  defaultInterface: network?.defaultRoute?.iface ?? null,
+})
+
 const existingK3sOn = (fleet: FleetState, id: HostId): AdoptableHost | string => {
   const host = fleet.hosts.get(id)
   const { state, network } = host?.inventory.sections ?? {}
   const name = host?.name ?? id
   if (state?.existing === undefined) return name
-  const { ip } = state.existing
-  const address = network?.nics.flatMap(({ addresses }) => addresses).find((one) => one.ip === ip)
-  return {
-    name,
-    existing: state.existing,
-    network: address === undefined ? null : `${ip}/${String(address.prefix)}`,
-  }
+  return { name, existing: state.existing, ...interfacesOf(network) }
 }
 
 type Arch = 'amd64' | 'arm64'
@@ -61,7 +66,7 @@ const findBinaryHash = async (context: Deps, version: string, arch: Arch): Promi
 
 /**
  * Generates a spec that describes the k3s cluster currently running on the named hosts. Throws `k3s.adopt` if
- * a host reports no adoptable k3s or none of them is a server.
+ * a host reports no adoptable k3s, none of them is a server, or no valid spec describes the cluster.
  */
 export const generateAdoptionSpec = async (
   context: Deps,
@@ -99,5 +104,11 @@ export const generateAdoptionSpec = async (
     archs.map(async (arch) => [arch, await findBinaryHash(context, version, arch)] as const),
   )
   const sha256 = { amd64: null, arm64: null, ...Object.fromEntries(hashes) }
-  return writeAdoptedSpec(all, { cluster, sha256, archOf })
+  const { text, faults } = writeAdoptedSpec(all, { cluster, sha256, archOf })
+  const [fault] = faults
+  if (fault === undefined) return text
+  throw new DroverError(
+    'k3s.adopt',
+    `a spec can't describe this cluster: its ${fault.path} ${fault.value ?? ''} ${fault.reason}; change this on the hosts first`,
+  )
 }

@@ -11,6 +11,7 @@ import type { ChangeDeps, Context } from '../context/context.ts'
 import { needsApproval } from '../core/planner/requests.ts'
 import { isOrderEnded, transitionOrder } from '../core/run/order.ts'
 import { transitionRun } from '../core/run/run.ts'
+import { adoptedNamedSecrets } from '../orders/secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from '../orders/secrets/adopted-tokens.ts'
 import { type ClosedRequest, closeRequest } from '../store/requests.ts'
 import { recordUploadResult } from '../reconciler/reconcile-backups.ts'
@@ -64,12 +65,19 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
   const answered = retry === null ? closeRequestOf(context, order) : null
   const host = hostNameOf(context.state, order.host)
   const isCurrent = await belongsToCurrentCluster(context, order)
+  const named = isCurrent ? await adoptedNamedSecrets(context, order) : { rows: [], messages: [] }
   await commit(context, {
-    secrets: isCurrent ? await adoptedTokenSecrets(context, order) : [],
+    secrets: isCurrent ? [...(await adoptedTokenSecrets(context, order)), ...named.rows] : [],
     orders: [order],
     runs: updatedRun === null ? [] : [updatedRun],
     requests: [retry, answered].filter((request) => request !== null),
-    events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said: message }],
+    events: [message, ...named.messages].map((said) => ({
+      at: context.now(),
+      cluster: order.cluster,
+      host,
+      run: order.run,
+      said,
+    })),
   })
   if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
   await storeReportedTokens(context, order)

@@ -32,6 +32,10 @@ export const k3sConfigFact = defineFact({
         files: writtenFilesSchema()
           .optional()
           .describe("the spec's files that Drover has written; absent: none"),
+        kept: z
+          .record(z.string(), z.array(z.string()).readonly())
+          .optional()
+          .describe('the settings in 60-adopted.yaml, without secrets; absent: none'),
         held: CredentialGenerationsSchema.optional().describe(
           'which tokens and keys it has; absent: its Drover agent is too old to tell',
         ),

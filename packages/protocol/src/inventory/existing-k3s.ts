@@ -49,6 +49,25 @@ export const ExistingK3sSchema = z.strictObject({
     .max(8)
     .optional()
     .describe('files with a token of it that every user of the host can read; absent: none'),
+  files: z
+    .array(
+      z.strictObject({
+        path: z.string().max(512),
+        option: z.string().max(512).describe('the setting that names it, or `registries` or `drop-in`'),
+        content: z
+          .string()
+          .optional()
+          .describe("with references in place of secrets; absent: it can't go into a spec"),
+      }),
+    )
+    .max(32)
+    .optional()
+    .describe('the files that it reads beside its settings; absent: its Drover agent is too old to tell'),
+  secrets: z
+    .array(z.string().max(64))
+    .max(256)
+    .optional()
+    .describe('the names of the secrets in its files and settings, whose values the host can send encrypted'),
   managers: z.array(z.string().max(200)).max(16).describe('what else changes this k3s'),
 })
 export type ExistingK3s = z.infer<typeof ExistingK3sSchema>

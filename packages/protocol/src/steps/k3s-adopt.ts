@@ -2,11 +2,32 @@ import * as z from 'zod'
 import { ClusterClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
-import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
+import { type K3sConfig, K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { type FileOrder, fileOrdersSchema, writtenFilesOf } from '../k3s/spec-files.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { createMessage } from '../messages/format-message.ts'
+import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.ts'
 import { defineStep } from '../step.ts'
+
+type Settings = {
+  readonly config: K3sConfig
+  readonly kept: K3sConfig
+  readonly files?: readonly FileOrder[] | undefined
+}
+
+const configAfter = ({ config, kept, files }: Settings) => ({
+  text: renderK3sConfig(config),
+  overridden: {},
+  ...(Object.keys(kept).length === 0
+    ? {}
+    : {
+        kept: Object.fromEntries(
+          Object.entries(kept).map(([key, value]) => [key, [value].flat().map(String)]),
+        ),
+      }),
+  ...(files === undefined ? {} : { files: writtenFilesOf(files) }),
+})
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
 export const k3sAdoptStep = defineStep({
@@ -28,6 +49,14 @@ export const k3sAdoptStep = defineStep({
       tells: z
         .boolean()
         .describe("true for the first server, which sends the coordinator the cluster's tokens, encrypted"),
+      files: fileOrdersSchema()
+        .readonly()
+        .optional()
+        .describe("the spec's files that the host has already, and the drop-in with the secret options"),
+      reports: SecretRevisionsSchema.optional().describe(
+        'the named secrets whose values the host takes from its files and sends, encrypted',
+      ),
+      secrets: SecretRevisionsSchema.optional().describe('the named secrets that the order carries'),
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which its tokens name; only in the order, where a server has told it",
       ),
@@ -40,6 +69,7 @@ export const k3sAdoptStep = defineStep({
         .max(60_000)
         .optional()
         .describe("the cluster's tokens, base64url, encrypted for answerTo"),
+      sealedSecrets: z.string().max(60_000).optional().describe('the values of the named secrets, likewise'),
     }),
   class: () => 'prepare',
   consent: 'allow',
@@ -64,13 +94,13 @@ export const k3sAdoptStep = defineStep({
     { what: 'file', name: DROVER_LAYOUT.claim, how: 'made' },
   ],
   effect: (_view, host, params) => {
-    const { role, claim, config, version, sha256, datastore } = params
+    const { role, claim, version, sha256, datastore } = params
     const isMember = role === 'server' && datastore === 'etcd'
     return {
       hosts: {
         [host]: {
           binary: { version, sha256 },
-          config: { text: renderK3sConfig(config), overridden: {} },
+          config: configAfter(params),
           claim,
           pinned: true,
           given: [],
@@ -89,9 +119,9 @@ export const k3sAdoptStep = defineStep({
       ...(role === 'server' ? { cluster: { api: 'up' as const } } : {}),
     }
   },
-  secrets: ({ role, tells }) => {
-    if (tells) return []
-    return role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']
+  secrets: ({ role, tells, secrets }) => {
+    const tokens = role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']
+    return [...(tells ? [] : tokens), ...sealedSecretNames(secrets)]
   },
   timeout: 120_000,
   undo: 'undoes',

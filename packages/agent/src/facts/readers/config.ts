@@ -1,4 +1,5 @@
 import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
+import { parseKeptSettings } from '../../core/k3s/settings/kept-settings.ts'
 import { overriddenConfigKeys, type DropIn } from '../../core/k3s/settings/overridden-keys.ts'
 import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
 import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
@@ -9,13 +10,18 @@ import { readFileRecord } from '../../host/read/spec-files.ts'
 import { readK3sRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-type Faults = Pick<NonNullable<ReportedFacts['config']>, 'serviceOverrides' | 'repairable' | 'damaged'>
+type Faults = Pick<
+  NonNullable<ReportedFacts['config']>,
+  'serviceOverrides' | 'repairable' | 'damaged' | 'kept'
+>
 
 const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
   const overrides = serviceOverrides(await readK3sService(fileSourceOf(host), role))
   const { fixes, manual } = await readAdoptedConfigDamage(host, role)
   const repairable = Object.keys(fixes).toSorted()
+  const kept = parseKeptSettings(await fileSourceOf(host).text(K3S_LAYOUT.adopted))
   return {
+    ...(Object.keys(kept).length === 0 ? {} : { kept }),
     ...(Object.keys(overrides).length === 0 ? {} : { serviceOverrides: overrides }),
     ...(repairable.length === 0 ? {} : { repairable }),
     ...(manual.length === 0 ? {} : { damaged: manual }),

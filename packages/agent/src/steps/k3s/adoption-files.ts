@@ -1,4 +1,5 @@
 import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import { stripK3sFlagVariables } from '../../core/k3s/settings/adopted-env.ts'
 import { isConfigDropIn } from '../../core/k3s/settings/startup.ts'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
@@ -8,7 +9,7 @@ import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 /** The directory that keeps the original files of an adopted k3s. */
 const ORIGINALS_DIR = absolutePath(K3S_LAYOUT.beforeDrover)
 const DROP_INS = absolutePath(K3S_LAYOUT.dropIns)
-const DROVER_FILES: readonly string[] = [K3S_LAYOUT.dropIn, K3S_LAYOUT.adopted]
+const DROVER_FILES: readonly string[] = [K3S_LAYOUT.dropIn, K3S_LAYOUT.adopted, SECRET_OPTIONS_PATH]
 
 const configFiles = async (host: HostReader): Promise<readonly AbsolutePath[]> => {
   const names = ((await host.files.list(DROP_INS)) ?? []).filter(isConfigDropIn)

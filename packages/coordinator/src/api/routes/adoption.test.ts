@@ -1,9 +1,12 @@
 import { Capability, type ExistingK3s } from '@drover/protocol'
+import { fromUtf8 } from '@drover/protocol/node'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { commit } from '../../context/commit.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
+import { clusterSecretId } from '../../store/cluster-secrets.ts'
+import { readSecret } from '../../store/secrets.ts'
 
 const SHA = 'a'.repeat(64)
 const EXISTING: ExistingK3s = {
@@ -14,9 +17,10 @@ const EXISTING: ExistingK3s = {
   ca: 'c'.repeat(64),
   node: 'node-1',
   ip: '10.0.0.11',
-  flags: { disable: ['traefik'], 'write-kubeconfig-mode': ['644'] },
+  flags: { disable: ['traefik'], 'write-kubeconfig-mode': ['600'] },
   nodes: ['node-1'],
   managers: [],
+  files: [],
 }
 
 const fixture = useSite()
@@ -83,6 +87,7 @@ describe("adopting a k3s that Drover didn't install", () => {
         node: 10.0.0.0/24
       options:
         disable: [traefik]
+        write-kubeconfig-mode: "600"
       "
     `)
     const plan = await planOf(json['spec'])
@@ -101,6 +106,28 @@ describe("adopting a k3s that Drover didn't install", () => {
     await fixture.until('done')
     expect(fixture.ledger().slice(2)).toEqual(['node-1 k3s.release'])
     expect(fixture.coordinator.context.state.clusters.size).toBe(0)
+  })
+
+  it("a registry's password becomes a named secret that nobody has to set", async () => {
+    const content = '{"configs":{"r.example.org":{"auth":{"username":"me","password":"${secret:login}"}}}}'
+    const files = [{ path: '/etc/rancher/k3s/registries.yaml', option: 'registries', content }]
+    await report(0, { ...EXISTING, files, secrets: ['login'] })
+    const { json } = await specOf('node-1')
+    const plan = await planOf(json['spec'])
+    expect(kindsOf(plan)).toEqual(['k3s.adopt', 'schedule.set'])
+    expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    const { db, keys } = fixture.coordinator.context
+    const id = clusterSecretId({ cluster: 'home', name: 'login', revision: 1 })
+    expect(fromUtf8(await readSecret(db, id, keys.kek))).toBe('value of login')
+    expect((await planOf(json['spec'], '')).json).toMatchObject({ quiet: true, findings: [] })
+  })
+
+  it('the plan asks for an S3 key that its host cannot read', async () => {
+    await report(0, { ...EXISTING, flags: { 'etcd-s3': ['true'], 'etcd-s3-secret-key': ['********'] } })
+    expect((await planOf((await specOf('node-1')).json['spec'])).text).toContain(
+      'drover secret set s3-secret-key',
+    )
   })
 
   it('adopting a k3s cluster is refused if the Drover agent is too old to read the k3s settings', async () => {

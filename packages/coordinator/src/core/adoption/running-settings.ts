@@ -1,11 +1,15 @@
 import { type ConfigValue, ConfigValueSchema, type ExistingK3s, type K3sConfig } from '@drover/protocol'
+import { SECRET_OF_OPTION } from '@drover/protocol/files'
 import {
   nodeAddressesOf,
   effectiveK3sSettings,
+  flagsWithSecretReferences,
   type K3sFlagValues,
   configToFlags,
   type K3sHostDefaults,
+  UNCOMPARED_FLAGS,
 } from './effective-settings.ts'
+import { hasK3sSnapshots, withoutSnapshotFlags } from './snapshot-settings.ts'
 
 /*
  * Adopting a running cluster must not change how k3s runs. Drover writes two config files: one generated from
@@ -46,14 +50,6 @@ export type SettingsDiff = {
 }
 
 /**
- * Flags left out of the comparison. The adoption step migrates tokens and config files itself, `cluster-init`
- * has no effect once a datastore exists, the node name already includes the `with-node-id` suffix, and
- * snapshot flags are compared separately.
- */
-const UNCOMPARED_FLAGS =
-  /^(?:config|(?:agent-)?token(?:-file)?|cluster-init|with-node-id|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
-
-/**
  * Flags whose values Drover generates itself. Since the spec doesn't ask for those values, the running ones
  * are kept.
  */
@@ -67,8 +63,13 @@ const GENERATED_FLAGS: readonly string[] = [
   'write-kubeconfig-mode',
 ]
 
-const comparable = (flags: K3sFlagValues): K3sFlagValues =>
-  Object.fromEntries(Object.entries(flags).filter(([flag]) => !UNCOMPARED_FLAGS.test(flag)))
+/** Unless the spec lets k3s's own snapshots go on, Drover's replace them, which is reported separately. */
+const comparable = (flags: K3sFlagValues, wanted: K3sConfig): K3sFlagValues =>
+  Object.fromEntries(
+    Object.entries(hasK3sSnapshots(wanted) ? flags : withoutSnapshotFlags(flags))
+      .filter(([flag]) => !UNCOMPARED_FLAGS.test(flag))
+      .map(([flag, values]) => [flag, Object.hasOwn(SECRET_OF_OPTION, flag) ? ['********'] : values]),
+  )
 
 const changesBetween = (now: K3sFlagValues, next: K3sFlagValues): readonly SettingChange[] =>
   Object.keys({ ...now, ...next })
@@ -105,9 +106,8 @@ const valuesToKeep = (
 ): readonly string[] | undefined => {
   const given = existing.flags[flag]
   if (wanted[flag] === undefined) return given
-  // A spec holds only the first range of a dual-stack pair, so keep the running pair if its first range
-  // matches.
-  if (flag.endsWith('-cidr')) return from[0] === to.join() ? given : undefined
+  // The spec has only some entries of a list. A later config file replaces a list, so all are kept.
+  if (to.length < from.length && to.every((value) => from.includes(value))) return given ?? from
   if (!GENERATED_FLAGS.includes(flag)) return undefined
   return given ?? (flag === 'etcd-arg' || from.length === 0 ? undefined : from)
 }
@@ -130,8 +130,8 @@ export const compareK3sSettings = (compared: SettingsComparisonInput): SettingsD
   // Compare using the Node's actual name, which already reflects `node-name` and `with-node-id`. The name is
   // validated elsewhere.
   const settingsOf = (flags: K3sFlagValues): K3sFlagValues =>
-    effectiveK3sSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
-  const running = settingsOf(existing.flags)
+    effectiveK3sSettings({ ...comparable(flags, wanted), 'node-name': [existing.node] }, host)
+  const running = settingsOf(flagsWithSecretReferences(existing))
   const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
   // Compare twice: with only the spec's config, then with the other running flags added, because k3s derives
   // some settings from those flags.

@@ -1,4 +1,4 @@
-import { type ClusterSpec, CronSchema } from '@drover/protocol'
+import { type ClusterSpec, CronSchema, type K3sConfig } from '@drover/protocol'
 import type { K3sFlagValues } from './effective-settings.ts'
 
 const [CRON, RETENTION] = ['etcd-snapshot-schedule-cron', 'etcd-snapshot-retention']
@@ -44,6 +44,26 @@ export const snapshotSpecFromFlags = (flags: K3sFlagValues): SnapshotFields => {
   if (!Number.isInteger(keep)) return scheduleOf(flags)
   return { ...scheduleOf(flags), keep: keep < 1 ? MAX_KEEP : Math.min(keep, MAX_KEEP) }
 }
+
+/** The flags of k3s's own snapshots. */
+export const SNAPSHOT_FLAGS = /^etcd-(?:disable-snapshots|snapshot-.+|s3(?:-.+)?)$/
+
+/** True if a spec's `snapshots` can't do what these flags do, so that k3s's own snapshots have to go on. */
+export const needsK3sSnapshots = (flags: K3sFlagValues): boolean => {
+  const { schedule, keep } = snapshotSpecFromFlags(flags)
+  return Object.entries(flags).some(([flag, values]) => {
+    if (flag === CRON) return schedule === undefined
+    if (flag === RETENTION) return keep !== Number(values.join())
+    return (flag === 'etcd-s3' || flag.startsWith('etcd-snapshot-')) && values.join() !== 'false'
+  })
+}
+
+/** True if a host's config sets up k3s's own snapshots. */
+export const hasK3sSnapshots = (config: K3sConfig): boolean =>
+  Object.keys(config).some((flag) => flag === 'etcd-s3' || flag.startsWith('etcd-snapshot-'))
+
+export const withoutSnapshotFlags = (flags: K3sFlagValues): K3sFlagValues =>
+  Object.fromEntries(Object.entries(flags).filter(([flag]) => !SNAPSHOT_FLAGS.test(flag)))
 
 /** The k3s snapshot behaviour that is lost when Drover's snapshots replace it. */
 export type LostSnapshotSettings = {

@@ -1,10 +1,12 @@
-import { type ExistingK3s, mergeCidrs, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
-import { isUsableSan } from '@drover/protocol/spec'
+import { type FieldError, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { Document, isMap, isScalar, visit } from 'yaml'
-import { defaultCidrFlags } from './effective-settings.ts'
-import type { AdoptableHost } from './adoptable-host.ts'
-import { findSharedSettings } from './shared-settings.ts'
-import { snapshotSpecFromFlags } from './snapshot-settings.ts'
+import type { AdoptableHost, SpecField } from './adoptable-host.ts'
+import { nodeAddressesOf } from './effective-settings.ts'
+import { fileFieldsOf } from './file-fields.ts'
+import { nodeNetworkOf, settingsToState } from './host-network.ts'
+import { hostOfUrl, settingFieldsOf } from './setting-fields.ts'
+import { needsK3sSnapshots, snapshotSpecFromFlags } from './snapshot-settings.ts'
+import { removeRefusedSettings, renderSpecDocument } from './valid-spec.ts'
 
 /** The inputs for an adopted cluster's spec that don't come from the running k3s. */
 export type AdoptedSpecOptions = {
@@ -38,34 +40,25 @@ const hashesOf = (
   return other.length === 0 ? {} : { sha256: Object.fromEntries(other) }
 }
 
-const RANGES = { 'cluster-cidr': 'pods', 'service-cidr': 'services' } as const
-
-const networkOf = (hosts: readonly AdoptableHost[], first: ExistingK3s): Record<string, string> => {
-  const networks = new Set(
-    hosts.map(({ network }) => (network === null ? '' : (mergeCidrs([network])[0] ?? ''))),
-  )
-  const [node = '', ...others] = networks
-  // A spec's default ranges are IPv4.
-  const flags = { ...(first.ip.includes(':') ? defaultCidrFlags(first.ip) : {}), ...first.flags }
-  const ranges = Object.entries(RANGES).flatMap(([flag, field]) => {
-    const range = flags[flag]?.[0]
-    return range === undefined ? [] : [[field, range] as const]
-  })
-  return { ...(node === '' || others.length > 0 ? {} : { node }), ...Object.fromEntries(ranges) }
-}
-
 /**
- * Returns the name or address through which hosts reach the API, or null if they only use the servers' own
- * names and addresses.
+ * Returns the name or address through which hosts reach the API, unless they only use the servers' own names
+ * and addresses. An endpoint has no port, so a URL with another port than the API's gives none.
  */
-const endpointOf = (servers: readonly AdoptableHost[], agents: readonly AdoptableHost[]): string | null => {
-  const urls = [...agents, ...servers].flatMap(({ existing }) => existing.flags['server'] ?? [])
-  const own = new Set(servers.flatMap(({ name, existing }) => [name, existing.node, existing.ip]))
-  const names = urls.flatMap((url) => /^https:\/\/\[?([^/\]]+?)\]?(?::\d+)?\/?$/.exec(url)?.[1] ?? [])
-  return names.find((name) => !own.has(name)) ?? null
+const endpointOf = (
+  hosts: readonly AdoptableHost[],
+  servers: readonly AdoptableHost[],
+): string | undefined => {
+  const own = new Set(
+    servers.flatMap(({ name, existing }) =>
+      [name, existing.node].concat(nodeAddressesOf(existing), existing.flags['node-external-ip'] ?? []),
+    ),
+  )
+  return hosts
+    .flatMap(({ existing }) => existing.flags['server'] ?? [])
+    .filter((url) => /:6443\/?$/.test(url))
+    .map(hostOfUrl)
+    .find((name) => name !== '' && !own.has(name))
 }
-
-const isEven = (count: number): boolean => count > 0 && count % 2 === 0
 
 /** YAML comments that explain each guessed value, keyed by the field's path. */
 const COMMENTS: Readonly<Record<string, string>> = {
@@ -73,7 +66,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   'network.node': ' the network that the Nodes have their addresses in; new hosts get theirs there',
   apiEndpoint: ' the agents find the servers by it; kubeconfigs get it too',
   'snapshots.schedule': " k3s ran this in the host's time zone; Drover uses timeZone, by default UTC",
-  'servers.accept': ' found so: an odd number of servers can lose as many, with one host less',
+  'servers.accept': ' an odd number of servers tolerates as many failures, with one host less',
 }
 
 const addComments = (doc: Document): void => {
@@ -95,56 +88,78 @@ const useFlowLists = (doc: Document): void =>
     },
   })
 
-const isEmpty = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null && Object.keys(value).length === 0
+const SECTION_ORDER = `cluster k3s datastore etcd snapshots servers agents network apiEndpoint tlsSans options
+  serverOptions agentOptions nodes registries files`.split(/\s+/)
 
-const withoutEmptyFields = (fields: Readonly<Record<string, unknown>>): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null && !isEmpty(value)))
+/** Builds a YAML document from fields, without those that have no value. */
+export const specDocumentOf = (fields: readonly SpecField[]): Document => {
+  const doc = new Document({})
+  const place = ([[section = '']]: SpecField): number => SECTION_ORDER.indexOf(section)
+  for (const [path, value] of fields.toSorted((a, b) => place(a) - place(b))) {
+    const keyed = path.map((key) => doc.createNode(key))
+    if (value !== undefined) doc.setIn(keyed, doc.createNode(value, { aliasDuplicateObjects: false }))
+  }
+  useFlowLists(doc)
+  return doc
+}
+
+const namesOf = (hosts: readonly AdoptableHost[]): readonly string[] | undefined =>
+  hosts.length === 0 ? undefined : hosts.map(({ name }) => name)
+
+const snapshotsOf = (servers: readonly AdoptableHost[]): object | undefined =>
+  servers
+    .map(({ existing }) => snapshotSpecFromFlags(existing.flags))
+    .find((fields) => Object.keys(fields).length > 0)
+
+const memberFieldsOf = (
+  servers: readonly AdoptableHost[],
+  agents: readonly AdoptableHost[],
+): readonly SpecField[] => [
+  [['datastore'], servers.length === 1 && servers[0]?.existing.datastore === 'etcd' ? 'etcd' : undefined],
+  [['servers', 'names'], namesOf(servers)],
+  [
+    ['servers', 'accept', 'even'],
+    servers.length % 2 === 0 ? 'the cluster had them when it was adopted' : undefined,
+  ],
+  [['agents', 'names'], namesOf(agents)],
+]
+
+/** A generated spec, and the errors that keep Drover from accepting it. */
+export type AdoptedSpec = { readonly text: string; readonly faults: readonly FieldError[] }
 
 /**
- * Generates the spec YAML for a running k3s cluster, which must have at least one server. Settings that
- * differ between hosts, or that a spec doesn't allow, stay on the hosts.
+ * Generates the spec of a running k3s cluster, which must have at least one server. It has every setting that
+ * a spec can hold, and the text of the files that k3s reads.
  */
-export const writeAdoptedSpec = (hosts: readonly AdoptableHost[], options: AdoptedSpecOptions): string => {
+export const writeAdoptedSpec = (
+  hosts: readonly AdoptableHost[],
+  options: AdoptedSpecOptions,
+): AdoptedSpec => {
   const servers = serversIn(hosts)
   const agents = hosts.filter(({ existing }) => existing.role === 'agent').toSorted(byName)
   const [first] = servers
-  if (first === undefined) return ''
+  if (first === undefined) return { text: '', faults: [] }
   const { version, datastore } = first.existing
-  const shared = findSharedSettings({ servers, agents }, version)
-  const sans = new Set(servers.flatMap(({ existing }) => existing.flags['tls-san'] ?? []))
-  const endpoint = endpointOf(servers, agents)
-  const isOwn = (name: string): boolean =>
-    name === endpoint || servers.some(({ existing }) => existing.ip === name)
-  const doc = new Document(
-    withoutEmptyFields({
-      cluster: options.cluster,
-      k3s: { version, ...hashesOf(hosts, options) },
-      datastore: datastore === 'etcd' && servers.length === 1 ? 'etcd' : null,
-      snapshots:
-        servers.map(({ existing }) => snapshotSpecFromFlags(existing.flags)).find((one) => !isEmpty(one)) ??
-        null,
-      servers: {
-        names: servers.map(({ name }) => name),
-        ...shared.servers,
-        ...(isEven(servers.length) ? { accept: { even: 'found so when Drover took it over' } } : {}),
-      },
-      agents: agents.length === 0 ? null : { names: agents.map(({ name }) => name), ...shared.agents },
-      network: networkOf(hosts, first.existing),
-      apiEndpoint: endpoint,
-      tlsSans: [...sans].filter((name) => !isOwn(name) && isUsableSan(name)).toSorted(),
-      options: shared.options,
-      serverOptions: shared.serverOptions,
-      agentOptions: shared.agentOptions,
-    }),
-  )
-  doc.commentBefore = ` What ran on ${hosts
-    .map(({ name }) => name)
-    .toSorted()
-    .join(
-      ', ',
-    )} when Drover took it over.\n From now on this is the spec of cluster ${options.cluster}: keep it, change it, apply it.`
+  const all = [...servers, ...agents]
+  const [network, endpoint] = [nodeNetworkOf(hosts, first), endpointOf([...agents, ...servers], servers)]
+  // A Drover agent that reports no files can't pass on the options of k3s's snapshots either.
+  const hasK3sSnapshots =
+    servers.every(({ existing }) => existing.files !== undefined) &&
+    servers.some(({ existing }) => needsK3sSnapshots(existing.flags))
+  const settings = all.map((host) => settingsToState(host, { servers, network, endpoint, hasK3sSnapshots }))
+  const doc = specDocumentOf([
+    [['cluster'], options.cluster],
+    [['k3s'], { version, ...hashesOf(hosts, options) }],
+    ...memberFieldsOf(servers, agents),
+    [['snapshots'], hasK3sSnapshots ? undefined : snapshotsOf(servers)],
+    [['network', 'node'], network],
+    [['apiEndpoint'], endpoint],
+    ...settingFieldsOf(settings, { version, isEtcd: datastore === 'etcd' }),
+    ...fileFieldsOf(all),
+  ])
+  const faults = removeRefusedSettings(doc)
+  const names = hosts.map(({ name }) => name).toSorted()
+  doc.commentBefore = ` What ran on ${names.join(', ')} when Drover took it over.\n From now on this is the spec of cluster ${options.cluster}: keep it, change it, apply it.`
   addComments(doc)
-  useFlowLists(doc)
-  return `${SPEC_SCHEMA_COMMENT}\n${doc.toString({ lineWidth: 0, flowCollectionPadding: false })}`
+  return { text: `${SPEC_SCHEMA_COMMENT}\n${renderSpecDocument(doc)}`, faults }
 }

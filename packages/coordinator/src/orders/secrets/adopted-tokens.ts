@@ -33,15 +33,13 @@ export const tokenSealingPublicKey = (kek: Uint8Array, order: string): string =>
 const TokenSchema = z.string().min(1).max(4096)
 const TokensSchema = z.strictObject({ server: TokenSchema, agent: TokenSchema })
 
-/**
- * Decrypts the tokens that a server sealed into an order's result. Returns null if there are none or they are
- * unreadable.
- */
-export const unsealReportedTokens = async (
+/** Decrypts what a host sealed into a field of an order's result. Returns null if it is absent or unreadable. */
+export const unsealReported = async <T>(
   { keys, log }: Pick<Context, 'keys' | 'log'>,
   order: OrderRow,
-): Promise<z.infer<typeof TokensSchema> | null> => {
-  const sealed = order.state.kind === 'done' ? stringFieldOf(order.state.result, 'sealed') : null
+  [field, schema]: readonly [string, z.ZodType<T>],
+): Promise<T | null> => {
+  const sealed = order.state.kind === 'done' ? stringFieldOf(order.state.result, field) : null
   if (sealed === null) return null
   const header = { id: order.id, cluster: order.cluster, audience: order.host } as Order
   const { secret } = deriveKeyPair(keys.kek, order.id)
@@ -50,11 +48,17 @@ export const unsealReportedTokens = async (
     clusterTokensSealContext(header),
     secret,
   )
-  const read = opened.ok ? parseJsonBytesAs(TokensSchema, opened.secret) : null
+  const read = opened.ok ? parseJsonBytesAs(schema, opened.secret) : null
   if (read?.ok === true) return read.value
-  log.error({ order: order.id, host: order.host }, 'the tokens that a host reported are unreadable')
+  log.error({ order: order.id, host: order.host }, 'the secrets that a host reported are unreadable')
   return null
 }
+
+/** Decrypts the tokens that a server sealed into an order's result. */
+export const unsealReportedTokens = (
+  context: Pick<Context, 'keys' | 'log'>,
+  order: OrderRow,
+): Promise<z.infer<typeof TokensSchema> | null> => unsealReported(context, order, ['sealed', TokensSchema])
 
 /**
  * Returns an adopted cluster's tokens as secret rows, from the result of its `k3s.adopt` order. Empty for any

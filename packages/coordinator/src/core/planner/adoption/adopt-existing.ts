@@ -7,6 +7,7 @@ import { apiUrl } from '../cluster-state/api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { fileParamsOf } from './adopted-files.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { linkFoldersAction } from '../host-setup/link-folders.ts'
 
@@ -37,6 +38,7 @@ const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Acti
     sha256: existing.sha256,
     datastore: etcd === undefined ? ('sqlite' as const) : ('etcd' as const),
     tells: member.id === seed,
+    ...fileParamsOf(input, member, existing),
   }
   return makeAction(['k3s.adopt', member.id], params, createMessage('why.adopt', { host: member.name }))
 }

@@ -34,9 +34,9 @@ describe('checkAdoption', () => {
 
   it.each<[string, Partial<ExistingK3s>]>([
     ['fatal k3s runs on one as agent, and the spec gives it another role', { role: 'agent' }],
-    ['fatal the Node of one is called other, and Drover needs both to have one name', { node: 'other' }],
+    ['fatal the Node of one is called other, and the spec gives it another name', { node: 'other' }],
     [
-      'fatal one keeps the objects of its cluster in an external datastore; Drover manages SQLite and etcd',
+      'fatal one keeps the objects of its cluster in an external datastore, which Drover can neither back up nor restore; it manages SQLite and embedded etcd',
       { datastore: 'external' },
     ],
     ['fatal one runs k3s v1.35.1+k3s1, and the spec wants v1.36.2+k3s1', { version: 'v1.35.1+k3s1' }],
@@ -69,6 +69,14 @@ describe('checkAdoption', () => {
       { serviceLosses: ['$GOGC', 'After'] },
     ],
     [
+      "asks k3s on one reads /etc/rancher/k3s/registries.yaml, which isn't in the spec, so new hosts won't get it",
+      { files: [{ path: '/etc/rancher/k3s/registries.yaml', option: 'registries' }] },
+    ],
+    [
+      "asks the Drover agent on one is too old to report registries.yaml and k3s's other files, so the spec may lack them",
+      { files: undefined },
+    ],
+    [
       'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
       { secondIp: 'fd00::11' },
     ],
@@ -81,8 +89,8 @@ describe('checkAdoption', () => {
     const fatal = (of: PlannerInput): readonly string[] =>
       findingsOf(of).filter((line) => line.startsWith('fatal'))
     expect(fatal(input({ ...server, flags }, agent))).toEqual([])
-    expect(fatal(input({ ...server, flags: { ...flags, 'data-dir': ['/srv'] } }, agent))).toEqual([
-      "fatal k3s on one runs with settings that Drover can't manage: data-dir",
+    expect(fatal(input({ ...server, flags: { ...flags, 'https-listen-port': ['7443'] } }, agent))).toEqual([
+      "fatal k3s on one runs with settings that Drover can't manage: https-listen-port",
     ])
   })
 

@@ -2,66 +2,49 @@ import {
   type ExistingK3s,
   type Finding,
   type HostId,
+  type K3sConfig,
   type PlannerInput,
   type Message,
   createMessage,
 } from '@drover/protocol'
+import { CRITICAL_OPTIONS, criticalValueOf } from '@drover/protocol/options'
+import { defaultCidrFlags } from '../../adoption/effective-settings.ts'
 import { existingK3sOn, isAdopted, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { checkAdoptedFiles } from './check-adopted-files.ts'
+import { checkKeptSettings } from './check-kept-settings.ts'
 import { checkAdoptionChanges } from './check-setting-changes.ts'
 import { finding } from '../finding.ts'
 
 type RunningHost = { readonly id: HostId; readonly name: string; readonly existing: ExistingK3s }
 
-/** Flags that change k3s's paths, ports or components in ways that Drover can't manage. */
+/** Flags that change k3s's ports or components in ways that Drover can't manage. */
 const UNSUPPORTED_FLAGS: readonly string[] = [
-  'apiserver-port',
   'cluster-reset',
   'disable-agent',
   'disable-apiserver',
-  'disable-controller-manager',
   'disable-etcd',
   'https-listen-port',
   'rootless',
   'supervisor-port',
   'vpn-auth',
   'vpn-auth-file',
-  'write-kubeconfig',
 ]
 /** These unsupported flags are accepted when they are set to their default value. */
 const ALLOWED_DEFAULTS: Readonly<Record<string, string>> = {
-  'apiserver-port': '6443',
   'https-listen-port': '6443',
   'supervisor-port': '6443',
-  'write-kubeconfig': '/etc/rancher/k3s/k3s.yaml',
 }
 
 /** Flags that must be the same on all servers, or k3s refuses to let another server join. */
-const CRITICAL_FLAGS: readonly string[] = [
-  'cluster-cidr',
-  'cluster-dns',
-  'cluster-domain',
-  'disable',
-  'disable-cloud-controller',
-  'disable-helm-controller',
-  'disable-kube-proxy',
-  'disable-network-policy',
-  'egress-selector-mode',
-  'embedded-registry',
-  'flannel-backend',
-  'flannel-external-ip',
-  'flannel-ipv6-masq',
-  'secrets-encryption',
-  'secrets-encryption-provider',
-  'service-cidr',
-  'supervisor-metrics',
-]
-
 const differingCriticalFlags = (found: readonly RunningHost[]): readonly string[] => {
-  const servers = found.filter(({ existing }) => existing.role === 'server')
-  const valueOf = ({ existing: { flags } }: RunningHost, flag: string): string =>
-    (flags[flag] ?? ['false']).toSorted().join()
-  return CRITICAL_FLAGS.filter((flag) => new Set(servers.map((server) => valueOf(server, flag))).size > 1)
+  const configs = found.flatMap(({ existing: { role, ip, flags } }) =>
+    role === 'server' ? [{ ...defaultCidrFlags(ip), ...flags } as K3sConfig] : [],
+  )
+  return CRITICAL_OPTIONS.filter(
+    (flag) => new Set(configs.map((config) => criticalValueOf(config, flag))).size > 1,
+  )
 }
 
 const unsupportedFlagsIn = ({ flags }: ExistingK3s): readonly string[] =>
@@ -78,7 +61,9 @@ const adoptionBlockers = (input: PlannerInput, member: Member, existing: Existin
   const unsupported = unsupportedFlagsIn(existing)
   const message: readonly (Message | null)[] = [
     existing.role === role ? null : createMessage('finding.adopt.role', { host, role: existing.role }),
-    existing.node === host ? null : createMessage('finding.adopt.node', { host, node: existing.node }),
+    existing.node === nodeNameOf(input, member.id)
+      ? null
+      : createMessage('finding.adopt.node', { host, node: existing.node }),
     existing.datastore === 'external' ? createMessage('finding.adopt.datastore', { host }) : null,
     existing.version === want
       ? null
@@ -129,7 +114,7 @@ const checkClusterConsistency = (input: PlannerInput, found: readonly RunningHos
   const [first] = found
   if (first === undefined) return []
   const otherCluster = found.filter(({ existing }) => existing.ca !== first.existing.ca)
-  const known = new Set(remainingMembersOf(input).map(({ name }) => name))
+  const known = new Set(remainingMembersOf(input).map(({ id }) => nodeNameOf(input, id)))
   const nodes = new Set(found.flatMap(({ existing }) => existing.nodes ?? []))
   const mismatched = differingCriticalFlags(found)
   const left = [...nodes].filter((node) => !known.has(node)).toSorted()
@@ -149,13 +134,14 @@ const checkClusterConsistency = (input: PlannerInput, found: readonly RunningHos
 /** Reports what prevents adopting the k3s on these hosts, and which settings are kept outside the spec. */
 export const checkAdoption = (input: PlannerInput): readonly Finding[] => {
   const all = membersToAdopt(input)
-  if (all.length === 0) return []
+  if (all.length === 0) return checkKeptSettings(input)
   const found = all.flatMap((member) => {
     const existing = existingK3sOn(member)
     return existing === undefined ? [] : [{ id: member.id, name: member.name, existing }]
   })
   return [
     ...all.flatMap((member) => checkAdoptedHost(input, member)),
+    ...checkAdoptedFiles(input),
     ...checkBareServers(input),
     ...checkClusterConsistency(input, found),
   ]

@@ -8,9 +8,10 @@ import {
 } from '@drover/protocol'
 import type { SettingChange } from '../../adoption/running-settings.ts'
 import { s3TargetFromFlags } from '../../adoption/s3-target.ts'
-import { findLostSnapshotSettings } from '../../adoption/snapshot-settings.ts'
+import { findLostSnapshotSettings, hasK3sSnapshots } from '../../adoption/snapshot-settings.ts'
 import { diffK3sSettingsOnHost } from './adopt-existing.ts'
 import type { Member } from '../cluster-state/members.ts'
+import { hostConfig } from '../desired-state/host-config.ts'
 import { finding } from '../finding.ts'
 import { serviceOverrideMessages } from '../host-setup/check-host-settings.ts'
 
@@ -32,11 +33,23 @@ const s3Entry = (host: string, cluster: string, { flags }: ExistingK3s): Entry =
   ]
 }
 
+const ongoingSnapshotsEntry = (host: string, cluster: string, { flags }: ExistingK3s): Entry => {
+  const target = s3TargetFromFlags(flags)
+  return [
+    'note',
+    target === null
+      ? createMessage('finding.adopt.both-snapshots', { host })
+      : createMessage('finding.adopt.s3-continues', { host, cluster, target }),
+  ]
+}
+
 const snapshotEntries = (
-  { spec: { snapshots, cluster } }: PlannerInput,
-  host: string,
+  input: PlannerInput,
+  { id, name: host }: Member,
   existing: ExistingK3s,
 ): readonly Entry[] => {
+  const { snapshots, cluster } = input.spec
+  if (hasK3sSnapshots(hostConfig(input, id))) return [ongoingSnapshotsEntry(host, cluster, existing)]
   const losses = existing.datastore === 'etcd' ? findLostSnapshotSettings(existing.flags, snapshots) : null
   if (losses === null) return []
   const ours =
@@ -100,7 +113,7 @@ export const checkAdoptionChanges = (
       createMessage('finding.adopt.kept', { host, options }),
     ]),
     ...listed.map((change) => changeEntry(host, change)),
-    ...snapshotEntries(input, host, existing),
+    ...snapshotEntries(input, member, existing),
     ...serviceEntries(host, existing),
   ]
   return entries.map(([level, message]) => finding(level, message, [id]))

@@ -12,14 +12,19 @@ export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
     : remainingMembersOf(input).filter(({ id, own }) => isAdopted(input, id) && own.claim === null)
 
 /**
- * True while the first server's k3s.adopt step is unfinished, so the tokens that the other hosts need aren't
- * stored yet. The server's facts can't be used for this, because they may show it as adopted sooner.
+ * True while a k3s.adopt step is unfinished that reports the tokens or named secrets, so that they aren't
+ * stored yet. The host's facts can't be used for this, because they may show it as adopted sooner.
  */
 export const isAwaitingAdoptedTokens = ({
   open,
   settled: { seed },
 }: Pick<PlannerInput, 'open' | 'settled'>): boolean =>
-  open.some(({ host, kind, endedAt }) => host === seed && endedAt === null && kind === 'k3s.adopt')
+  open.some(
+    (order) =>
+      order.kind === 'k3s.adopt' &&
+      order.endedAt === null &&
+      (order.host === seed || order.params.reports !== undefined),
+  )
 
 /** Returns the host's report of a running k3s that Drover doesn't manage. */
 export const existingK3sOn = ({ measured }: Pick<HostView, 'measured'>): ExistingK3s | undefined =>

@@ -1,0 +1,67 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import type { PlanResponse } from '@drover/protocol'
+import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
+import { CliError, fileErrorText } from '../cli-error.ts'
+
+/** A generated spec whose files are named by `from`, and their contents by that name. */
+export type SplitSpec = { readonly text: string; readonly files: Readonly<Record<string, string>> }
+
+const isFree = (path: string, content: string): boolean => {
+  try {
+    return !existsSync(path) || readFileSync(path, 'utf8') === content
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Moves the content of each of a generated spec's files into the folder `NAME-files` beside it. No name that
+ * another file has is used. Content that is only a secret's reference stays in the spec.
+ */
+export const splitAdoptedSpec = (text: string, specFile: string): SplitSpec => {
+  const doc = parseDocument(text)
+  const entries = doc.get('files')
+  if (!isSeq(entries)) return { text, files: {} }
+  const folder = `${basename(specFile).replace(/\.[^.]*$/, '')}-files`
+  const files = new Map<string, string>()
+  for (const entry of entries.items.filter(isMap)) {
+    const content = String(entry.get('content'))
+    const pair = entry.items.find(({ key }) => isScalar(key) && key.value === 'content')
+    if (pair === undefined || /^\$\{secret:[^}]+\}$/.test(content)) continue
+    const nameOf = (n: number): string =>
+      `${folder}/${n === 1 ? '' : `${String(n)}-`}${basename(String(entry.get('path')))}`
+    let number = 1
+    while (files.has(nameOf(number)) || !isFree(join(dirname(specFile), nameOf(number)), content)) number += 1
+    files.set(nameOf(number), content)
+    Object.assign(pair, { key: doc.createNode('from'), value: doc.createNode(nameOf(number)) })
+  }
+  return {
+    text: doc.toString({ lineWidth: 0, flowCollectionPadding: false }),
+    files: Object.fromEntries(files),
+  }
+}
+
+/** True for an error that must be fixed on the hosts. A spec written now would be outdated by then. */
+export const hasAdoptionObstacle = ({ findings }: PlanResponse): boolean =>
+  findings.some(
+    ({ level, said }) =>
+      level === 'fatal' &&
+      /^finding\.(?:adopt\.|folder-moved|service-override|agent-too-old)/.test(said.code),
+  )
+
+/** Writes the files that a spec names beside it. */
+export const writeFilesBeside = (specFile: string, files: SplitSpec['files']): void => {
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(dirname(specFile), name)
+    try {
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, content)
+    } catch (error) {
+      throw new CliError(1, `can't write ${path}: ${fileErrorText(error)}`, {
+        remedy:
+          'Nothing was changed. Name a spec in a writable folder with --file, and run the command again.',
+      })
+    }
+  }
+}
