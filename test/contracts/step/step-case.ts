@@ -30,7 +30,11 @@ import { createFakeHost, fakeK3sBinary, type FakeHostOptions } from '../../kit/f
 import { setAvailableMemory } from '../../kit/fake-host/sim-drill.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
-import { writeCorruptAdoptedConfig, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
+import {
+  writeCorruptAdoptedConfig,
+  keepSetting,
+  makeK3sUnmanaged,
+} from '../../kit/fake-host/unmanaged-k3s.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
@@ -135,6 +139,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'kubeconfig.revoke': { ...STEPS['kubeconfig.revoke'].example, expiredAt: 2_000_000_000_000 },
   'tokens.read': { cluster: CLUSTER, incarnation: 1 },
   'k3s.uninstall': { role: 'server', cluster: CLUSTER, request: REQUEST },
+  'k3s.merge-settings': STEPS['k3s.merge-settings'].example,
   'k3s.repair-settings': { role: 'server', cluster: CLUSTER, keys: ['kubelet-arg', 'max-pods'] },
   'k3s.release': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
@@ -242,6 +247,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'kubeconfig.revoke': [...RUNNING, 'kubeconfig.issue'],
   'tokens.read': RUNNING,
   'k3s.uninstall': ['binary.install', 'sysctl.set', 'k3s.config', 'route.keep', 'vip.set', 'k3s.start'],
+  'k3s.merge-settings': RUNNING,
   'k3s.repair-settings': RUNNING,
   'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
   'snapshot.take': RUNNING,
@@ -399,6 +405,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   ...COPY_STEP_SETUP,
   ...CHART_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
+  'k3s.merge-settings': keepSetting,
   'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,
   'backup.drill': setAvailableMemory,

@@ -32,7 +32,7 @@ export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'endedAt'>
 const interruptsK3s = (kind: string): boolean =>
   kind === 'etcd.leave' ||
   kind === 'etcd.discard' ||
-  (kind.startsWith('k3s.') && kind !== 'k3s.config' && kind !== 'k3s.repair-settings')
+  (kind.startsWith('k3s.') && !['k3s.config', 'k3s.merge-settings', 'k3s.repair-settings'].includes(kind))
 
 /** Remembers an order that interrupts k3s, because it matters for longer than the order stays in memory. */
 export const recordK3sChange = (

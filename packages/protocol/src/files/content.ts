@@ -25,8 +25,11 @@ export const renderSecretOptions = (config: K3sConfig): string | null => {
 }
 
 /** How secrets are put into a file. In YAML and JSON any value stays one string. */
-export const secretFormatOf = (path: string): 'yaml' | 'text' =>
-  /\.(?:ya?ml|json)$|kubeconfig$|\/kubelet\.conf\.d\//.test(path) ? 'yaml' : 'text'
+export const secretFormatOf = (path: string, content: string): 'yaml' | 'text' =>
+  // A file that is one secret as a whole gets the value as it is.
+  !/^\$\{secret:[^}]+\}\s*$/.test(content) && /\.(?:ya?ml|json)$|kubeconfig$|\/kubelet\.conf\.d\//.test(path)
+    ? 'yaml'
+    : 'text'
 
 const UNSET = /^(?:|~|null|false)$/i
 

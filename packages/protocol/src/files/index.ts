@@ -16,6 +16,12 @@ export {
   SECRET_OPTIONS_PATH,
   standardPathOf,
 } from './destination.ts'
+export {
+  type ExtractedFile,
+  extractFileSecrets,
+  extractRegistrySecrets,
+  SECRET_OF_OPTION,
+} from './extract-secrets.ts'
 export { filesNamedBy, type NamedFile } from './named-files.ts'
 export { type FileSpec, MAX_FILE_CHARS, type RegistriesSpec } from '../resources/file-spec.ts'
 export {

@@ -76,9 +76,9 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.adopt.none':
     'make sure that systemctl status k3s, or k3s-agent, shows it as active on {host}, and that the Drover agent there is up to date; then run drover adopt NAME --from HOSTS again. Drover only adopts k3s that runs under one of these names: if its unit has another one, such as k3s-node, rename that first',
   'finding.adopt.role': 'move {host} to the other role in the spec',
-  'finding.adopt.node':
-    'run drover remove host {host}, then hostnamectl set-hostname {node} on the machine, and add it again with drover join-command',
-  'finding.adopt.datastore': 'move the cluster to embedded etcd first (k3s docs, Cluster Datastore)',
+  'finding.adopt.node': 'set nodes.{host}.nodeName to {node} in the spec',
+  'finding.adopt.datastore':
+    "k3s can't convert an external datastore: create a new cluster with drover up, and move the workloads to it",
   'finding.adopt.version': 'bring all hosts to one version first, or set k3s.version to {have}',
   'finding.adopt.unfit':
     'restore the k3s defaults for them on {host} and restart k3s there, then run drover adopt NAME --from HOSTS again',
@@ -87,7 +87,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.adopt.manager':
     'remove the cluster, or the plan, there first: two managers would undo the work of each other',
   'finding.adopt.kept':
-    'nothing to do; they are in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on {host}, for you to change',
+    "they stay in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on {host}, and new hosts don't get them; add those to the spec that it can hold",
   'finding.adopt.pending':
     'where you want them, restart k3s on {host} first and run drover adopt NAME --from HOSTS again, or add them to the spec afterwards; the files are kept in /etc/rancher/k3s/before-drover',
   'finding.adopt.other-ca': 'adopt one cluster at a time',

@@ -26,7 +26,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'sysctl.set': BASE,
   // Older Drover agents misread k3s settings, so they must not take over a running k3s. Every plan sets the
   // `running` parameter, which only newer agents support.
-  'k3s.adopt': { min: Capability.adoption, required: { running: Capability.exactAdoption } },
+  'k3s.adopt': {
+    min: Capability.adoption,
+    required: { running: Capability.exactAdoption, files: Capability.completeAdoption },
+  },
+  'k3s.merge-settings': { min: Capability.completeAdoption },
   'k3s.repair-settings': { min: Capability.exactAdoption },
   'k3s.config': {
     ...BASE,

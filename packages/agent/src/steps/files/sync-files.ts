@@ -79,7 +79,7 @@ const prepareFile = async (host: HostWriter, context: Context, order: FileOrder)
   if (!(await outdatedSpecFiles(host, context)).includes(path))
     return { order, text: null, onDisk, needsRestart: false }
   const template = await fetchTemplate(host, context, order)
-  const text = substituteSecrets(template, namedSecretValues(context.secrets), secretFormatOf(path))
+  const text = substituteSecrets(template, namedSecretValues(context.secrets), secretFormatOf(path, template))
   const existing = await readSmallFile(host, path)
   const isOurs = path in (await readFileRecord(host)).files
   return !isOurs && existing !== null && isSameContent(path, existing, text)

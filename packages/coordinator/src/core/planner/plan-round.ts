@@ -24,6 +24,11 @@ import { rejoinAfterAddressChange } from './membership/rejoin-after-address-chan
 import { removeFirewall } from './firewall/remove-firewall.ts'
 import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
 import { removeMembers } from './membership/remove-members.ts'
+import {
+  hasSettingsToMerge,
+  mergeKeptSettings,
+  withKeptSettingsMerged,
+} from './adoption/merge-kept-settings.ts'
 import { repairAdoptedSettings } from './adoption/repair-settings.ts'
 import { replaceFirewallFrontEnd } from './firewall/replace-front-end.ts'
 import { restartOutdatedK3s } from './host-setup/restart-changed.ts'
@@ -118,9 +123,9 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
   // for a long time.
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
-  return restoreRequestOf(input) !== undefined && !isSnapshotRestored(input)
-    ? [repairAdoptedSettings, restoreSnapshotRule]
-    : RULES
+  if (restoreRequestOf(input) !== undefined && !isSnapshotRestored(input))
+    return [repairAdoptedSettings, restoreSnapshotRule]
+  return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES
 }
 
 /**
@@ -135,7 +140,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
   const { actions, waits } = awaitLateReports(input, draft)
-  const before = input.isPredicted === true ? [] : runPreflight(input)
+  const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
     waits: withoutWaitsBehindCni(input, waits).map((wait) => explainCloudController(input, wait)),

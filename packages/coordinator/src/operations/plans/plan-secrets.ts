@@ -14,6 +14,7 @@ import { secretUsesOf } from '@drover/protocol/spec'
 import type { Context } from '../../context/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
+import { secretsToAdopt } from '../../orders/secrets/adopted-secrets.ts'
 import { readClusterSecrets, type StoredSecret } from '../../store/cluster-secrets.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
@@ -40,8 +41,9 @@ export const withSecretRevisions = async (
   if (uses.length === 0) return resolved
   const stored = await readClusterSecrets(context.db, spec.cluster)
   const approved = approvedRevisions(context, spec.cluster)
+  const adopted = secretsToAdopt(context.state, resolved)
   const entries = uses.flatMap(({ name }) => {
-    const newest = stored.find((one) => one.name === name)?.revision
+    const newest = stored.find((one) => one.name === name)?.revision ?? (adopted.has(name) ? 1 : undefined)
     const revision = takesNewValues ? newest : (approved.get(name) ?? newest)
     return revision === undefined ? [] : [[name, revision] as const]
   })
@@ -106,8 +108,9 @@ export const withSecretFindings = async (context: Deps, plan: Plan): Promise<Pla
 /** Throws forecast.stale if a value that the plan would deliver was replaced or deleted since. */
 export const assertSecretsStored = async (context: Deps, plan: Plan): Promise<void> => {
   const stored = await plannedSecrets(context, plan)
-  const lost = Object.keys(plan.settled.secrets ?? {}).find((name) =>
-    stored.every((one) => one.name !== name),
+  const adopted = secretsToAdopt(context.state, plan.settled)
+  const lost = Object.keys(plan.settled.secrets ?? {}).find(
+    (name) => !adopted.has(name) && stored.every((one) => one.name !== name),
   )
   if (lost !== undefined)
     throw new DroverError('forecast.stale', `the secret ${lost} has changed since this plan was made`)

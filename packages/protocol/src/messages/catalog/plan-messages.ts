@@ -177,9 +177,9 @@ export const PLAN_MESSAGES = {
   'finding.role-limit': 'the join command of {host} only allows the role {limit}, not {role}',
   'finding.adopt.none': "{host} doesn't report a running k3s that Drover could adopt",
   'finding.adopt.role': 'k3s runs on {host} as {role}, and the spec gives it another role',
-  'finding.adopt.node': 'the Node of {host} is called {node}, and Drover needs both to have one name',
+  'finding.adopt.node': 'the Node of {host} is called {node}, and the spec gives it another name',
   'finding.adopt.datastore':
-    '{host} keeps the objects of its cluster in an external datastore; Drover manages SQLite and etcd',
+    '{host} keeps the objects of its cluster in an external datastore, which Drover can neither back up nor restore; it manages SQLite and embedded etcd',
   'finding.adopt.version': '{host} runs k3s {have}, and the spec wants {want}',
   'finding.adopt.unfit': "k3s on {host} runs with settings that Drover can't manage: {options}",
   'finding.adopt.changes': 'the spec would change settings that k3s on {host} runs with: {options}',

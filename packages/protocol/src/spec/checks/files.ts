@@ -57,7 +57,7 @@ const conflictError = (file: FileSpec, earlier: readonly FileSpec[]): string | u
 const contentError = ({ path, content }: FileSpec): string | undefined => {
   if (/[\0\uFFFD]/.test(content) || !content.isWellFormed())
     return "isn't UTF-8 text: convert it, or use the PEM form of a certificate"
-  return secretFormatOf(path) === 'yaml' && findYamlSecretReferences(content) === null
+  return secretFormatOf(path, content) === 'yaml' && findYamlSecretReferences(content) === null
     ? "refers to a secret, but isn't valid YAML: inside { } or [ ], put the reference in quotes"
     : undefined
 }

@@ -6,7 +6,8 @@ const ALLOWED =
   /^(?:node\.kubernetes\.io\/|kubelet\.kubernetes\.io\/|topology\.kubernetes\.io\/(?:region|zone)$)/
 const RESERVED = /(?:^|\.)(?:kubernetes\.io|k8s\.io)\//
 /** Taints that keep workloads off a server; a kubelet may register with them. */
-const TAINTS = /^node-role\.kubernetes\.io\/(?:control-plane|etcd|master)$/
+const TAINTS =
+  /^node-role\.kubernetes\.io\/(?:control-plane|etcd|master)$|^node\.cloudprovider\.kubernetes\.io\/uninitialized$/
 
 const reserved =
   'has a reserved prefix, and k3s would refuse to start: use your own prefix, or set it with kubectl afterwards'

@@ -23,7 +23,7 @@ export const exemptionsIn = (text: string): IsExempt => {
 }
 
 const ASSIGNMENT =
-  /(?<![\w./$-])([\w.-]{1,80})["']?( ?[:=] {0,8}| is )(?:"([^"\n]{1,500})"|'([^'\n]{1,500})'|([^\s"',;&]{1,500}))/g
+  /(?<![\w./$-]|\$\{)([\w.-]{1,80})["']?( ?[:=] {0,8}| is )(?:"([^"\n]{1,500})"|'([^'\n]{1,500})'|([^\s"',;&]{1,500}))/g
 const STARTS_LINE = /^\s*(?:- |export )?["']?$/
 const CODE = /[$([{`]|^[A-Za-z_]+\.[A-Za-z_.]+$/
 const EXAMPLE_PASSWORD = /^(?:pass(?:word|wd)?|pwd|secret)$/i

@@ -17,6 +17,7 @@ import {
   standardPathOf,
 } from '@drover/protocol/files'
 import { filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
+import { adoptedFilesOf } from '../adoption/adopted-files.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
@@ -65,7 +66,7 @@ const fixFor = (input: PlannerInput, member: Member, { option, path }: NamedFile
 const SYSTEM_FILE = /^\/(?:run|dev|usr|etc\/(?:ssl|pki))\/|^\/etc\/resolv\.conf$/
 
 /** The files that a host's settings refer to, and that the spec doesn't give it. */
-const undeliveredFilesOf = (input: PlannerInput, member: Member): readonly NamedFile[] => {
+export const undeliveredFilesOf = (input: PlannerInput, member: Member): readonly NamedFile[] => {
   const options = optionsOf(input, member)
   const named = [...filesNamedBy(options), ...filesNamedByRegistries(input.spec)]
   const delivered = named.length === 0 ? [] : hostFiles(input, member.id).map(({ path }) => path)
@@ -83,8 +84,13 @@ const undeliveredIssue = (input: PlannerInput, member: Member, file: NamedFile):
   return { level: isUntouched ? 'asks' : 'fatal', code: 'finding.file-missing', args }
 }
 
+const filesToDeliver = (input: PlannerInput, member: Member) => {
+  const adopted = adoptedFilesOf(input, member).map(({ path }) => path)
+  return fileOrdersFor(input, member.id).filter(({ path }) => !adopted.includes(path))
+}
+
 const deliveryIssues = (input: PlannerInput, member: Member): readonly HostIssue[] =>
-  fileOrdersFor(input, member.id).flatMap(({ path, match }): readonly HostIssue[] => {
+  filesToDeliver(input, member).flatMap(({ path, match }): readonly HostIssue[] => {
     if (isWrittenByDrover(member, path)) return []
     const link = linkOnTheWay(member, path)
     if (link !== undefined) return [{ level: 'fatal', code: 'finding.file-link', args: { link, path } }]

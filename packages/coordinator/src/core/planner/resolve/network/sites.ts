@@ -41,6 +41,10 @@ export const isApart = ({ spec }: ResolveInput, from: Site, to: Site): boolean =
     isPublicAddress(to.node.ip) ||
     hasRouteTo(from.host, to.node.ip) ||
     (isOnVpn(from) && isOnVpn(to)) ||
+    [from, to].every(
+      ({ host, node: { iface } }) =>
+        iface === spec.network.node && iface !== host.measured?.value.defaultInterface,
+    ) ||
     (isInAny(network, from.node.ip) && isInAny(network, to.node.ip))
   )
 }
