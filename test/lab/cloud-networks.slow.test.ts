@@ -98,11 +98,18 @@ nodes:
   beforeAll(async () => {
     site = await openSite({ name: 'nat', hosts: { one: null, two: null } })
     ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
-    // The server translates its external address itself. The agent has no route to the private one.
+    // A namespace in the server plays its NAT router. The agent has no route to the private address.
     await one.must(`
-      ip link add private type bridge; ip addr add 172.31.0.11/24 dev private; ip link set private up
-      for chain in PREROUTING OUTPUT; do iptables -t nat -A $chain -d 10.0.0.111 -j DNAT --to 172.31.0.11; done
-      iptables -t nat -A POSTROUTING -o eth0 -p udp --dport 8472 -j SNAT --to 10.0.0.111`)
+      echo 1 >/proc/sys/net/ipv4/ip_forward
+      ip netns add nat; ip link add private type veth peer name inside netns nat
+      ip addr add 172.31.0.11/24 dev private; ip link set private up
+      ip netns exec nat sh -ec '
+        echo 1 >/proc/sys/net/ipv4/ip_forward
+        ip addr add 172.31.0.1/24 dev inside; ip link set inside up; ip route add default via 172.31.0.11
+        iptables -t nat -A PREROUTING -d 10.0.0.111 -j DNAT --to 172.31.0.11
+        iptables -t nat -A POSTROUTING -d 172.31.0.11 -j MASQUERADE'
+      ip route add 10.0.0.111 via 172.31.0.1
+      iptables -t nat -A POSTROUTING -o eth0 -s 172.31.0.11 -j SNAT --to 10.0.0.111`)
     await two.must('ip route add 10.0.0.111 via 10.0.0.11')
     for (const host of [one, two]) await site.join(host)
     await Promise.all([one, two].map(({ name }) => site.inventory(name)))

@@ -60,7 +60,11 @@ export const convergedHostFacts = (input: PlannerInput, id: HostId): HostFacts =
     binary: { version: input.spec.k3s.version, sha256: artifacts[arch]?.binary ?? '' },
     images: Object.fromEntries((artifacts[arch]?.images ?? []).map(({ name, sha256 }) => [name, sha256])),
     config: { text: renderK3sConfig(hostConfig(input, id)), overridden: {}, held: {} },
-    sysctls: { ...EMPTY_SYSCTL_STATE, now: KUBELET_SYSCTLS, kept: desiredSysctls(input, { role }) },
+    sysctls: {
+      ...EMPTY_SYSCTL_STATE,
+      now: KUBELET_SYSCTLS,
+      kept: desiredSysctls(input, { role, name: input.view.hosts[id]?.name ?? id }),
+    },
     claim: { cluster: ClusterNameSchema.parse(input.spec.cluster), incarnation, seed },
     k3s: runningAs(input, role),
     route: 'real',

@@ -62,7 +62,7 @@ export const ADDRESS_FIXES = {
     'connect {host} to that network, or choose its address with nodes.{host}.address or nodes.{host}.interface',
   'finding.node-renamed':
     'set nodes.{host}.nodeName to {node}; to rename it, remove {host} from the spec and apply, then add it with the new name and apply again',
-  'finding.same-node-name': 'give one of them another nodeName under nodes',
+  'finding.same-node-name': 'change nodes.{host}.nodeName, or that of {other}',
   'finding.external-shared':
     'give each host its own, as in nodes: { HOST: { options: { node-external-ip: ADDRESS } } }',
   'finding.servers-apart': `make {host} an agent, or connect the servers by a VPN and set network.node to its interface; ${IF_ROUTED}`,
