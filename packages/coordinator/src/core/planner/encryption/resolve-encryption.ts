@@ -12,7 +12,7 @@ const runsUnencrypted = ({ previous, view }: ResolveInput): boolean => {
 /** Returns the rotation counts, in which `encryption` is 1 once it is turned on in a cluster that ran without. */
 export const resolveRotationCounts = (input: ResolveInput): Pick<ResolvedConfig, 'rotated'> => {
   const { encryption, ...others } = input.previous?.rotated ?? {}
-  const isTurnedOn = wantsEncryption(input.spec) && (encryption !== undefined || runsUnencrypted(input))
+  const isTurnedOn = wantsEncryption(input.spec) && (encryption === 1 || runsUnencrypted(input))
   const rotated = isTurnedOn ? { ...others, encryption: 1 } : others
   return Object.keys(rotated).length === 0 ? {} : { rotated }
 }

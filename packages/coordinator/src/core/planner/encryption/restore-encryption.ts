@@ -18,8 +18,6 @@ export const withEncryptionOfSnapshot = (
   wasEncrypted: boolean,
 ): Config & { readonly findings: readonly Finding[] } => {
   if (wantsEncryption(spec) === wasEncrypted) return { spec, settled, findings: [] }
-  const { rotated: { encryption: _count, ...counts } = {}, ...rest } = settled
-  const rotated = wasEncrypted ? { ...counts, encryption: 1 } : counts
   const serverOptions = withoutEncryption(spec.serverOptions)
   return {
     spec: {
@@ -27,7 +25,8 @@ export const withEncryptionOfSnapshot = (
       options: withoutEncryption(spec.options),
       serverOptions: wasEncrypted ? { ...serverOptions, 'secrets-encryption': true } : serverOptions,
     },
-    settled: Object.keys(rotated).length === 0 ? rest : { ...rest, rotated },
+    // A host keeps its recorded generations unless an order has others, so 0 isn't left out.
+    settled: { ...settled, rotated: { ...settled.rotated, encryption: Number(wasEncrypted) } },
     findings: [
       finding(
         'asks',
