@@ -1,8 +1,13 @@
 import type { HostFacts } from '@drover/protocol'
 import { clusterOfHost, type FleetState } from './fleet-state.ts'
 
-const revisionsIn = ({ manifests }: Pick<HostFacts, 'manifests'>): readonly (readonly [string, number])[] =>
-  Object.values(manifests).flatMap(({ secrets = {} }) => Object.entries(secrets))
+const revisionsIn = ({
+  manifests,
+  config,
+}: Pick<HostFacts, 'manifests' | 'config'>): readonly (readonly [string, number])[] =>
+  [...Object.values(manifests), ...Object.values(config?.files ?? {})].flatMap(({ secrets = {} }) =>
+    Object.entries(secrets),
+  )
 
 /**
  * The highest revision of a secret that a host of the cluster, or a free one, has in its files; 0 if none.
