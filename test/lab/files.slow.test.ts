@@ -112,8 +112,8 @@ describe.skipIf(skipOrFail() || !canRun)('files and a private registry', () => {
 
   test('a policy that was edited by hand is written again', async () => {
     await site.lab.host('one').writeFile(POLICY, policyOf('None'))
-    expect((await apply('one', '-o', 'json')).stdout).toContain(`changed or deleted on one: ${POLICY}`)
-    expect(await run('one')).toMatch(/^exit 0/)
+    expect(await run('one')).toMatch(/^exit 0.*restart the k3s server/s)
+    expect(await site.lab.host('one').readFile(POLICY)).toBe(policyOf('Metadata'))
     await expectAudited('one', 'after-repair')
   })
 
