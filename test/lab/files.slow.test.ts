@@ -112,6 +112,9 @@ describe.skipIf(skipOrFail() || !canRun)('files and a private registry', () => {
 
   test('a policy that was edited by hand is written again', async () => {
     await site.lab.host('one').writeFile(POLICY, policyOf('None'))
+    await until('the drift to be reported', async () =>
+      (await apply('one', '-o', 'json')).stdout.includes('why.drift.files') ? true : null,
+    )
     expect(await run('one')).toMatch(/^exit 0.*restart the k3s server/s)
     expect(await site.lab.host('one').readFile(POLICY)).toBe(policyOf('Metadata'))
     await expectAudited('one', 'after-repair')
