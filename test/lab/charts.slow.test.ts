@@ -27,21 +27,21 @@ if (!canRun)
     "charts: skipped, because it needs helm, K3S_BIN and the Helm job's image in K3S_ADDONS\n",
   )
 
-let site: Site
-let repository: ChildProcess | undefined
+const fixture = {} as { site: Site; repository?: ChildProcess }
 
-const folder = (): string => join(site.adminDir, 'charts')
-const get = (...args: readonly string[]): Promise<string> => kubectl(site.lab.host('one'), ['get', ...args])
+const folder = (): string => join(fixture.site.adminDir, 'charts')
+const get = (...args: readonly string[]): Promise<string> =>
+  kubectl(fixture.site.lab.host('one'), ['get', ...args])
 
 const startRepository = async (): Promise<void> => {
   const argv = [process.execPath, REPOSITORY, folder(), '8443', `me:${PASSWORD}`]
-  repository = site.lab.stranger.spawn(argv, { stdio: ['ignore', 'pipe', 'inherit'] })
-  if (repository.stdout !== null) await once(repository.stdout, 'data')
+  fixture.repository = fixture.site.lab.stranger.spawn(argv, { stdio: ['ignore', 'pipe', 'inherit'] })
+  if (fixture.repository.stdout !== null) await once(fixture.repository.stdout, 'data')
 }
 
 const publishCharts = async (): Promise<void> => {
   mkdirSync(folder())
-  const { keyPem, certificatePem } = await makeCertificate({ names: [site.lab.stranger.address] })
+  const { keyPem, certificatePem } = await makeCertificate({ names: [fixture.site.lab.stranger.address] })
   writeFileSync(join(folder(), 'tls.key'), keyPem, { mode: 0o600 })
   writeFileSync(join(folder(), 'tls.crt'), certificatePem)
   for (const version of ['1.0.0', '2.0.0'])
@@ -56,13 +56,13 @@ const specWith = (fields: string | null): string => {
   }
   const addons = `addons:
   - name: hello
-    repository: https://${site.lab.stranger.address}:8443
+    repository: https://${fixture.site.lab.stranger.address}:8443
     chart: hello
     auth: { username: me, password: '\${secret:charts}' }
     ca: charts/tls.crt
 ${fields?.replaceAll(/^/gm, '    ') ?? ''}
 `
-  return site.spec(
+  return fixture.site.spec(
     'home',
     `cluster: home
 k3s: { version: VERSION, origin: cache, images: { amd64: [${JSON.stringify(image)}] } }
@@ -75,18 +75,16 @@ ${fields === null ? '' : addons}`,
 
 /** Runs the CLI, and returns its exit code and its output on one line. */
 const drover = async (...args: readonly string[]): Promise<{ code: number | null; text: string }> => {
-  const { code, stdout, stderr } = await site.drover(args, LIMIT)
-  if (process.env['CH_LOG'])
-    process.stdout.write(
-      `### ${new Date().toISOString()} ${args.join(' ')} -> ${String(code)}\n${stdout}${stderr}\n`,
-    )
+  const { code, stdout, stderr } = await fixture.site.drover(args, LIMIT)
   return { code, text: `${stdout}${stderr}`.replaceAll(/\s+/g, ' ') }
 }
 
 const apply = (fields: string | null): ReturnType<typeof drover> =>
   drover('apply', '-f', specWith(fields), '--yes', '--wait')
 const cluster = async (): Promise<ClusterResponse> =>
-  ClusterResponseSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json'])))
+  ClusterResponseSchema.parse(
+    JSON.parse(await fixture.site.must(['describe', 'cluster', 'home', '-o', 'json'])),
+  )
 const given = async (): Promise<unknown> =>
   JSON.parse(await get('configmap', 'hello', '-n', 'hello', '-o', 'jsonpath={.data.given}'))
 const outcome = (code: number, text: RegExp): object => ({
@@ -96,14 +94,22 @@ const outcome = (code: number, text: RegExp): object => ({
 
 describe.skipIf(skipOrFail() || !canRun)('a chart from a private repository', () => {
   beforeAll(async () => {
-    site = await openSite({ name: 'charts', hosts: { one: 'server' } })
-    await site.must(['artifacts', 'import', JOB_IMAGE, '--kind', 'images', '--version', site.k3s.version])
+    fixture.site = await openSite({ name: 'charts', hosts: { one: 'server' } })
+    await fixture.site.must([
+      'artifacts',
+      'import',
+      JOB_IMAGE,
+      '--kind',
+      'images',
+      '--version',
+      fixture.site.k3s.version,
+    ])
     await publishCharts()
-    await site.must(['secret', 'set', 'charts', '--cluster', 'home'], { stdin: PASSWORD })
+    await fixture.site.must(['secret', 'set', 'charts', '--cluster', 'home'], { stdin: PASSWORD })
   })
   afterAll(async () => {
-    repository?.kill()
-    await site.close()
+    fixture.repository?.kill()
+    await fixture.site.close()
   })
 
   test("a repository that is down stops the run with Helm's error, and a retry installs the chart", async () => {
@@ -118,7 +124,7 @@ describe.skipIf(skipOrFail() || !canRun)('a chart from a private repository', ()
   const WORKING = 'version: 1.0.0\nvalues: values.yaml'
 
   test("values from a file arrive as typed, and another's broken pod in the namespace doesn't matter", async () => {
-    await kubectl(site.lab.host('one'), [
+    await kubectl(fixture.site.lab.host('one'), [
       'run',
       'other',
       '-n',
@@ -127,14 +133,14 @@ describe.skipIf(skipOrFail() || !canRun)('a chart from a private repository', ()
       '--image-pull-policy=Never',
     ])
     writeFileSync(
-      join(site.adminDir, 'values.yaml'),
+      join(fixture.site.adminDir, 'values.yaml'),
       'namespace: default\ngiven: [off, "off", "1_000", 0644]\n',
     )
     expect(await apply(WORKING)).toMatchObject({ code: 0 })
     expect(await given()).toEqual([false, 'off', '1_000', 420])
     expect(await get('deployment', 'hello', '-o', 'jsonpath={.status.availableReplicas}')).toBe('1')
     expect(await drover('plan', '-f', specWith(`${WORKING}\nnamespace: other`))).toEqual(
-      outcome(1, /Helm can't move it to other/),
+      outcome(3, /Helm can't move it to other/),
     )
   })
 
@@ -164,6 +170,8 @@ describe.skipIf(skipOrFail() || !canRun)('a chart from a private repository', ()
     await until('the login to be deleted', async () =>
       (await get('secrets', '-A', '-o', 'name')).includes('hello') ? null : true,
     )
-    expect(await site.lab.host('one').must('find /var/lib/rancher/k3s/server -name "*hello*"')).toBe('')
+    expect(await fixture.site.lab.host('one').must('find /var/lib/rancher/k3s/server -name "*hello*"')).toBe(
+      '',
+    )
   })
 })

@@ -23,10 +23,10 @@ export const CHART_MESSAGES = {
   'finding.chart-downgrade':
     'add-on {name} goes back from version {from} to {to}, which may not read data that {from} has written',
   'finding.chart-crds':
-    "Helm doesn't upgrade the CRDs in a chart's crds folder, so those of add-on {name}, if it has any, stay at version {from}",
+    "Helm doesn't upgrade the CRDs in a chart's crds folder, so any that add-on {name} has stay at version {from}. To see the new ones: helm show crds {chart} --version {to}",
   'finding.longhorn-downgrade': "Longhorn can't go back from version {from} to {to}",
   'finding.longhorn-skips':
-    "Longhorn can't go from version {from} to {to}: it upgrades one minor version at a time",
+    "Longhorn can't go from version {from} to {to}: it upgrades one minor version at a time, and {next} is next",
   'finding.chart-namespace': "add-on {name} is installed in namespace {from}, and Helm can't move it to {to}",
   'finding.chart-replaced':
     'add-on {name} is installed from chart {from}. Changing it to {to} deletes each object that {to} lacks, volume claims too',
@@ -45,7 +45,7 @@ export const CHART_FIXES = {
   'finding.chart-pin': 'to stay on it, add version: {from} to the add-on',
   'finding.chart-downgrade': "back up the add-on's data before you approve this plan",
   'finding.chart-crds':
-    'if the upgrade notes ask for it, first run: helm show crds {chart} --version {to} | kubectl apply --server-side --force-conflicts -f -',
+    'if the upgrade notes ask for it, first apply them: helm show crds {chart} --version {to} | kubectl apply --server-side --force-conflicts -f -',
   'finding.longhorn-downgrade': 'set version: {from} or a later one',
   'finding.longhorn-skips': 'set version to the newest {next} release, apply that, and continue from there',
   'finding.chart-namespace':
