@@ -61,3 +61,15 @@ it.each(['a: 1\n', ' a\r\n\tb', '', '\n\n', 'true', 'a: "“b”" \n'])(
     ])
   },
 )
+
+it("a chart's values and CA are read from files, and give the same spec once they are inlined", () => {
+  const pem = '-----BEGIN CERTIFICATE-----\nY2VydA==\n-----END CERTIFICATE-----\n'
+  writeFileSync(join(folder, 'values.yaml'), 'a: off\n')
+  writeFileSync(join(folder, 'ca.pem'), pem)
+  const text = `cluster: a\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [a] }\naddons:\n  - name: metallb\n    values: values.yaml\n    ca: ca.pem\n`
+  const [files, document] = [readManifestFiles(text, folder), parseDocument(text)]
+  inlineFiles(document, files)
+  const addons = [{ name: 'metallb', values: { a: false }, ca: pem }]
+  expect(parseSpec(text, null, files).spec?.addons).toEqual(addons)
+  expect(parseSpec(document.toString()).spec?.addons).toEqual(addons)
+})

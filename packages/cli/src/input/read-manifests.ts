@@ -3,13 +3,18 @@ import { resolve } from 'node:path'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
 import { MAX_FILE_CHARS } from '@drover/protocol/files'
 import { decodeText } from '@drover/protocol/node'
+import { CHART_FILE_NAMES } from '@drover/protocol/spec'
 import { type Document, isMap, isSeq, parseDocument, Scalar, type YAMLMap } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 
-const FILE_NAME = /^[^\n]{1,300}\.(?:ya?ml|json)$/i
+const FILE_NAMES = {
+  ...CHART_FILE_NAMES,
+  manifest: /^[^\n]{1,300}\.(?:ya?ml|json)$/i,
+  from: /^[^\n]{1,300}$/,
+} as const
 
-/** A file that a spec names, as an add-on's `manifest` or under `files` with `from`. */
-export type NamedSpecFile = { readonly name: string; readonly field: 'manifest' | 'from' }
+/** A file that a spec names, as an add-on's `manifest`, `values` or `ca`, or under `files` with `from`. */
+export type NamedSpecFile = { readonly name: string; readonly field: keyof typeof FILE_NAMES }
 
 /** The entries of a list in a spec. A single entry may be written without the list. */
 const entriesOf = (document: Document, key: string): readonly YAMLMap[] => {
@@ -19,14 +24,15 @@ const entriesOf = (document: Document, key: string): readonly YAMLMap[] => {
 
 const fileNameIn = (entry: YAMLMap, field: NamedSpecFile['field']): string | null => {
   const name: unknown = entry.get(field)
-  const pattern = field === 'manifest' ? FILE_NAME : /^[^\n]{1,300}$/
-  return typeof name === 'string' && pattern.test(name) ? name : null
+  return typeof name === 'string' && FILE_NAMES[field].test(name) ? name : null
 }
 
 const referencesIn = (document: Document): readonly (NamedSpecFile & { readonly entry: YAMLMap })[] =>
   (
     [
       ['addons', 'manifest'],
+      ['addons', 'values'],
+      ['addons', 'ca'],
       ['files', 'from'],
     ] as const
   ).flatMap(([key, field]) =>
@@ -50,6 +56,12 @@ export const inlineFiles = (document: Document, files: Readonly<Record<string, s
 
 const KINDS = {
   manifest: { as: 'as a manifest', max: MAX_MANIFEST_CHARS, tooLong: MANIFEST_TOO_LONG },
+  values: {
+    as: 'as values',
+    max: MAX_MANIFEST_CHARS,
+    tooLong: 'is larger than 512 KiB: keep only the values that you change',
+  },
+  ca: { as: 'as a CA', max: MAX_FILE_CHARS, tooLong: "is too large: give only the repository's CA" },
   from: {
     as: 'under files',
     max: MAX_FILE_CHARS,
