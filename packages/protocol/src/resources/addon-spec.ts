@@ -19,7 +19,7 @@ const ValueSchema = z
   ) as z.ZodType<Json>
 
 const RepositoryLoginSchema = z.strictObject({
-  username: z.string().min(1).max(256).optional(),
+  username: z.string().min(1).max(256).optional().describe('the user name'),
   password: z.string().min(1).max(256).optional().describe('a named secret, written as ${secret:NAME}'),
   secretName: z
     .string()

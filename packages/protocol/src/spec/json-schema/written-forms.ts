@@ -144,6 +144,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
     matching(Object.keys(KNOWN_ADDONS).join('|'), `one of ${Object.keys(KNOWN_ADDONS).join(', ')}`),
   ),
   'addons.*.name': (node) => ({ ...node, examples: Object.keys(KNOWN_ADDONS) }),
+  'addons.*.values': shortForm('values: values.yaml, a file relative to the spec', ['string'], {}),
   'addons.*.manifest': (node) => ({
     ...node,
     description: 'a YAML file with its Kubernetes objects, relative to the spec, or the objects themselves',
