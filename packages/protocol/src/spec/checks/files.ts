@@ -92,7 +92,11 @@ export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
 const MAX_PARSED_CHARS = 32_768
 
 const lineOfSyntaxError = ({ path, content }: FileSpec): number | undefined => {
-  if (secretFormatOf(path) !== 'yaml' || content.length > MAX_PARSED_CHARS || isIndentedTooDeeply(content))
+  if (
+    secretFormatOf(path, content) !== 'yaml' ||
+    content.length > MAX_PARSED_CHARS ||
+    isIndentedTooDeeply(content)
+  )
     return undefined
   const documents = parseAllDocuments(content, { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' })
   const [error] = documents.flatMap(({ errors }) => errors)

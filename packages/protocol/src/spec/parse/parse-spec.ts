@@ -140,5 +140,8 @@ export const parseSpec = (
   const parsed = written.isAmbiguous ? refused([]) : read({ ...written, text }, asWritten, { release, files })
   if (parsed.spec !== null) return parsed
   const plain = normalizePastedYaml(text)
-  return read({ ...(plain === text ? written : readYaml(plain)), text: plain }, normalizeSpec, { release, files })
+  return read({ ...(plain === text ? written : readYaml(plain)), text: plain }, normalizeSpec, {
+    release,
+    files,
+  })
 }

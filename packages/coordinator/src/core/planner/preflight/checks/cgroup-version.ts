@@ -31,7 +31,7 @@ const settingToAdd = (target: HostCheckInput): string => {
   const { spec, role, host } = target
   const kept = kubeletArgsOf(target).filter((arg) => !arg.includes('fail-cgroupv1'))
   const list = `{ kubelet-arg: [${[...kept.map((arg) => JSON.stringify(arg)), CGROUP_V1_ARG].join(', ')}] }`
-  if (spec.nodes?.[host.name]?.options['kubelet-arg'] !== undefined)
+  if (spec.nodes?.[host.name]?.options?.['kubelet-arg'] !== undefined)
     return `nodes: { ${host.name}: { options: ${list} } }`
   const section = role === 'server' ? 'serverOptions' : 'agentOptions'
   return `${spec[section]?.['kubelet-arg'] === undefined ? 'options' : section}: ${list}`
