@@ -5,6 +5,7 @@ import { reachablePortsFrom } from './drover/port-probes.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
 
 const PORTS = [22, 80, 179, 6443, 9999, 10_250]
 
@@ -50,7 +51,12 @@ describe.skipIf(skipOrFail())(
 
     test('the plan finds the pod network blocked in IPv6 too', async () => {
       const { firewall: _, ...without } = { firewall: null, ...spec() }
-      expect((await planSpec(site, without)).text).toMatch(/8472\/udp .{0,30} on one \(IPv6\) is/)
+      // A host listens for probes only while it runs no step.
+      const text = await until('a plan with a probe of UDP', async () => {
+        const planned = (await planSpec(site, without)).text
+        return planned.includes('8472/udp') ? planned : null
+      })
+      expect(text).toContain('8472/udp over IPv6 (pod network (vxlan)) on one is unreachable from two')
     })
 
     test('over IPv6, members, admins and others reach only their own ports, and ping works', async () => {

@@ -33,6 +33,10 @@ const JOIN_PORT_PURPOSES: ReadonlySet<string> = new Set([
 const labelOf = ({ name, secondFamily }: ProbeEndpoint): string =>
   secondFamily === undefined ? name : `${name} (${secondFamily})`
 
+/** Similar findings are merged whatever their host, so the IP family has to be part of the port. */
+const overFamily = (port: string, { secondFamily }: ProbeEndpoint): string =>
+  secondFamily === undefined ? port : `${port} over ${secondFamily}`
+
 const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
   path.ports.flatMap(({ proto, port, state, for: what }) =>
     state === 'closed' || state === 'silent'
@@ -40,8 +44,8 @@ const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
           {
             level: JOIN_PORT_PURPOSES.has(what) && to.role === 'server' ? 'fatal' : 'asks',
             said: createMessage(state === 'closed' ? 'finding.port-closed' : 'finding.port-silent', {
-              host: labelOf(to),
-              port: `${String(port)}/${proto}`,
+              host: to.name,
+              port: overFamily(`${String(port)}/${proto}`, to),
               what,
               others: '',
             }),
@@ -81,7 +85,12 @@ const overlayProblems = (
   const [args, { mtu, pathMtu }] = [{ host: labelOf(to), others: '' }, overlay]
   if (pathMtu === 0) {
     const port = ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`
-    return [{ level: 'fatal', said: createMessage('finding.overlay-cut', { ...args, port }) }]
+    return [
+      {
+        level: 'fatal',
+        said: createMessage('finding.overlay-cut', { ...args, host: to.name, port: overFamily(port, to) }),
+      },
+    ]
   }
   const sizes = { podMtu: mtu, podPathMtu: pathMtu, pathMtu: pathMtu + overhead }
   return [
