@@ -33,7 +33,7 @@ const specOf = (server: string, registry: string): string => `cluster: filed
 k3s: { version: VERSION }
 datastore: etcd
 snapshots: false
-servers: { names: [${server}] }
+servers: { names: [${server}], accept: { even: one replaces the other } }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 serverOptions:
   kube-apiserver-arg: [audit-policy-file=${POLICY}, audit-log-path=${LOG}]
@@ -121,6 +121,7 @@ describe.skipIf(skipOrFail() || !canRun)('files and a private registry', () => {
   })
 
   test('the server that replaces it has the files, and the old one loses them', async () => {
+    expect(await run('one, two')).toMatch(/^exit 0/)
     expect(await run('two')).toMatch(/^exit 0/)
     await expectAudited('two', 'on-the-new-server')
     expect(await pull('two')).toMatchObject({ code: 0 })
