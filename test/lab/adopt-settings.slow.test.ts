@@ -42,7 +42,7 @@ const SETTINGS = {
 
 /** The flags that every host has its own value for, and those that Drover adds. */
 const OWN_FLAGS =
-  /^(?:advertise-address|(?:agent-)?token-file|cluster-(?:init|cidr)|etcd-disable-snapshots|flannel-iface|node-(?:ip|name)|server|service-cidr|tls-san)[ ]|^etcd-arg (?:heartbeat|election)/
+  /^(?:advertise-address|(?:agent-)?token-file|cluster-(?:init|cidr)|etcd-disable-snapshots|flannel-iface|node-(?:ip|name)|server|service-cidr|tls-san)(?: |$)|^etcd-arg (?:heartbeat|election)/
 
 describe.skipIf(skipOrFail())('adopting a server with unusual settings', () => {
   let site: Site
