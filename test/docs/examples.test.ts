@@ -83,6 +83,10 @@ describe('spec snippets in the docs', () => {
       servers: {},
       ...(parse(text) as object),
     }
-    expect(ClusterSpecSchema.safeParse(fullSpec).error?.issues ?? []).toEqual([])
+    // The CLI sends the files that a spec names, and the parser puts their content in its place.
+    const inlined = JSON.stringify(fullSpec)
+      .replaceAll(/"values":"[^"]+\.yaml"/g, '"values":{}')
+      .replaceAll(/"from":("[^"]+\.(?:yaml|conf|toml|pem|crt)")/g, '"from":$1,"content":"text"')
+    expect(ClusterSpecSchema.safeParse(JSON.parse(inlined)).error?.issues ?? []).toEqual([])
   })
 })

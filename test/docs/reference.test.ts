@@ -13,6 +13,7 @@ import { inlineCodeOf, readPage } from './pages.ts'
 type Schema = {
   readonly properties?: Record<string, Schema>
   readonly items?: Schema
+  readonly additionalProperties?: Schema | boolean
   readonly anyOf?: readonly Schema[]
   readonly $defs?: Record<string, Schema>
 }
@@ -28,6 +29,9 @@ const leavesOf = (schema: Schema, path = ''): readonly string[] => {
     return Object.entries(schema.properties).flatMap(([name, inner]) =>
       leavesOf(inner, path === '' ? name : `${path}.${name}`),
     )
+  const entry = schema.additionalProperties
+  if (typeof entry === 'object' && entry.properties !== undefined && path === 'nodes')
+    return leavesOf(entry, `${path}.NAME`)
   return schema.items?.properties === undefined ? [path] : leavesOf(schema.items, `${path}[]`)
 }
 

@@ -15,8 +15,18 @@ const ADVICE: readonly string[] = [
   ...Object.keys(MESSAGES).flatMap((code) => remedyFor(createMessage(code as MessageCode)) ?? []),
 ]
 
-/** Settings that belong to the coordinator's config.json, not to the spec. */
-const NON_SPEC_FIELDS = ['releaseBase']
+/**
+ * Words that only look like spec fields: a setting of the coordinator, values of charts, a protocol and a
+ * file.
+ */
+const NON_SPEC_FIELDS = [
+  'releaseBase',
+  'speaker.ignoreExcludeLB',
+  'prometheus.prometheusSpec.storageSpec',
+  'ingressClass.name',
+  'iSCSI',
+  'registries.yaml',
+]
 
 const isField = (path: string): boolean => {
   const parts = path.split('.')

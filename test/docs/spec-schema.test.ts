@@ -69,7 +69,7 @@ describe("the spec's JSON Schema", () => {
     'agents: [node-2, node-3]',
     'agents:',
     'addons:',
-    'addons: [metallb, { name: cert-manager, email: me@example.org }]',
+    'addons: [metallb, { name: cert-manager, email: me@drover.dev }]',
     'snapshots: false',
     'drills: off',
     'upgrade: { batch: 2, drain: true, window: Sat 02:00-05:00 }',

@@ -22,7 +22,6 @@ import {
   SYSCTL_NAMES,
   textDigest,
   type TypedOrder,
-  renderManifest,
 } from '@drover/protocol'
 import { generateEncryptionKeyPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
@@ -39,6 +38,7 @@ import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
+import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
 
 /** The host that all step test cases run on. */
 export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
@@ -56,14 +56,6 @@ const MEMBERS = { nodes: [...RULESET.nodes.slice(1), '10.0.0.13', 'fd00::13'], s
 const sha = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 /** The content of a pre-existing snapshot, for steps that need one. */
 const OLDER = new TextEncoder().encode('an older snapshot')
-
-const MANIFEST = renderManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
-
-/** A manifest that refers to a named secret. */
-export const SECRET_MANIFEST = renderManifest(
-  { charts: [], pods: [] },
-  'stringData:\n  password: ${secret:db}\n',
-)
 
 /** The secrets that are sent with the steps in these tests. */
 export const STEP_TEST_SECRETS = {
@@ -291,6 +283,7 @@ export const JOINING_ETCD_MEMBER = {
 
 const ANSWER_TO = toBase64Url(generateEncryptionKeyPair().publicKey)
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
+const lettersOf = (at: number): string => LETTERS.charAt(Math.floor(at / 32)) + LETTERS.charAt(at % 32)
 
 /**
  * Builds the order (the message that tells a host to run a step) for a test case. Pass a different `index` to
@@ -299,7 +292,7 @@ const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 export const orderForCase = (of: StepTestCase, index = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
-      `ord-${'a'.repeat(14)}${LETTERS[STEP_TEST_CASES.indexOf(of)] ?? 'z'}${LETTERS[index] ?? 'z'}`,
+      `ord-${'a'.repeat(12)}${lettersOf(STEP_TEST_CASES.indexOf(of))}${lettersOf(index)}`,
     ),
     run: null,
     request: null,
@@ -325,12 +318,8 @@ export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeK3sBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
-  const manifest = [MANIFEST, SECRET_MANIFEST].find((text) =>
-    url.endsWith(`/artifacts/sha256/${textDigest(text)}`),
-  )
-  if (manifest !== undefined) return new TextEncoder().encode(manifest)
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
-  return url.endsWith('.tar.zst') ? IMAGE : fakeCopyDownload(url)
+  return url.endsWith('.tar.zst') ? IMAGE : (fakeManifestDownload(url) ?? fakeCopyDownload(url))
 }
 
 /** Use tmpfs if possible. These tests kill processes but never cut power, so a real disk adds nothing. */

@@ -49,11 +49,16 @@ const convergedVip = (
   holds: of.id === input.settled.seed && input.spec.vip !== undefined,
 })
 
+const identityOf = ({ view }: PlannerInput, id: HostId) => ({
+  arch: view.hosts[id]?.arch ?? 'amd64',
+  name: view.hosts[id]?.name ?? id,
+})
+
 /** The facts of a host that matches the desired state: k3s is running and the Node is Ready. */
 export const convergedHostFacts = (input: PlannerInput, id: HostId): HostFacts => {
   const role = input.settled.roles[id] ?? 'agent'
   const { incarnation, seed, artifacts } = input.settled
-  const arch = input.view.hosts[id]?.arch ?? 'amd64'
+  const { arch, name } = identityOf(input, id)
   return {
     ...DEFAULT_OWN_FACTS,
     relabels: true,
@@ -63,7 +68,7 @@ export const convergedHostFacts = (input: PlannerInput, id: HostId): HostFacts =
     sysctls: {
       ...EMPTY_SYSCTL_STATE,
       now: KUBELET_SYSCTLS,
-      kept: desiredSysctls(input, { role, name: input.view.hosts[id]?.name ?? id }),
+      kept: desiredSysctls(input, { role, name }),
     },
     claim: { cluster: ClusterNameSchema.parse(input.spec.cluster), incarnation, seed },
     k3s: runningAs(input, role),

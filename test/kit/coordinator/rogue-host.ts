@@ -48,6 +48,8 @@ export const FORGED_FACTS: {
   latePods: () => [],
   drift: () => ({ binary: { hasRun: true }, files: ['/etc/passwd'], datastore: 'missing', start: 'old' }),
   nodePassword: () => 'missing',
+  folders: () => ({ data: '/srv/lie' }),
+  deniedOptions: () => ['*'],
   backupCopies: () => 'invented',
   health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>

@@ -134,7 +134,9 @@ const whileAlive = (parts: BaseHostWriter, { work }: HostCallerProcess): BaseHos
     Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, through(call as Call)]))
   const { pause, ...rest } = parts
   const all = Object.entries(rest).map(([name, part]) => [name, each(part)])
-  return { ...each({ pause }), ...Object.fromEntries(all) } as BaseHostWriter
+  const host = { ...each({ pause }), ...Object.fromEntries(all) } as BaseHostWriter
+  // The only call that isn't asynchronous.
+  return { ...host, files: { ...host.files, binFolder: parts.files.binFolder } }
 }
 
 const notSimulated = async (): Promise<never> => {

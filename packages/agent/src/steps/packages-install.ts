@@ -1,5 +1,10 @@
-import { randomBytes } from 'node:crypto'
-import { DroverError, ADDON_OS_PACKAGES, type PackageManager, packagesMarkerPath } from '@drover/protocol'
+import {
+  DroverError,
+  ADDON_OS_PACKAGES,
+  type PackageManager,
+  packagesMarkerPath,
+  textDigest,
+} from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import { packageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -48,10 +53,10 @@ const install = async (host: HostWriter, context: Context, manager: PackageManag
  * Gives the host an iSCSI initiator name if it has none, or one that came with a cloned image. Returns true
  * if it did.
  */
-const renameInitiator = async (host: HostWriter, { params }: Context): Promise<boolean> => {
+const renameInitiator = async (host: HostWriter, { params, order }: Context): Promise<boolean> => {
   const name = await readInitiatorName(host)
   if (name !== null && (name !== params.clonedInitiator || (await hasIscsiSessions(host)))) return false
-  const fresh = `iqn.2016-04.com.open-iscsi:${randomBytes(6).toString('hex')}`
+  const fresh = `iqn.2016-04.com.open-iscsi:${textDigest(order.audience).slice(0, 12)}`
   await host.files.write(INITIATOR_FILE, `InitiatorName=${fresh}\n`, 0o644)
   return true
 }

@@ -41,6 +41,7 @@ describe('completion', () => {
       'plans',
       'runs',
       'addons',
+      'secrets',
       'tokens',
       'artifacts',
       'snapshots',

@@ -7,10 +7,15 @@ import { MESSAGES } from './catalog/all-messages.ts'
 const placeholders = (text: string): readonly string[] =>
   [...text.matchAll(/\{(\w+)[|/}]/g)].map(([, name = '']) => name)
 
+/** These fixes have the spec lines to add, which the planner passes as an argument of their own. */
+const COMPUTED_BY_PLANNER = ['finding.file-unlisted', 'finding.file-missing', 'finding.file-removed']
+
 describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
   // arguments.
-  const others = Object.entries(FINDING_REMEDIES).filter(([code]) => !Object.hasOwn(HOST_CHECKS, code))
+  const others = Object.entries(FINDING_REMEDIES).filter(
+    ([code]) => !Object.hasOwn(HOST_CHECKS, code) && !COMPUTED_BY_PLANNER.includes(code),
+  )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
     (code, text) => {

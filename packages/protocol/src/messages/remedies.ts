@@ -78,7 +78,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.adopt.role': 'move {host} to the other role in the spec',
   'finding.adopt.node': 'set nodes.{host}.nodeName to {node} in the spec',
   'finding.adopt.datastore':
-    "k3s can't convert an external datastore: create a new cluster with drover up, and move the workloads to it",
+    "k3s can't convert an external datastore: create a new cluster with drover up HOST, and move the workloads to it",
   'finding.adopt.version': 'bring all hosts to one version first, or set k3s.version to {have}',
   'finding.adopt.unfit':
     'restore the k3s defaults for them on {host} and restart k3s there, then run drover adopt NAME --from HOSTS again',

@@ -72,7 +72,7 @@ export const manifestsSetStep = defineStep({
       const content = { sha256, ...(secrets && { secrets: pickRevisions(revisions, secrets) }) }
       return [[name, { ...content, changed: false, applied: false, ready: false, said: null }] as const]
     })
-    return { hosts: { [host]: { manifests: Object.fromEntries([...kept, ...made]) } } }
+    return { hosts: { [host]: { manifests: { ...Object.fromEntries(kept), ...Object.fromEntries(made) } } } }
   },
   secrets: ({ secrets }) => sealedSecretNames(secrets),
   timeout: 120_000,

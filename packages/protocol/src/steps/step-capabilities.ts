@@ -28,7 +28,12 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   // `running` parameter, which only newer agents support.
   'k3s.adopt': {
     min: Capability.adoption,
-    required: { running: Capability.exactAdoption, files: Capability.completeAdoption },
+    required: {
+      running: Capability.exactAdoption,
+      files: Capability.completeAdoption,
+      reports: Capability.completeAdoption,
+      secrets: Capability.completeAdoption,
+    },
   },
   'k3s.merge-settings': { min: Capability.completeAdoption },
   'k3s.repair-settings': { min: Capability.exactAdoption },
@@ -80,7 +85,10 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'k3s.restore': BASE,
   'k3s.set-aside': BASE,
   'schedule.set': BASE,
-  'manifests.set': { min: Capability.addons, required: { secrets: Capability.namedSecrets } },
+  'manifests.set': {
+    min: Capability.addons,
+    required: { secrets: Capability.namedSecrets, 'files.secrets': Capability.namedSecrets },
+  },
   'vip.set': { min: Capability.addons },
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
   'chart.restart': { min: Capability.anyChart },

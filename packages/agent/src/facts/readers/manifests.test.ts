@@ -289,3 +289,18 @@ it('offers a rollback only to a revision that worked, and not if it would delete
   await keepWorkingCopy(host, change)
   expect((await readManifests(host))['apps']?.chart?.rolledBack).toBeUndefined()
 })
+
+it.each([
+  ['True', null],
+  ['False', 'ClusterIssuer letsencrypt: invalidContact'],
+])("cert-manager's issuers are ready only when cert-manager says so: %s", async (ready, said) => {
+  const name = 'cert-manager-issuers'
+  const columnDefinitions = [{ name: 'Name' }, { name: 'Ready' }, { name: 'Status' }]
+  const clusterissuers = {
+    kind: 'Table',
+    columnDefinitions,
+    rows: [{ cells: ['letsencrypt', ready, 'invalidContact'] }],
+  }
+  const host = await hostWith(renderManifest({ charts: [], pods: [] }, ''), { clusterissuers }, { name })
+  expect((await readManifests(host))[name]).toMatchObject({ ready: said === null, said })
+})

@@ -75,7 +75,7 @@ describe('plan summary', () => {
     const text = renderPlanSummary(buildPlanResponse(hosts, buildSpec({ servers })), 0)
     expect(linesOf(text).slice(-2)).toEqual([
       'ERROR  node-1 to node-6: each has 100 MB free for k3s and needs 2048 MB; on a full disk pods are evicted',
-      '       next: free up space under /var/lib/rancher on node-1, or choose another host; likewise for the others',
+      "       next: free up space for k3s's data folder on node-1, set data-dir under options to a folder on a larger disk, or choose another host; likewise for the others",
     ])
     expect(text).not.toContain('A failed step is undone')
   })

@@ -32,11 +32,11 @@ export type RoundOutcome = {
 }
 
 /**
- * Returns the message for a wait that timed out. A wait for a fatal finding, or without any time, uses its
- * reason, which already states the problem.
+ * Returns the message for a wait that timed out. A wait for a fatal finding, or for a chart that has failed,
+ * uses its reason, which already states the problem.
  */
 const timeoutMessage = (input: PlannerInput, wait: Wait): Message => {
-  if (wait.kind === 'finding' || wait.limit === 0) return wait.reason
+  if (wait.kind === 'finding' || (wait.kind === 'manifest' && wait.limit === 0)) return wait.reason
   const hosts = wait.on.map((id) => hostNameOf(input, id)).join(', ')
   return createMessage('run.asks.wait', {
     reason: `${hosts}: ${formatMessage(wait.reason)}`,

@@ -69,7 +69,7 @@ export const ADOPTION_FIXES = {
   'finding.adopt.both-snapshots':
     "nothing to do; to end k3s's own, remove the etcd-snapshot and etcd-s3 options from the spec later",
   'finding.adopt.file-missing':
-    'after the adoption, add it to the spec under files, or under registries if it is registries.yaml, and apply the spec. Write each password or key as a reference to a secret of drover secret set',
+    'after the adoption, add it to the spec under files, or under registries if it is registries.yaml, and apply the spec. Write each password or key as a reference to a named secret, which you store with drover secret set NAME',
   'finding.adopt.files-unknown':
     'to have them in the spec, update the Drover agent first: run drover join-command, then run the command that it prints on {hosts}. Then delete the spec, and run drover adopt NAME --from HOSTS again',
   'finding.adopt.secrets': 'nothing to do; the spec refers to them by name',

@@ -32,9 +32,10 @@ export const BUILT_IN_ADDON_FIXES = {
   'finding.metallb-no-pool':
     'add pool with free addresses of your network, unless a manifest brings an IPAddressPool',
   'finding.pools-overlap': 'list each address only once',
-  'finding.metallb-excluded': 'remove the label, or give metallb the value speaker.ignoreExcludeLB: true',
+  'finding.metallb-excluded':
+    'remove the label, or set speaker.ignoreExcludeLB: true in the values of metallb',
   'finding.two-load-balancers':
-    'set svc_enable to false; or add servicelb to options.disable, and use no metallb',
+    'set svc_enable to false; or add servicelb to disable under options, and use no metallb',
   'finding.example-email': 'set email to your own address, or remove it to get no issuers',
   'finding.issuers-no-ingress':
     'add the add-on traefik; or remove email, and bring issuers for your ingress in a manifest',

@@ -13,7 +13,7 @@ export const CNI_MESSAGES = {
   'finding.cni-bootstrap':
     'the add-on {name} is the CNI, but may never be installed: it waits for a Ready Node, which needs a CNI',
   'finding.cni-kube-proxy':
-    "kube-proxy is off, but the add-on {name} isn't set up to replace it: Cilium couldn't reach the API, and no Service would work",
+    "kube-proxy is off, but the add-on {name} isn't set up to replace it with {values}: Cilium couldn't reach the API, and no Service would work",
   'finding.cni-pool':
     'the add-on {name} gives pods addresses from 10.0.0.0/8, not from network.pods {pods}, and those may collide with hosts and Services',
   'finding.cni-replicas':
@@ -27,7 +27,7 @@ export const CNI_MESSAGES = {
     '{host} reaches the servers from another network, and their firewall knows only its private address {ip}',
   'wait.cni': "its Node can't be Ready without a CNI, and flannel is off",
   'wait.cni.ends':
-    'you have installed one (drover kubeconfig {cluster} already works), or applied a spec that has one as an add-on with bootstrap: true',
+    'you have installed one (for a kubeconfig, run drover kubeconfig {cluster}), or applied a spec that has one as an add-on with bootstrap: true',
   'wait.cni.pods': "its Node isn't Ready yet: flannel is off, and the CNI isn't running there",
   'wait.cni.pods.ends': "the CNI's pod runs there (kubectl get pods -A -o wide shows its state)",
   'port.cni': '{cni}: {use}',
@@ -36,14 +36,14 @@ export const CNI_MESSAGES = {
 /** The remedy for each of these findings. */
 export const CNI_FIXES = {
   'finding.cni-needed':
-    'add the CNI as an add-on with bootstrap: true, or install it while the run waits, with the kubeconfig from drover kubeconfig {cluster}; see docs/guides/cni.md',
+    'add the CNI as an add-on with bootstrap: true, or install it while the run waits, with the kubeconfig from drover kubeconfig CLUSTER; see docs/guides/cni.md',
   'finding.cni-guess':
-    "if that add-on isn't a CNI, install one while the run waits, with the kubeconfig from drover kubeconfig {cluster}",
+    "if that add-on isn't a CNI, install one while the run waits, with the kubeconfig from drover kubeconfig CLUSTER",
   'finding.cni-network-policy': 'add disable-network-policy: true under options',
   'finding.cni-unknown':
     'set network.cni to cilium or calico; for any other CNI set it to other, and open its ports to nodes under firewall.expose',
   'finding.cni-bootstrap': 'add bootstrap: true to the add-on {name}',
-  'finding.cni-kube-proxy': 'add {values} to the values of {name}, or remove disable-kube-proxy',
+  'finding.cni-kube-proxy': 'add that to the values of {name}, or remove disable-kube-proxy',
   'finding.cni-replicas': 'add operator: { replicas: 1 } to the values of {name}',
   'finding.cni-pool': 'add ipam: { mode: kubernetes } to the values of {name}',
   'finding.cni-and-flannel':

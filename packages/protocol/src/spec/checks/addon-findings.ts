@@ -64,7 +64,7 @@ const checkMonitoring: AddonCheck = (spec, addon) => [
   ...checkMonitoringVolume(spec, addon),
   ...when(
     addon.values?.['alertmanager'] === undefined,
-    'asks',
+    'note',
     createMessage('finding.monitoring-no-receiver', {}),
   ),
 ]

@@ -13,7 +13,7 @@ const checkSection = ([section, options = {}]: Section): readonly SpecIssue[] =>
   return folders.flatMap(({ option, value, prefix, example }) => {
     const why = value === undefined ? undefined : unusableFolderReason(value)
     if (why === undefined) return []
-    const reason = `${prefix}${why}; name a folder for this data alone, such as ${example}`
+    const reason = `${prefix}${why}; name a folder for this data alone${option === 'data-dir' ? ': type data-dir:' : ', such as'} ${example}`
     return [{ path: [...section, option], value, reason }]
   })
 }

@@ -156,7 +156,9 @@ describe('options', () => {
     'kubelet-arg: [hostname-override=other]',
   ])('refuses what Drover owns in the spelling %s', (line) => {
     expect(specErrorsOf(options(`options:\n  ${line}`))).toEqual([
-      expect.stringMatching(/Drover sets this itself|isn't supported, because|where Drover reads/),
+      expect.stringMatching(
+        /Drover sets this itself|creates k3s's tokens itself|isn't supported, because|where Drover reads/,
+      ),
     ])
   })
 

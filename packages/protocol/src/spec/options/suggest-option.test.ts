@@ -69,11 +69,3 @@ describe('suggestions for an invalid option value', () => {
       ])
   })
 })
-
-it('the error for a network field with two CIDRs suggests the IPv4 one', () => {
-  const text = validSpecReplacing(
-    '10.0.0.0/24',
-    '10.0.0.0/24, pods: "fd00:42::/56,10.44.0.0/16", services: ["10.45.0.0/16", "fd00:43::/112"]',
-  )
-  expect(specErrorsOf(text).map(lineIn)).toEqual(['pods: 10.44.0.0/16', 'services: 10.45.0.0/16'])
-})

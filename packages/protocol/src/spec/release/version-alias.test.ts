@@ -63,8 +63,8 @@ describe('a spec with a resolved version alias', () => {
   })
 
   it('validates the spec against the resolved release', () => {
-    const { faults } = parseSpec(version('1.29'), { word: 'v1.29', version: 'v1.29.9+k3s1', note })
-    expect(faults.map(({ reason }) => reason)).toEqual([expect.stringMatching(/^is older than v1\.32\.4/)])
+    const { faults } = parseSpec(version('1.27'), { word: 'v1.27', version: 'v1.27.9+k3s1', note })
+    expect(faults.map(({ reason }) => reason)).toEqual([expect.stringMatching(/^is too old: /)])
   })
 
   it('reports an unresolved alias together with the other errors', () => {

@@ -3,6 +3,7 @@ import { latestManifestWarning } from '../../../core/parse/kubernetes/manifest-w
 import type { ManifestFile } from '../manifests.ts'
 import { type ChartStatus, firstReason, type HelmErrorCache, readChartStatus } from './chart-status.ts'
 import type { ClusterApi } from './cluster-api.ts'
+import { ISSUERS_MANIFEST, issuersNotReadyReason } from './issuers.ts'
 import { notRemovedReason } from './removal.ts'
 import { namedPodNotReadyReason, namedWorkloadNotReadyReason, type ObjectName } from './workloads.ts'
 
@@ -60,6 +61,7 @@ export const readManifestStatus = async (
   }
   const why =
     (await firstReason(charts, async (target) => (await statusOf(target)).why)) ??
-    (await firstReason(pods, (target) => podsNotReadyReason(api, target)))
+    (await firstReason(pods, (target) => podsNotReadyReason(api, target))) ??
+    (name === ISSUERS_MANIFEST ? await issuersNotReadyReason(api) : null)
   return { applied: true, why }
 }

@@ -81,7 +81,7 @@ it.each([
     { addons: [{ name: 'cert-manager', email: 'a@drover.dev' }], options: { disable: ['traefik'] } },
     ['asks issuers-no-ingress'],
   ],
-  [{ addons: [{ name: 'monitoring' }] }, ['asks monitoring-no-receiver']],
+  [{ addons: [{ name: 'monitoring' }] }, ['note monitoring-no-receiver']],
   [{ addons: [monitoring, { name: 'longhorn' }], ...noLocal }, ['fatal monitoring-before-longhorn']],
   [{ addons: [monitoring], ...noLocal }, ['asks monitoring-no-class']],
   [{ addons: [{ name: 'longhorn' }], ...allTainted }, ['fatal addon-tainted']],

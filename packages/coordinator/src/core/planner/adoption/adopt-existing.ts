@@ -7,7 +7,7 @@ import { apiUrl } from '../cluster-state/api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { fileParamsOf } from './adopted-files.ts'
+import { fileParamsOf } from '../desired-state/adopted-files.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { linkFoldersAction } from '../host-setup/link-folders.ts'
 

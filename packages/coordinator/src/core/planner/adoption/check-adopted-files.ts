@@ -4,7 +4,7 @@ import type { Member } from '../cluster-state/members.ts'
 import { hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
 import { undeliveredFilesOf } from '../host-setup/check-files.ts'
-import { fileParamsOf } from './adopted-files.ts'
+import { fileParamsOf } from '../desired-state/adopted-files.ts'
 
 const namesOf = (members: readonly Member[]): string => formatNameList(members.map(({ name }) => name))
 

@@ -17,7 +17,7 @@ import {
   standardPathOf,
 } from '@drover/protocol/files'
 import { filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
-import { adoptedFilesOf } from '../adoption/adopted-files.ts'
+import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'

@@ -259,11 +259,7 @@ describe('changes to an existing cluster', () => {
       { network: { services: '10.61.0.0/16' } },
       ['fatal network.services can\'t be changed on an existing cluster; it is "10.43.0.0/16"'],
     ],
-    [
-      'secrets encryption',
-      { options: { 'secrets-encryption': true } },
-      ["fatal options.secrets-encryption can't be changed on an existing cluster; it is not set"],
-    ],
+    ['secrets encryption, which is turned on in place', { options: { 'secrets-encryption': true } }, []],
     ['what may change', { options: { disable: ['traefik'] }, tlsSans: ['a.example.org'] }, []],
     [
       'an older release of the same minor version',

@@ -34,7 +34,7 @@ const settingToAdd = (target: HostCheckInput): string => {
   if (spec.nodes?.[host.name]?.options?.['kubelet-arg'] !== undefined)
     return `nodes: { ${host.name}: { options: ${list} } }`
   const section = role === 'server' ? 'serverOptions' : 'agentOptions'
-  return `${spec[section]?.['kubelet-arg'] === undefined ? 'options' : section}: ${list}`
+  return `${spec[section]['kubelet-arg'] === undefined ? 'options' : section}: ${list}`
 }
 
 /** An older Drover agent doesn't report the host's own settings, so its host may be fine. */

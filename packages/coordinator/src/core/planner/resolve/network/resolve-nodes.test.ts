@@ -260,7 +260,7 @@ describe('an external cloud controller', () => {
   it('the plan and the wait for an add-on say that Nodes need it', () => {
     const { found, input } = resolve([ONE, TWO], { options })
     expect(found).toEqual(['asks cloud-controller'])
-    const wait = waitForManifest([], { name: 'web', said: null, isLeaving: false })
+    const wait = waitForManifest(input, [], { addon: 'web', name: 'web', said: null, isLeaving: false })
     expect(explainCloudController(input, wait).reason.code).toBe('wait.cloud-controller')
     expect(resolve([ONE, TWO], { options: { 'disable-cloud-controller': true } }).found).toEqual([])
   })

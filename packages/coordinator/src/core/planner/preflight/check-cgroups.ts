@@ -1,8 +1,8 @@
 import { createMessage, type Finding, type PlannerInput } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { checkCgroupVersion, refusesCgroupV1 } from '../preflight/checks/cgroup-version.ts'
-import { runningVersionOf } from './check-upgrade.ts'
+import { checkCgroupVersion, refusesCgroupV1 } from './checks/cgroup-version.ts'
+import { runningVersionOf } from '../upgrade/check-upgrade.ts'
 
 /** Refuses to upgrade a host with cgroup v1 to a release that won't start there, which only a restore undoes. */
 export const checkCgroupsForUpgrade = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {

@@ -9,7 +9,7 @@ import { pickRevisions, type SecretRevisions } from '@drover/protocol/secrets'
 import { parseRegistries } from '../../adoption/file-fields.ts'
 import { existingK3sOn, isAdopted } from '../cluster-state/adoption-state.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
+import { fileOrdersFor, hostFiles } from './spec-files.ts'
 
 const hasContent = ({ files = [] }: ExistingK3s, path: string, content: string): boolean =>
   files.some(
