@@ -31,6 +31,10 @@ describe('finding remedies', () => {
     )
   })
 
+  it.each(COMPUTED_BY_PLANNER)("the suggested fix for %s ends with the planner's lines", (code) => {
+    expect(remedyFor(createMessage(code as 'finding.file-missing', { fix: 'LINES' }))).toMatch(/^[^{]*LINES$/)
+  })
+
   it('remedyFor returns null for a message that is not a finding', () =>
     expect(remedyFor(createMessage('run.resumed'))).toBeNull())
 })

@@ -20,9 +20,22 @@ export const k3sRepairSettingsStep = defineStep({
   consent: 'allow',
   describe: ({ keys }) => createMessage('step.k3s.repair-settings', { options: keys.join(', ') }),
   touches: () => [{ what: 'file', name: K3S_LAYOUT.adopted, how: 'changed' }],
-  effect: (view, host) => {
+  effect: (view, host, { keys }) => {
     const config = view.hosts[host]?.own.config ?? null
-    return config === null ? {} : { hosts: { [host]: { config: { ...config, repairable: undefined } } } }
+    if (config === null) return {}
+    // Only the host knows what the repaired keys become.
+    const kept = Object.entries(config.kept ?? {}).filter(([key]) => !keys.includes(key))
+    return {
+      hosts: {
+        [host]: {
+          config: {
+            ...config,
+            repairable: undefined,
+            ...(config.kept && { kept: Object.fromEntries(kept) }),
+          },
+        },
+      },
+    }
   },
   secrets: () => [],
   timeout: 60_000,
