@@ -48,6 +48,14 @@ export const maskSpec = (spec: ClusterSpec): object => ({
   options: maskOptions(spec.options),
   serverOptions: maskOptions(spec.serverOptions),
   agentOptions: maskOptions(spec.agentOptions),
+  nodes:
+    spec.nodes &&
+    Object.fromEntries(
+      Object.entries(spec.nodes).map(([name, node]) => [
+        name,
+        { ...node, options: node.options && maskOptions(node.options) },
+      ]),
+    ),
   files: spec.files?.map((file) => ({ ...file, content: MASK })),
   addons: spec.addons?.map(({ values, manifest, ...addon }) => ({
     ...addon,
@@ -77,9 +85,20 @@ const secretsOfObject = (object: KubernetesObject): readonly string[] => {
 }
 
 /** Lists the likely secrets in a spec, so that they can be masked where a log or an error repeats them. */
-export const secretsOfSpec = ({ addons = [], options, serverOptions, agentOptions }: ClusterSpec): string[] =>
+export const secretsOfSpec = ({
+  addons = [],
+  nodes = {},
+  options,
+  serverOptions,
+  agentOptions,
+}: ClusterSpec): string[] =>
   [
-    ...leavesOf([options, serverOptions, agentOptions]).flatMap(([name, value]) =>
+    ...leavesOf([
+      options,
+      serverOptions,
+      agentOptions,
+      Object.values(nodes).map((node) => node.options),
+    ]).flatMap(([name, value]) =>
       SECRET_OPTION.test(name) ? value : (SECRET_ARGUMENT.exec(value)?.[2] ?? []),
     ),
     ...valuesOf(

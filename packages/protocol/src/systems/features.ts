@@ -34,6 +34,8 @@ const FEATURES = {
   'rotate ca': RELEASES.october2024,
   // Earlier releases ignore the variable, and set it themselves.
   K3S_DATA_DIR: RELEASES.august2024,
+  // The field valuesSecrets of a HelmChart. An earlier release would install the chart without its values.
+  'secret chart values': RELEASES.april2025,
   'kubelet drop-ins': ['1.32.0'],
   'kubelet-arg fail-cgroupv1': ['1.31.0'],
   'option image-service-endpoint': RELEASES.october2023,

@@ -5,6 +5,7 @@ import {
   parseK3sVersion,
   type PlannerInput,
 } from '@drover/protocol'
+import { findSecretReferences } from '@drover/protocol/secrets'
 import { firstReleaseWith, type K3sFeature, kubeletArgOf, OLDEST_NEW_K3S } from '@drover/protocol/systems'
 import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { remainingMembersOf } from '../cluster-state/members.ts'
@@ -37,7 +38,14 @@ const featuresInSpec = (input: PlannerInput): readonly Use[] => {
     (member) => kubeletArgOf(optionsOfHost(input, member)['kubelet-arg'], 'fail-cgroupv1') !== undefined,
   )
   const dropIns = (input.spec.files ?? []).filter(({ path }) => path.includes('/kubelet.conf.d/'))
+  const charts = (input.spec.addons ?? []).filter(
+    ({ values }) => findSecretReferences(JSON.stringify(values ?? {})).length > 0,
+  )
   return [
+    ...charts.map(({ name }): Use => [
+      'secret chart values',
+      `named secrets in the values of add-on ${name}`,
+    ]),
     ...[...new Set(names)].map((name): Use => [`option ${name}`, `the option ${name}`]),
     ...(hasCgroupArg ? [['kubelet-arg fail-cgroupv1', 'the kubelet argument fail-cgroupv1'] as const] : []),
     ...dropIns.map(({ path }): Use => ['kubelet drop-ins', `kubelet drop-ins such as ${path}`]),
