@@ -16,4 +16,5 @@ it.each([
 it('a default port is not required when the k3s config sets another port in its place', () => {
   expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
   expect(requiredK3sPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
+  expect(requiredK3sPorts('server', ['apiserver-port'])).not.toContain(6444)
 })

@@ -17,7 +17,7 @@ const runsEtcd = (role: Role, keys: readonly string[]): boolean =>
 export const requiredK3sPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {
   const moved = (port: number): boolean =>
     (port === 6443 && configKeys.includes('https-listen-port')) ||
-    (port === 6444 && configKeys.includes('lb-server-port'))
+    (port === 6444 && ['lb-server-port', 'apiserver-port'].some((key) => configKeys.includes(key)))
   return [
     ...PORTS[role].filter((port) => !moved(port)),
     ...(runsEtcd(role, configKeys) ? Object.values(ETCD_PORTS) : []),

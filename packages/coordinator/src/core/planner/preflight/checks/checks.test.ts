@@ -257,3 +257,19 @@ describe('cgroup controllers', () => {
     expect(faultsOf('finding.controllers', {})).toBeNull()
   })
 })
+
+it.each([
+  { role: 'agent', option: 'lb-server-port', faults: 0 },
+  { role: 'server', option: 'lb-server-port', faults: 1 },
+  { role: 'server', option: 'apiserver-port', faults: 0 },
+] as const)(
+  'with $option, a used port 6444 gives the role $role $faults faults',
+  ({ role, option, faults }) => {
+    const setup = {
+      role,
+      measured: { usedPorts: ['tcp/6444 (haproxy)'] },
+      spec: { options: { [option]: 7444 } },
+    }
+    expect(faultsOf('finding.used-port', setup)).toHaveLength(faults)
+  },
+)

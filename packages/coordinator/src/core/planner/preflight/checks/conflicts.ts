@@ -1,13 +1,22 @@
 import { datastoreOf, ETCD_PORTS } from '@drover/protocol'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
-const COMMON_PORTS = ['tcp/6444', 'tcp/10010', 'tcp/10248', 'tcp/10249', 'tcp/10250', 'tcp/10256', 'udp/8472']
+const COMMON_PORTS = ['tcp/10010', 'tcp/10248', 'tcp/10249', 'tcp/10250', 'tcp/10256', 'udp/8472']
 const SERVER_PORTS = ['tcp/6443', 'tcp/10257', 'tcp/10258', 'tcp/10259']
 const ETCD = Object.values(ETCD_PORTS).map((port) => `tcp/${String(port)}`)
 
-const neededBy = ({ role, spec }: HostCheckInput): readonly string[] => {
-  if (role === 'agent') return COMMON_PORTS
-  return [...COMMON_PORTS, ...SERVER_PORTS, ...(datastoreOf(spec) === 'etcd' ? ETCD : [])]
+/** The API's port on the loopback interface: an agent's load balancer, or a server's kube-apiserver. */
+const localApiPortOf = ({ role, spec, host }: HostCheckInput): string => {
+  const option = role === 'agent' ? 'lb-server-port' : 'apiserver-port'
+  return `tcp/${String(k3sOptionsFor(spec, role, host.name)[option] ?? 6444)}`
+}
+
+const neededBy = (target: HostCheckInput): readonly string[] => {
+  const { role, spec } = target
+  const common = [localApiPortOf(target), ...COMMON_PORTS]
+  if (role === 'agent') return common
+  return [...common, ...SERVER_PORTS, ...(datastoreOf(spec) === 'etcd' ? ETCD : [])]
 }
 
 export const checkUsedPorts: HostCheck = (target) => {
