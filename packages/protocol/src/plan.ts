@@ -269,6 +269,7 @@ export type ResolvedFirewall = {
    * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
    * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
+   * - `flannelIps`: its addresses on flannel's interface, if that isn't the node interface.
    * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<
@@ -281,6 +282,7 @@ export type ResolvedFirewall = {
         readonly isFlushed?: true
         readonly vpnPort?: number
         readonly externalIp?: string
+        readonly flannelIps?: readonly string[]
       }
     >
   >

@@ -115,3 +115,12 @@ it("refuses a firewall that can't know where a remote agent's packets come from"
   ])
   expect(fatalFindings(withAgentNode(inputWith(), { remote: true, externalIps: ['192.0.2.12'] }))).toEqual([])
 })
+
+it("admits the addresses of flannel's interface there, if it isn't the node's", () => {
+  const nodes = {
+    one: { address: '10.0.0.11', interface: 'eth1' },
+    two: { address: '10.0.0.12', interface: 'eth1' },
+  }
+  expect(rulesOf(inputWith({ nodes })).nodes).toContain('203.0.113.12')
+  expect(rulesOf(inputWith({ nodes, network: { external: 'eth1' } })).outside).toBeUndefined()
+})

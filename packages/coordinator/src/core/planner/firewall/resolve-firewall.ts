@@ -12,7 +12,7 @@ import {
   type FirewallProber,
   subtractPorts,
 } from '@drover/protocol'
-import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from './openings.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import type { CoordinatorAddress, ResolveInput } from '../resolve/resolve-input.ts'
@@ -100,17 +100,18 @@ const isTunnelExternal = (spec: ClusterSpec): boolean => {
 
 /**
  * Returns the interfaces on which cluster traffic isn't trusted. If the spec has an external network or the
- * node interface is a VPN, these are all filtered interfaces except the node interface. Also returns the
- * VPN's port, which must stay open.
+ * node interface is a VPN, these are all filtered interfaces except the node's and flannel's. Also returns
+ * the VPN's port, which must stay open.
  */
 const externalInterfacesOf = (
   { spec }: ResolveInput,
   { measured }: HostView,
-  { guarded, iface }: { readonly guarded: readonly string[]; readonly iface: string },
+  { guarded, iface, flannelIface }: ResolvedConfig['node'][HostId] & { readonly guarded: readonly string[] },
 ): Pick<HostFirewallConfig, 'outside' | 'vpnPort'> => {
-  const vpn = measured?.value.vpns?.find((one) => one.iface === iface)
-  const outside =
-    spec.network.external === undefined && vpn === undefined ? [] : guarded.filter((name) => name !== iface)
+  const vpnOn = (name: string | undefined) => measured?.value.vpns?.find((one) => one.iface === name)
+  const isSeparated = spec.network.external !== undefined || vpnOn(iface) !== undefined
+  const outside = isSeparated ? guarded.filter((name) => name !== iface && name !== flannelIface) : []
+  const vpn = vpnOn(iface) ?? vpnOn(flannelIface)
   return {
     ...(outside.length === 0 ? {} : { outside }),
     ...(typeof vpn?.port === 'number' ? { vpnPort: vpn.port } : {}),
@@ -144,19 +145,35 @@ const externalAccessOf = (
   return externalIp === undefined ? {} : { externalIp }
 }
 
+/** Flannel's packets come from an address of its own interface. */
+const flannelAddressesOf = (
+  { spec }: ResolveInput,
+  { measured }: HostView,
+  flannelIface: string | undefined,
+): Pick<HostFirewallConfig, 'flannelIps'> => {
+  const flannelIps = (measured?.value.addresses ?? [])
+    .filter(
+      ({ iface, ip }) => iface === flannelIface && ipFamiliesOf(spec).includes(ip.includes(':') ? 6 : 4),
+    )
+    .map(({ ip }) => ip)
+    .filter((ip) => !ip.startsWith('fe80:'))
+  return flannelIps.length === 0 ? {} : { flannelIps }
+}
+
 const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFirewallConfig | null => {
   const host = input.view.hosts[id]
-  const iface = nodes.node[id]?.iface
+  const node = nodes.node[id]
   const before = input.previous?.firewall?.hosts[id] ?? null
-  if (host?.measured === undefined || iface === undefined) return before
+  if (host?.measured === undefined || node === undefined) return before
   const kept = before === null ? [] : before.guarded
-  const guarded = [...new Set([...kept, ...filteredInterfaces(host.measured.value, iface)])].toSorted()
-  const { outside, ...vpn } = externalInterfacesOf(input, host, { guarded, iface })
+  const guarded = [...new Set([...kept, ...filteredInterfaces(host.measured.value, node.iface)])].toSorted()
+  const { outside, ...vpn } = externalInterfacesOf(input, host, { ...node, guarded })
   return {
     guarded,
     coordinator: coordinatorOn(input, host),
     ...vpn,
     ...externalAccessOf(input, nodes, { id, outside }),
+    ...flannelAddressesOf(input, host, node.flannelIface),
     ...flushedOf(input, host, before),
   }
 }

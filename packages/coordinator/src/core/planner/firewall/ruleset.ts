@@ -43,7 +43,8 @@ const FIREWALL_CACHE = new WeakMap<ResolvedConfig, CachedFirewalls>()
 /** Returns every address that a member's traffic may come from. */
 const sourceAddressesOf = ({ node, firewall }: ResolvedConfig, id: HostId): readonly string[] => {
   const { ip, secondIp, externalIps = [] } = node[id] ?? {}
-  return [ip, secondIp, ...externalIps, firewall?.hosts[id]?.externalIp].filter((one) => one !== undefined)
+  const { externalIp, flannelIps = [] } = firewall?.hosts[id] ?? {}
+  return [ip, secondIp, ...externalIps, externalIp, ...flannelIps].filter((one) => one !== undefined)
 }
 
 const addressesOf = (resolved: ResolvedConfig, only?: Role): string[] =>
