@@ -96,13 +96,16 @@ it('admits members on the external network only if flannel needs that', () => {
   const options = { 'flannel-external-ip': true }
   const accessWith = (patch: Parameters<typeof inputWith>[0]) => {
     const { outside, nodes } = rulesOf(inputWith({ network, ...patch }))
-    return [outside, nodes.includes('203.0.113.12')]
+    return [outside, nodes.includes('203.0.113.11')]
   }
   expect(accessWith({})).toEqual([['eth1'], false])
-  expect(accessWith({ options })).toEqual([undefined, true])
+  expect(accessWith({ options })).toEqual([['eth1'], false])
+  const own = { two: { options: { 'node-external-ip': '203.0.113.12' } } }
+  expect(accessWith({ options, nodes: own })).toEqual([undefined, true])
   expect(
     accessWith({
       options,
+      nodes: own,
       network: { ...network, flannel: 'wireguard-native' },
       firewall: { admins, expose: [{ ports: [51_820], proto: 'udp', to: 'anyone' }] },
     }),

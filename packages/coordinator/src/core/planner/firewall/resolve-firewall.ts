@@ -84,9 +84,16 @@ const resolveProbers = (
   return isHost ? { witnesses } : { witnesses: ['operator'], operator }
 }
 
+/** Without a `node-external-ip`, flannel uses the node address despite `flannel-external-ip`. */
+const hasExternalIp = ({ options, serverOptions, agentOptions, nodes = {} }: ClusterSpec): boolean =>
+  [options, serverOptions, agentOptions, ...Object.values(nodes).map((node) => node.options ?? {})].some(
+    (all) => Object.keys(all).some((key) => key.startsWith('node-external-ip')),
+  )
+
 /** True if flannel's packets come from the members' external addresses, and only members may send them. */
 const isTunnelExternal = (spec: ClusterSpec): boolean => {
-  if (String(k3sOptionsFor(spec, 'server')['flannel-external-ip']) !== 'true') return false
+  if (String(k3sOptionsFor(spec, 'server')['flannel-external-ip']) !== 'true' || !hasExternalIp(spec))
+    return false
   const open = portOpeningsOf(spec, 'agent').filter(({ from, proto }) => from === 'anyone' && proto === 'udp')
   const [port] = podNetworkOf(spec).ports
   return (
