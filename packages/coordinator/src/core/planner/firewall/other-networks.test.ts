@@ -127,3 +127,9 @@ it("admits the addresses of flannel's interface there, if it isn't the node's", 
   expect(rulesOf(inputWith({ nodes })).nodes).toContain('203.0.113.12')
   expect(rulesOf(inputWith({ nodes, network: { external: 'eth1' } })).outside).toBeUndefined()
 })
+
+it("doesn't admit the address of flannel's interface if the tunnel comes from an external address", () => {
+  const two = { address: '10.0.0.12', interface: 'eth1', options: { 'node-external-ip': '192.0.2.12' } }
+  const { nodes } = rulesOf(inputWith({ nodes: { two }, options: { 'flannel-external-ip': true } }))
+  expect(nodes).toEqual(['10.0.0.11', '10.0.0.12', '192.0.2.12'])
+})

@@ -152,12 +152,13 @@ const externalAccessOf = (
   return externalIp === undefined ? {} : { externalIp }
 }
 
-/** Flannel's packets come from an address of its own interface. */
+/** Flannel's packets come from an address of its own interface, unless it uses the external one. */
 const flannelAddressesOf = (
   { spec }: ResolveInput,
   { measured }: HostView,
-  flannelIface: string | undefined,
+  { flannelIface, externalIps }: ResolvedConfig['node'][HostId],
 ): Pick<HostFirewallConfig, 'flannelIps'> => {
+  if (externalIps !== undefined && k3sOptionsFor(spec, 'server')['flannel-external-ip'] === true) return {}
   const flannelIps = (measured?.value.addresses ?? [])
     .filter(
       ({ iface, ip }) => iface === flannelIface && ipFamiliesOf(spec).includes(ip.includes(':') ? 6 : 4),
@@ -180,7 +181,7 @@ const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFire
     coordinator: coordinatorOn(input, host),
     ...vpn,
     ...externalAccessOf(input, nodes, { id, outside }),
-    ...flannelAddressesOf(input, host, node.flannelIface),
+    ...flannelAddressesOf(input, host, node),
     ...flushedOf(input, host, before),
   }
 }
