@@ -117,6 +117,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
       },
     )
     expect(adoptOutput).not.toMatch(/restart k3s|restart the k3s/)
+    for (const host of [one, two]) expect((await host.sh(`test -e ${K3S_LAYOUT.adopted}`)).code).toBe(1)
     expect([await unitInvocationOf(one, 'k3s'), await unitInvocationOf(two, 'k3s-agent')]).toEqual(before)
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
     expect(await kubectl('get', 'configmap', 'before', '-n', 'default', '-o', 'name')).toContain('before')
@@ -128,7 +129,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     await restart()
     const runs = [await argsOf('one'), await argsOf('two')]
     expect(ran).toContain('traefik')
-    for (const word of ['traefik', 'servicelb', '"--write-kubeconfig-mode","644"'])
+    for (const word of ['traefik', 'servicelb', '"--write-kubeconfig-mode","0644"'])
       expect(runs[0]).toContain(word)
     expect(runs[1]).toContain('tier=web')
     expect((await one.must('stat -c %a /etc/rancher/k3s/k3s.yaml')).trim()).toBe('644')
