@@ -1,4 +1,5 @@
 import { type ExistingK3s, K3S_LAYOUT } from '@drover/protocol'
+import { standardPathOf } from '@drover/protocol/files'
 import { parse } from 'yaml'
 import { type AdoptableHost, commonValueOf, type SpecField } from './adoptable-host.ts'
 
@@ -6,10 +7,10 @@ type ReportedFile = NonNullable<ExistingK3s['files']>[number]
 
 const isRegistries = ({ option }: ReportedFile): boolean => option === 'registries'
 
-/** A spec names a drop-in by its path in the standard data folder, wherever a host has that. */
-const standardPathOf = (path: string, { flags }: ExistingK3s): string => {
-  const folder = `${flags['data-dir']?.join().replace(/\/+$/, '') ?? K3S_LAYOUT.data}/agent/etc/`
-  return path.startsWith(folder) ? `${K3S_LAYOUT.data}/agent/etc/${path.slice(folder.length)}` : path
+/** A host's files as a spec names them: a drop-in by its path in the standard data folder. */
+export const reportedFilesOf = ({ files = [], flags }: ExistingK3s): readonly ReportedFile[] => {
+  const config = { 'data-dir': flags['data-dir']?.join() ?? K3S_LAYOUT.data }
+  return files.map((file) => ({ ...file, path: standardPathOf(file.path, config) }))
 }
 
 /** The value of `hosts` for a file. It names a role where it can, so that new hosts get the file too. */
@@ -32,10 +33,10 @@ export const fileFieldsOf = (hosts: readonly AdoptableHost[]): readonly SpecFiel
     hosts.map(({ existing }) => parseRegistries(existing.files?.find(isRegistries)?.content)),
   )
   const copies = hosts.flatMap(({ name, existing }) =>
-    (existing.files ?? []).flatMap((file) =>
+    reportedFilesOf(existing).flatMap((file) =>
       file.content === undefined || (isRegistries(file) && registries !== undefined)
         ? []
-        : [{ name, option: file.option, path: standardPathOf(file.path, existing), content: file.content }],
+        : [{ name, option: file.option, path: file.path, content: file.content }],
     ),
   )
   const files = [...Map.groupBy(copies, ({ path, content }) => `${path}\n${content}`).values()].flatMap(

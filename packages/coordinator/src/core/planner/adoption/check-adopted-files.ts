@@ -1,4 +1,5 @@
 import { createMessage, type Finding, formatNameList, type PlannerInput } from '@drover/protocol'
+import { reportedFilesOf } from '../../adoption/file-fields.ts'
 import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { hostFiles } from '../desired-state/spec-files.ts'
@@ -11,7 +12,10 @@ const namesOf = (members: readonly Member[]): string => formatNameList(members.m
 /** The files that k3s reads and the spec lacks. Those that the spec's settings name are reported elsewhere. */
 const pathsOutsideSpec = (input: PlannerInput, member: Member): readonly string[] => {
   const known = [...hostFiles(input, member.id), ...undeliveredFilesOf(input, member)].map(({ path }) => path)
-  return (existingK3sOn(member)?.files ?? []).flatMap(({ path }) => (known.includes(path) ? [] : [path]))
+  const existing = existingK3sOn(member)
+  return (existing === undefined ? [] : reportedFilesOf(existing)).flatMap(({ path }) =>
+    known.includes(path) ? [] : [path],
+  )
 }
 
 const reportedSecretsOf = (input: PlannerInput, member: Member): readonly string[] => {

@@ -8,6 +8,8 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
+import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
+import { membersOf } from '../cluster-state/members.ts'
 import { checkAdoption } from './check-adoption.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
@@ -150,4 +152,17 @@ describe('checkAdoption', () => {
       "fatal one doesn't report a running k3s that Drover could adopt",
     ])
   })
+})
+
+it("a drop-in under another data-dir is taken over as the spec's file, so k3s needs no restart", () => {
+  const [dropIn, content] = ['agent/etc/kubelet.conf.d/50-a.conf', 'a: 1\n']
+  const path = `/var/lib/rancher/k3s/${dropIn}`
+  const files = [{ path: `/srv/k3s/${dropIn}`, option: 'drop-in', content }]
+  const base = input({ ...server, flags: { 'data-dir': ['/srv/k3s'] }, files }, agent)
+  const of = {
+    ...base,
+    spec: { ...base.spec, serverOptions: { 'data-dir': '/srv/k3s' }, files: [{ path, content }] },
+  }
+  expect(membersOf(of, 'server').flatMap((member) => adoptedFilesOf(of, member))).toMatchObject([{ path }])
+  expect(findingsOf(of)).toEqual([])
 })

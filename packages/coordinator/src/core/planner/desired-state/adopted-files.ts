@@ -6,13 +6,13 @@ import {
   SECRET_OPTIONS_PATH,
 } from '@drover/protocol/files'
 import { pickRevisions, type SecretRevisions } from '@drover/protocol/secrets'
-import { parseRegistries } from '../../adoption/file-fields.ts'
+import { parseRegistries, reportedFilesOf } from '../../adoption/file-fields.ts'
 import { existingK3sOn, isAdopted } from '../cluster-state/adoption-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { fileOrdersFor, hostFiles } from './spec-files.ts'
 
-const hasContent = ({ files = [] }: ExistingK3s, path: string, content: string): boolean =>
-  files.some(
+const hasContent = (existing: ExistingK3s, path: string, content: string): boolean =>
+  reportedFilesOf(existing).some(
     (file) =>
       file.path === path &&
       file.content !== undefined &&
