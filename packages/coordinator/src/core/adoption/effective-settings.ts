@@ -5,6 +5,7 @@ import {
   K3S_ETCD_TIMING,
   K3S_LAYOUT,
   type K3sConfig,
+  mergeCidrs,
   type Role,
 } from '@drover/protocol'
 import { SECRET_OF_OPTION } from '@drover/protocol/files'
@@ -100,6 +101,7 @@ const UNORDERED_FLAGS: readonly string[] = ['disable', 'node-label', 'node-taint
 /** Normalizes the spelling and order of a flag's values, so that two lists with the same effect are equal. */
 export const canonicalFlagValues = (flag: string, values: readonly string[]): readonly string[] => {
   if (flag === 'write-kubeconfig-mode') return values.map((mode) => mode.replace(/^0+/, ''))
+  if (flag.endsWith('-cidr')) return values.map((range) => mergeCidrs([range])[0] ?? range)
   // Order matters only among arguments of the same name.
   if (flag.endsWith('-arg'))
     return [...Map.groupBy(values, argName)]

@@ -53,6 +53,12 @@ describe('compareK3sSettings', () => {
     expect(compare({})).toEqual(NO_DIFFERENCES)
   })
 
+  it('a range with host bits is the same as its network', () => {
+    expect(compare({ 'cluster-cidr': ['10.42.0.1/16'], 'service-cidr': ['10.43.1.0/16'] })).toEqual(
+      NO_DIFFERENCES,
+    )
+  })
+
   it('ignores token, cluster-init and snapshot flags, which are handled separately', () => {
     const flags = { token: ['********'], 'cluster-init': ['true'] }
     expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual(
