@@ -27,9 +27,9 @@ const secretNameOf = (text: string): string => {
 
 const escaped = (text: string): string => text.replaceAll('${secret:', () => '$${secret:')
 
-const SECRET_OPTION = /key|token|credential|encryption/i
+const SECRET_OPTION = /key|token|credential|encryption|auth-file/i
 const SECRET_CONTENT =
-  /PRIVATE KEY|(?:passw\w{0,6}|token|secret|auth|credentials?|key[-_]?data|(?:api|access|secret)[-_]?key)["']?[ \t]{0,9}[:=]|\b(?:bearer|basic) \S{8}|:\/\/[^\s/@]{1,500}@/i
+  /PRIVATE KEY|(?:passw\w{0,6}|passphrase|psk|token|secret|auth|credentials?|key[-_]?data|(?:api|access|secret)[-_]?key)["']?[ \t]{0,9}[:=]|\b(?:bearer|basic) \S{8}|:\/\/[^\s/@]{1,500}@/i
 
 /**
  * A file that may hold a secret becomes one as a whole, because its format is unknown. `option` is the

@@ -100,3 +100,12 @@ it('finds S3 keys in the config and in AWS_ variables', async () => {
     's3-secret-key': 'from-file',
   })
 })
+
+it.each([
+  ['vpn-auth-file', 'name=tailscale,joinKey=hunter2'],
+  ['flannel-conf', '{ "Backend": { "Type": "wireguard", "PSK": "hunter2" } }'],
+  ['flannel-conf', 'passphrase = "hunter2"'],
+])('the key in the file that %s names stays on the host: %s', async (flag, text) => {
+  const { files } = await read(await hostWith({ [`${K3S}/a`]: text }), { [flag]: [`${K3S}/a`] })
+  expect(files.map(({ content }) => content)).toEqual(['${secret:file-a}'])
+})
