@@ -26,6 +26,20 @@ it("moves only the named keys, and k3s doesn't need a restart afterwards", async
   expect(await readChangedFiles(host, 'server')).toEqual([])
 })
 
+it('a kept setting under an alias is moved by its usual name', async () => {
+  const root = await fresh(KIND)
+  const key = 'kube-controller-manager-arg'
+  writeFileSync(
+    `${root}${K3S_LAYOUT.adopted}`,
+    'write-kubeconfig-mode: "644"\nkube-controller-arg: v=2\nv: 2\n',
+  )
+  expect((await readK3sConfigFact(createFakeHost({ root })))?.kept?.[key]).toEqual(['v=2'])
+  const params = { ...PARAMS, keys: [...PARAMS.keys, key], config: { ...PARAMS.config, [key]: ['v=2'] } }
+  const moving = { ...order(), params } as TypedOrder
+  expect(await executeStepOnFakeHost({ root, order: moving })).toMatchObject({ type: 'DONE' })
+  expect(readFileSync(`${root}${K3S_LAYOUT.adopted}`, 'utf8')).toBe('v: 2\n')
+})
+
 it.each<K3sConfig>([{ 'write-kubeconfig-mode': '666' }, { debug: true }])(
   'refuses an order that would change what k3s reads: %j',
   async (more) => {

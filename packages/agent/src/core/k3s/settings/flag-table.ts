@@ -37,11 +37,13 @@ export const FLAG_KINDS: ReadonlyMap<string, FlagKind> = new Map(
   ),
 )
 
-/** The one-letter aliases of k3s flags. */
+/** The other names of k3s flags. */
 export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
   ['c', 'config'],
   ['d', 'data-dir'],
   ['i', 'node-ip'],
+  ['kube-cloud-controller-arg', 'kube-cloud-controller-manager-arg'],
+  ['kube-controller-arg', 'kube-controller-manager-arg'],
   ['l', 'log'],
   ['o', 'write-kubeconfig'],
   ['s', 'server'],

@@ -20,7 +20,7 @@ const FLAG = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s
 const TRUE = /^(?:1|t|T|true|TRUE|True)$/
 const FALSE = /^(?:0|f|F|false|FALSE|False)$/
 
-const longName = (name: string): string => FLAG_ALIASES.get(name) ?? name
+export const longName = (name: string): string => FLAG_ALIASES.get(name) ?? name
 
 /** True for flags such as `kubelet-arg`, whose values are flags of another program. */
 export const isComponentArg = (name: string): boolean => name.endsWith('-arg')

@@ -1,6 +1,6 @@
 // 60-adopted.yaml holds the settings that an adoption kept outside the spec.
 import { mergeK3sConfigFiles, parseK3sConfigFile } from './config-file.ts'
-import { isComponentArg, type K3sSettings, normalizeK3sFlags } from './flags.ts'
+import { isComponentArg, type K3sSettings, longName, normalizeK3sFlags } from './flags.ts'
 
 /** The settings that the file replaces in Drover's drop-in. A `key+` only adds to them, so it is left out. */
 export const parseKeptSettings = (text: string): K3sSettings =>
@@ -13,11 +13,12 @@ export const parseKeptSettings = (text: string): K3sSettings =>
 /** Removes keys from the file, and keeps its comments. Returns null if no key remains. */
 export const withoutConfigKeys = (text: string, keys: readonly string[]): string | null => {
   const entries = parseK3sConfigFile(text)
-  if (entries.every(({ key }) => keys.includes(key))) return null
+  const isRemoved = (key: string): boolean => keys.includes(longName(key))
+  if (entries.every(({ key }) => isRemoved(key))) return null
   const all = text.split('\n')
   const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
   const body = entries.flatMap(({ key, lines }) =>
-    keys.includes(key) ? lines.filter((line) => /^(?:#|$)/.test(line)) : lines,
+    isRemoved(key) ? lines.filter((line) => /^(?:#|$)/.test(line)) : lines,
   )
   return [...head, ...body].join('\n')
 }
