@@ -92,3 +92,15 @@ it('the comparison notices a lost, a changed and an added setting', () => {
     'v',
   ])
 })
+
+it('a configuration with `key+` and aliases counts like one with the plain names', () => {
+  const s = {
+    'kubelet-arg': 'v=2',
+    'kubelet-arg+': ['max-pods=9'],
+    'tls-san+': 'a.lan',
+    'kube-controller-arg': 'v=2',
+  }
+  const configuration = { id: 1, kind: 'config', s }
+  expect(hostsOf(configuration)[0].settings['kubelet-arg']).toEqual(['v=2', 'max-pods=9'])
+  expect(problemsOf(handwrittenSpecOf(configuration), hostsOf(configuration))).toEqual([])
+})

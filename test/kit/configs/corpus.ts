@@ -48,7 +48,18 @@ const onEth0 = (ip: string): Address => ({
   dynamic: false,
 })
 
-const hostOf = ({ s, a = {}, nic, v6 }: Configuration, role: Role): CorpusHost => {
+/** The settings by their usual names. As in k3s, `key+` adds to `key`. */
+const withPlainNames = (written: Settings = {}): Settings => {
+  const settings: Settings = {}
+  for (const [key, value] of Object.entries(written)) {
+    const name = key.replace(/\+$/, '').replace(/^(kube-(?:cloud-)?controller)-arg$/, '$1-manager-arg')
+    settings[name] = name in settings ? [...listOf(settings[name]), ...listOf(value)] : value
+  }
+  return settings
+}
+
+const hostOf = ({ nic, v6, ...written }: Configuration, role: Role): CorpusHost => {
+  const [s, a] = [withPlainNames(written.s), withPlainNames(written.a)]
   const [name, last, settings] = role === 'server' ? ['one', '11', s] : ['two', '12', a]
   const ranges = commaListOf(s['cluster-cidr'] ?? (v6 === true ? '::' : '0.0.0.0'))
   const usual = ranges.map((range) => onEth0(range.includes(':') ? `fd0a::${last}` : `10.0.0.${last}`))
