@@ -5,7 +5,7 @@ import type { ExistingK3s, Inventory } from '@drover/protocol'
 import { writeArtifact } from '../../packages/coordinator/src/store/artifacts.ts'
 import { runCliAgainst } from '../../test/kit/cli/connected-io.ts'
 import { CORPUS_K3S_VERSION, type CorpusHost } from '../../test/kit/configs/corpus.ts'
-import { CORPUS_K3S_SHA256, existingK3sOf } from '../../test/kit/configs/existing-k3s.ts'
+import { CORPUS_K3S_SHA256, existingK3sOf, nodeNameOf } from '../../test/kit/configs/existing-k3s.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../test/kit/coordinator/coordinator.ts'
 import { runStateOf } from '../../test/kit/coordinator/drive.ts'
 import {
@@ -55,7 +55,8 @@ const enrol = async (
     { ageMs: { hardware: 0, network: 0, state: 0 }, sections: inventoryOf(machine, existing) },
     { id: 'inventory', waitedMs: 0 },
   )
-  return host
+  // A scripted host registers its Node under its own name.
+  return Object.assign(host, { name: nodeNameOf(machine) })
 }
 
 /** Enrols the machines, bare or running k3s with their settings, and removes everything after `use`. */
