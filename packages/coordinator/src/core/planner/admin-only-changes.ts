@@ -1,14 +1,28 @@
 import { canonicalJson, type ClusterSpec, createMessage, type Json, type Plan } from '@drover/protocol'
-import { isHarmlessSetting, settingNameOf, settingsIn } from '@drover/protocol/options'
-import { k3sOptionsFor } from '@drover/protocol/spec'
+import { registriesPathOf } from '@drover/protocol/files'
+import { isHarmlessSetting, itemsOf, settingNameOf, settingsIn } from '@drover/protocol/options'
+import { k3sOptionsFor, secretUsesOf } from '@drover/protocol/spec'
 import { finding } from './finding.ts'
 
 const ROLES = ['server', 'agent'] as const
 
 type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
 
-const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) =>
-  Map.groupBy(spec === undefined ? [] : settingsIn(k3sOptionsFor(spec, role, host)), settingNameOf)
+type Approved = Pick<Plan, 'spec' | 'settled'>
+
+/** `form` tells `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
+const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => {
+  const settings = Object.entries(spec === undefined ? {} : k3sOptionsFor(spec, role, host)).flatMap(
+    ([option, value]) =>
+      itemsOf(value).flatMap((item) =>
+        settingsIn({ [option]: item }).map((setting) => ({
+          ...setting,
+          form: `${/^[^=]*([+-])=/.exec(item)?.[1] ?? ''}=${setting.value}`,
+        })),
+      ),
+  )
+  return Map.groupBy(settings, settingNameOf)
+}
 
 /**
  * Compares what a host would get, so that moving a setting to other hosts counts, and so does removing the
@@ -21,12 +35,12 @@ const changedFor = (
 ): readonly string[] => {
   const before = settingsByName(approved, target)
   return [...settingsByName(spec, target)].flatMap(([name, settings]) => {
-    const old = (before.get(name) ?? []).map(({ value }) => value)
+    const old = (before.get(name) ?? []).map(({ form }) => form)
     const risky = settings.filter((setting) => !isHarmlessSetting(setting))
     const isSame =
       risky[0]?.flag === null
-        ? risky.every(({ value }) => old.includes(value))
-        : risky.length === 0 || settings.map(({ value }) => value).join('\n') === old.join('\n')
+        ? risky.every(({ form }) => old.includes(form))
+        : risky.length === 0 || settings.map(({ form }) => form).join('\n') === old.join('\n')
     return isSame ? [] : [name]
   })
 }
@@ -38,19 +52,37 @@ const adminOnlyChangesOf = (spec: ClusterSpec, approved: ClusterSpec | undefined
   )
   const targets = ROLES.flatMap((role) => [undefined, ...hosts].map((host): Target => [role, host]))
   const textOf = (value: unknown): string => canonicalJson((value ?? null) as Json)
+  const registriesFilesOf = (of: ClusterSpec | undefined): string =>
+    of?.registries === undefined
+      ? ''
+      : targets.map((target) => registriesPathOf(k3sOptionsFor(of, ...target))).join('\n')
+  const movesRegistries = registriesFilesOf(spec) !== registriesFilesOf(approved)
   return [
     ...new Set(targets.flatMap((target) => changedFor(spec, approved, target))),
     ...(['files', 'registries'] as const).filter(
-      (field) => textOf(spec[field]) !== textOf(approved?.[field]),
+      (field) =>
+        textOf(spec[field]) !== textOf(approved?.[field]) || (field === 'registries' && movesRegistries),
     ),
   ]
+}
+
+/** A secret's new value changes the files that hold it. */
+const rotatedSecretsOf = ({ spec, settled }: Plan, approved: Approved | undefined): readonly string[] => {
+  const before = new Map(Object.entries(approved?.settled.secrets ?? {}))
+  const names = secretUsesOf(spec)
+    .filter(
+      ({ name, isHostFile }) =>
+        isHostFile && before.has(name) && before.get(name) !== settled.secrets?.[name],
+    )
+    .map(({ name }) => `the secret ${name}`)
+  return [...new Set(names)]
 }
 
 const MAX_NAMES = 8
 
 /** Records in a plan which of its changes to the approved spec need an admin, and says so in a finding. */
-export const withAdminOnlyChanges = (plan: Plan, approved: ClusterSpec | undefined): Plan => {
-  const names = adminOnlyChangesOf(plan.spec, approved)
+export const withAdminOnlyChanges = (plan: Plan, approved: Approved | undefined): Plan => {
+  const names = [...adminOnlyChangesOf(plan.spec, approved?.spec), ...rotatedSecretsOf(plan, approved)]
   if (names.length === 0) return plan
   const more = names.length > MAX_NAMES ? ` and ${String(names.length - MAX_NAMES)} more` : ''
   const adminOnly = `${names.slice(0, MAX_NAMES).join(', ')}${more}`

@@ -161,7 +161,7 @@ export const createPlan = async (
 
 const planWithDiffs = ({ state }: Deps, input: PlannerInput, outcome: ResolveOutcome): Plan => {
   const approved = state.clusters.get(input.spec.cluster)
-  return withAdminOnlyChanges(withDiffs(buildPlan(input, outcome), input, approved), approved?.spec)
+  return withAdminOnlyChanges(withDiffs(buildPlan(input, outcome), input, approved), approved)
 }
 
 const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
