@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MAX_MANIFEST_CHARS } from '@drover/protocol'
@@ -72,4 +72,17 @@ it("a chart's values and CA are read from files, and give the same spec once the
   const addons = [{ name: 'metallb', values: { a: false }, ca: pem }]
   expect(parseSpec(text, null, files).spec?.addons).toEqual(addons)
   expect(parseSpec(document.toString()).spec?.addons).toEqual(addons)
+})
+
+it("from can't leave the spec's folder, except within the Git repository that the spec is in", () => {
+  const specs = join(folder, 'repository/specs')
+  mkdirSync(specs, { recursive: true })
+  for (const name of ['private', 'repository/common']) writeFileSync(join(folder, name), 'text')
+  symlinkSync('../../private', join(specs, 'link'))
+  const readFrom = (name: string) => () => readManifestFiles(`files: [{ from: ${name} }]`, specs)
+  expect(readFrom('../common')).toThrow("is outside the spec's folder")
+  mkdirSync(join(folder, 'repository/.git'))
+  expect(readFrom('../common')()).toEqual({ '../common': 'text' })
+  for (const name of ['../../private', join(folder, 'private'), 'link'])
+    expect(readFrom(name)).toThrow("is outside the spec's Git repository")
 })

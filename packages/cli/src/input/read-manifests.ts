@@ -1,5 +1,5 @@
-import { readFileSync, statSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
 import { MAX_FILE_CHARS } from '@drover/protocol/files'
 import { decodeText } from '@drover/protocol/node'
@@ -75,6 +75,23 @@ const KINDS = {
  */
 const MAX_BYTES = 3 * MAX_MANIFEST_CHARS + 3
 
+const repositoryOf = (folder: string): string | null => {
+  if (existsSync(join(folder, '.git'))) return folder
+  return dirname(folder) === folder ? null : repositoryOf(dirname(folder))
+}
+
+/**
+ * `from` takes any text, and every viewer can read a spec, so someone else's spec must not get at private
+ * files.
+ */
+const assertNearSpec = (folder: string, path: string, subject: string): void => {
+  const repository = repositoryOf(realpathSync(folder))
+  const way = relative(repository ?? realpathSync(folder), realpathSync(path))
+  if (way.split(sep)[0] !== '..' && !isAbsolute(way)) return
+  const place = repository === null ? 'folder' : 'Git repository'
+  throw new CliError(2, `${subject}, is outside the spec's ${place}: copy it next to the spec`)
+}
+
 export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): string => {
   const { as, max, tooLong } = KINDS[field]
   const path = resolve(folder, name)
@@ -82,6 +99,7 @@ export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): s
   try {
     const stats = statSync(path)
     if (!stats.isFile()) throw new CliError(2, `${subject}, isn't a file`)
+    if (field === 'from') assertNearSpec(folder, path, subject)
     const text = stats.size > MAX_BYTES ? null : decodeText(readFileSync(path))
     if (text !== null && text.length <= max) return text
     throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${tooLong}`)
