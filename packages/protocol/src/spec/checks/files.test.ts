@@ -74,6 +74,23 @@ it.each([
     'registries.configs.a.lan.tls.ca_file',
     'with files',
   ],
+  [
+    `serverOptions: { write-kubeconfig: ${PATH} }\nfiles: [{ path: ${PATH}, content: a }]`,
+    'files.0.path',
+    'kubeconfig',
+  ],
+  [
+    'files: [{ path: /var/lib/rancher/k3s/agent/etc/kubelet.conf.d/a.conf, content: "registerNode: false" }]',
+    'files.0.content',
+    'registerNode',
+  ],
+  [
+    `options: { kubelet-arg: [config=${PATH}] }\nfiles: [{ path: ${PATH}, content: '{ "registerNode": false }' }]`,
+    'files.0.content',
+    'registerNode',
+  ],
+  [`files: [{ path: ${PATH}, content: "client-key-data: hunter2AbC9" }]`, 'files.0.content', 'secret set'],
+  ['registries:\n  auths:\n    a.lan:\n      password: @hunter2', '', 'secret set'],
   ['registries: {}\noptions: { private-registry: /srv/r.yaml }', 'registries', 'private-registry'],
 ])('%s is refused', (text, path, hint) => {
   const { faults } = parseSpec(`${HEAD}${text}`, null, {

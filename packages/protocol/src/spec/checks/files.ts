@@ -1,11 +1,17 @@
 import { parseAllDocuments } from 'yaml'
 import { secretFormatOf } from '../../files/content.ts'
-import { fileDestinationError, registriesPathOf } from '../../files/destination.ts'
+import {
+  destinationFolderOf,
+  fileDestinationError,
+  registriesPathOf,
+  standardPathOf,
+} from '../../files/destination.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { Finding } from '../../plan.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { FileSpec } from '../../resources/file-spec.ts'
 import { findYamlSecretReferences } from '../../secrets/substitute.ts'
+import { kubeletArgOf } from '../../systems/kubelet-args.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
 import { isIndentedTooDeeply } from '../parse/read-yaml.ts'
@@ -33,8 +39,12 @@ const destinationError = (
 ): string | undefined => {
   if (registries !== undefined && recipients.some(({ options }) => registriesPathOf(options) === path))
     return 'is written from the registries section: remove one of the two'
-  const errors = recipients.map(({ options }) => fileDestinationError(path, options))
-  return errors.includes(undefined) ? undefined : errors.at(0)
+  const withFolder = recipients.filter(
+    ({ options }) => destinationFolderOf(standardPathOf(path, options)) !== undefined,
+  )
+  return (withFolder.length > 0 ? withFolder : recipients)
+    .map(({ options }) => fileDestinationError(path, options))
+    .find((error) => error !== undefined)
 }
 
 const shareHosts = (a: FileSpec, b: FileSpec): boolean => {
@@ -62,6 +72,21 @@ const contentError = ({ path, content }: FileSpec): string | undefined => {
     : undefined
 }
 
+const NO_NODE = /^(?:[^#\n]{0,200}[\s{,])?["']?registerNode["']? {0,8}: {0,8}(?:false|no|off)\b/im
+
+/** The one setting of a kubelet's config file whose flag Drover owns. */
+const ownedSettingError = (
+  { path, content }: FileSpec,
+  recipients: readonly FileRecipient[],
+): string | undefined => {
+  const isForKubelet =
+    path.includes('/kubelet.conf.d/') ||
+    recipients.some(({ options }) => kubeletArgOf(options['kubelet-arg'], 'config') === path)
+  return isForKubelet && NO_NODE.test(content)
+    ? "has registerNode: false, which isn't supported, because Drover checks each host through its Node: remove it"
+    : undefined
+}
+
 const sourceError = ({ from, content }: FileSpec): string | undefined => {
   if (from === undefined) return undefined
   return content === ''
@@ -78,7 +103,7 @@ export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
     const reasons = {
       path: destinationError(spec, file, recipients) ?? conflictError(file, files.slice(0, at)),
       from: sourceError(file),
-      content: contentError(file),
+      content: contentError(file) ?? ownedSettingError(file, recipients),
     }
     return (['path', 'from', 'content'] as const).flatMap((key) => {
       const reason = reasons[key]

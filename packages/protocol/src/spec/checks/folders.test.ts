@@ -28,3 +28,8 @@ it.each(['/srv/k3s', '/data', '/home/k3s', '/mnt/disk/k3s/', '/usr/local/k3s', '
   'accepts %s as a data folder',
   (folder) => expect(errorsOf(`serverOptions: { data-dir: ${folder} }`)).toEqual([]),
 )
+
+it.each(['kubelet-arg+: [root-dir=/etc]', 'kubelet-arg: [root_dir=/etc]', 'kubelet-arg: [root-dir+=/etc]'])(
+  "refuses a system folder as the kubelet's in the spelling %s",
+  (line) => expect(errorsOf(`nodes: { one: { options: { ${line} } } }`).join()).toContain('of the system'),
+)

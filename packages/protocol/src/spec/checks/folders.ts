@@ -1,14 +1,19 @@
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { k3sFoldersOf, unusableFolderReason } from '../../systems/folders.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
+import { type OptionSection, optionSectionsOf } from '../options/options.ts'
 
-type Section = readonly [path: readonly string[], options: Readonly<Record<string, unknown>> | undefined]
-
-const checkSection = ([section, options = {}]: Section): readonly SpecIssue[] => {
-  const { data, kubelet } = k3sFoldersOf(options)
+const checkSection = ({ path: section, options }: OptionSection): readonly SpecIssue[] => {
+  const kubeletOf = (option: string) => ({
+    option,
+    value: k3sFoldersOf({ 'kubelet-arg': options[option] }).kubelet,
+    prefix: 'root-dir ',
+    example: '/srv/kubelet',
+  })
   const folders = [
-    { option: 'data-dir', value: data, prefix: '', example: '/srv/k3s' },
-    { option: 'kubelet-arg', value: kubelet, prefix: 'root-dir ', example: '/srv/kubelet' },
+    { option: 'data-dir', value: k3sFoldersOf(options).data, prefix: '', example: '/srv/k3s' },
+    kubeletOf('kubelet-arg'),
+    kubeletOf('kubelet-arg+'),
   ]
   return folders.flatMap(({ option, value, prefix, example }) => {
     const why = value === undefined ? undefined : unusableFolderReason(value)
@@ -19,15 +24,5 @@ const checkSection = ([section, options = {}]: Section): readonly SpecIssue[] =>
 }
 
 /** Rejects a `data-dir` or a kubelet `root-dir` that an uninstall must not delete in. */
-export const checkFolders = (spec: ClusterSpec): readonly SpecIssue[] => {
-  const sections: readonly Section[] = [
-    [['options'], spec.options],
-    [['serverOptions'], spec.serverOptions],
-    [['agentOptions'], spec.agentOptions],
-    ...Object.entries(spec.nodes ?? {}).map(([name, node]): Section => [
-      ['nodes', name, 'options'],
-      node.options,
-    ]),
-  ]
-  return sections.flatMap(checkSection)
-}
+export const checkFolders = (spec: ClusterSpec): readonly SpecIssue[] =>
+  optionSectionsOf(spec).flatMap(checkSection)

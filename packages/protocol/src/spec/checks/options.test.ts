@@ -154,6 +154,8 @@ describe('options', () => {
     'kube-apiserver-arg: [token-auth-file=/x]',
     'kube-controller-arg: [cluster-cidr=10.9.0.0/16]',
     'kubelet-arg: [hostname-override=other]',
+    'server: "${secret:a}"',
+    'etcd-arg+: ["name=${secret:a}"]',
   ])('refuses what Drover owns in the spelling %s', (line) => {
     expect(specErrorsOf(options(`options:\n  ${line}`))).toEqual([
       expect.stringMatching(
@@ -170,7 +172,7 @@ describe('options', () => {
   it.each([
     ['{ disable: "traefik, servicelb" }', { disable: ['traefik', 'servicelb'] }],
     ['{ disable: [Traefik] }', { disable: ['traefik'] }],
-    ['{ --kubelet-arg+: [--root-dir=/srv] }', { 'kubelet-arg+': ['root-dir=/srv'] }],
+    ['{ --kubelet-arg+: [--root-dir=/srv/k] }', { 'kubelet-arg+': ['root-dir=/srv/k'] }],
     [
       '{ kube-controller-arg: v=2, -o: /srv/k }',
       { 'kube-controller-manager-arg': 'v=2', 'write-kubeconfig': '/srv/k' },
@@ -251,4 +253,34 @@ it.each([
   expect(
     specErrorsOf(validSpecReplacing('disable: [traefik]', `service-node-port-range: ${range}`)),
   ).toHaveLength(faults)
+})
+
+it.each(['serverOptions: { X }', 'agentOptions: { X }', 'nodes: { a: { options: { X } } }'])(
+  'refuses what Drover owns in %s',
+  (section) => {
+    const text = section.replace('X', 'config: /x, kubelet-arg+: [--hostname_override=b]')
+    expect(specErrorsOf(validSpecReplacing('options: { disable: [traefik] }', text))).toHaveLength(2)
+  },
+)
+
+it.each([
+  ['etcd-s3-secret-key: minioadmin', 'drover secret set s3-secret-key'],
+  ['write-kubeconfig: /etc/rancher/k3s/drover-server-token', 'would overwrite'],
+  ['write-kubeconfig: /etc/rancher//k3s/config.yaml.d/kubeconfig.yaml', 'would overwrite'],
+  ['log: /etc/rancher/k3s/config.yaml', 'would overwrite'],
+])('refuses %s without repeating the value', (line, hint) => {
+  const { faults } = parseSpec(validSpecReplacing('disable: [traefik]', line))
+  expect(faults).toMatchObject([{ value: null, reason: expect.stringContaining(hint) as unknown }])
+})
+
+it.each(['/etc/rancher/k3s/k3s.yaml', '/etc/rancher/k3s/admin.yaml', '/root/.kube/config'])(
+  'accepts %s as the kubeconfig',
+  (path) =>
+    expect(specErrorsOf(validSpecReplacing('disable: [traefik]', `write-kubeconfig: ${path}`))).toEqual([]),
+)
+
+it("an empty list clears a wider section's arguments, and isn't written, because k3s would pass on an empty one", () => {
+  const text = 'options: { kubelet-arg: [v=2] }\nnodes: { a: { options: { kubelet-arg: [] } } }'
+  const { spec } = parseSpec(validSpecReplacing('options: { disable: [traefik] }', text))
+  expect(spec && k3sOptionsFor(spec, 'agent', 'a')).toEqual({})
 })

@@ -1,4 +1,5 @@
 import { type ConfigValue, renderK3sConfig } from '../../k3s/config.ts'
+import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { cidrStringsOverlap, parseAddress } from '../../net/cidr.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecPath, SpecIssue } from '../errors/spec-error.ts'
@@ -110,11 +111,34 @@ const ownedError = ({ host }: OptionSection, name: string, value: ConfigValue): 
   return findOption(name, '')?.component === undefined ? ownedOptionReason(name, value) : undefined
 }
 
+/** The options that name a file which k3s writes. */
+const WRITTEN_FILES: readonly string[] = ['write-kubeconfig', 'log']
+const MANAGED_FILES: readonly string[] = [
+  K3S_LAYOUT.configFile,
+  K3S_LAYOUT.dropIns,
+  K3S_LAYOUT.serverToken,
+  K3S_LAYOUT.agentToken,
+]
+
+const unsafeValueError = (name: string, value: ConfigValue): string | undefined => {
+  const text = String(value)
+  if (name === 'etcd-s3-secret-key' && !text.includes('${secret:'))
+    return 'must refer to a named secret: type "${secret:s3-secret-key}", and store the value with: drover secret set s3-secret-key'
+  const path = `${text}/`.replaceAll(/\/(?:\.?\/)+/g, '/')
+  return WRITTEN_FILES.includes(name) && MANAGED_FILES.some((file) => path.startsWith(`${file}/`))
+    ? "would overwrite k3s's config or a token: choose another path"
+    : undefined
+}
+
 const checkOption = (section: OptionSection, key: string, version: string): readonly SpecIssue[] => {
   const [path, name, value = ''] = [[...section.path, key], optionNameOf(key), section.options[key]]
   const option = findOption(name, version)
-  const reason = ownedError(section, name, value) ?? keyError(key, option) ?? roleError(section, option)
-  if (reason !== null) return [{ path, reason }]
+  const reason =
+    ownedError(section, name, value) ??
+    keyError(key, option) ??
+    roleError(section, option) ??
+    unsafeValueError(name, value)
+  if (reason !== undefined) return [{ path, reason }]
   return option === undefined ? [] : checkValue({ path, name, value, version }, option)
 }
 

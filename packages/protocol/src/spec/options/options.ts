@@ -83,7 +83,10 @@ const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3s
     const value = normalizeValue(name, option, written)
     merged.set(name, isAppendingKey(key) ? [...itemsOf(merged.get(name)), ...itemsOf(value)] : value)
   }
-  return Object.fromEntries(merged)
+  // For an empty list, k3s would give the component one argument without a name.
+  return Object.fromEntries(
+    [...merged].filter(([name, value]) => !name.endsWith('-arg') || itemsOf(value).length > 0),
+  )
 }
 
 /** Drover turns k3s's own snapshots off, unless the spec configures them. */

@@ -8,7 +8,13 @@ import {
   type YamlSource,
 } from '../errors/spec-error.ts'
 import { fieldAt } from '../manifests/manifest-objects.ts'
-import { exemptionsIn, type IsExempt, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
+import {
+  exemptionsIn,
+  type IsExempt,
+  scanComments,
+  scanText,
+  scanValue,
+} from '../secrets/scan-for-secrets.ts'
 import {
   commentSecretReason,
   literalSecretReason,
@@ -72,4 +78,11 @@ export const findSecrets = (source: YamlSource, text: string, value: unknown): r
           nearest: null,
         },
       ]
+}
+
+/** A password often starts with a character that YAML reserves, and the syntax error would then quote it. */
+export const withoutQuotedSecret = (text: string, error: FieldError): FieldError => {
+  if (error.line === null || (error.value === null && !error.reason.includes(': type '))) return error
+  const suspect = scanText(text.split('\n')[error.line - 1] ?? '', exemptionsIn(text))
+  return suspect === null ? error : { ...error, value: null, reason: literalSecretReason(suspect) }
 }

@@ -9,7 +9,7 @@ import { cniWarningsOf } from '../checks/cni.ts'
 import { specWarningsOf } from '../checks/spec-warnings.ts'
 import { fileWarningsOf } from '../checks/files.ts'
 import { registryWarningsOf } from '../checks/registries.ts'
-import { findSecrets } from './find-secrets.ts'
+import { findSecrets, withoutQuotedSecret } from './find-secrets.ts'
 import { normalizeSpec } from '../normalize/normalize-spec.ts'
 import { normalizationNotes } from '../normalize/normalization-notes.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
@@ -119,7 +119,7 @@ const read = (
   valueOf: (source: YamlSource) => NormalizedSpec,
   { release, files }: { readonly release: ReleaseChoice | null; readonly files: SpecFiles },
 ): ParsedSpec => {
-  if (faults.length > 0) return refused(faults)
+  if (faults.length > 0) return refused(faults.map((error) => withoutQuotedSecret(text, error)))
   const unreadable = expandChartFields(source.doc, files)
   if (unreadable.length > 0) return refused(locateIssues(source, unreadable))
   const normalized = withFileContents(valueOf(source), files)

@@ -10,7 +10,7 @@ export const wordsOf = (key: string): string =>
 
 /** Any literal under these keys is a secret. */
 const CERTAIN_KEY =
-  /(?:pass(?:word|wd|phrase)|token|(?<!proxy|cgi|grpc|wsgi|first|second) pass|api ?key|secret access key|(?:client|cookie|jwt|session|shared) ?secret)$/
+  /(?:pass(?:word|wd|phrase)|token|(?<!proxy|cgi|grpc|wsgi|first|second) pass|api ?key|secret access key|client key data|(?:client|cookie|jwt|session|shared) ?secret)$/
 /** These keys hold either a secret, or the name of a Kubernetes Secret or of one of its keys. */
 const AMBIGUOUS_KEY =
   /(?:secret|credentials?|^auth|authorization|(?:secret|private|encryption|master|signing|licen[sc]e|routing|service|auth|join|app) ?key)$/
