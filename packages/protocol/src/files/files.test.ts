@@ -32,6 +32,7 @@ it.each([
   `${ETC}/config.yaml.d/99-mine.yaml`,
   `${ETC}/k3s.yaml`,
   `${ETC}/drover-server-token`,
+  `${ETC}/drover-anything.yaml`,
   `${ETC}/k3s-agent-token`,
   `${ETC}/before-drover/config.yaml`,
   `${AGENT}/kubelet.conf.d/00-k3s-defaults.conf`,

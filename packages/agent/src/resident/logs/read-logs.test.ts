@@ -1,5 +1,6 @@
 import { TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
+import { createSecretMask } from '../../core/secret-mask.ts'
 import { readLogs } from './read-logs.ts'
 
 const hostWithOutput = (stdout: string, code = 0, stderr = '') => {
@@ -56,4 +57,10 @@ describe('readLogs', () => {
       { re: 'q', lines: [], end: true },
     ])
   })
+})
+
+it('readLogs masks named secrets', async () => {
+  const request = { id: 'q', unit: 'k3s', lines: 1 } as const
+  const [chunk] = await readLogs(hostWithOutput('got planted\n'), request, createSecretMask(['planted']))
+  expect(chunk?.lines).toEqual(['got [secret]'])
 })

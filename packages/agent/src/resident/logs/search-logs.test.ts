@@ -112,3 +112,9 @@ describe('searchLogs', () => {
     expect((await search(broken)).lines).toMatchObject([{ text: 'No journal files' }])
   })
 })
+
+it('a log search masks the named secrets that the host was given', async () => {
+  const text = `${Buffer.from('planted value').toString('base64')}\n`
+  const host = hostWith([[1, etcd('got planted value')]], { tail: async () => ({ text, isComplete: true }) })
+  expect((await search(host)).lines.map((line) => line.text)).toEqual([etcd('got [secret]')])
+})
