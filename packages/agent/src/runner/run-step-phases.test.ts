@@ -8,6 +8,7 @@ import type { PolicyDenial } from '../core/policy.ts'
 import { stepModuleOf } from '../steps/index.ts'
 import type { StepModule } from '../steps/shared/step.ts'
 import { openJournal } from './journal.ts'
+import { recordSecretMasks } from './record-secret-masks.ts'
 import { type StepProgress, runStepPhases, type RunStepOptions } from './run-step-phases.ts'
 
 const fresh = createPreparedHostFactory()
@@ -124,4 +125,11 @@ describe('runStepPhases', () => {
     expect(end).toMatchObject({ type: 'FAILED', undone: 'nothing-to-undo' })
     expect(captureHostState(root)).toEqual(before)
   })
+})
+
+it("a step's error masks a named secret that an earlier order brought", async () => {
+  const root = await fresh('k3s.config')
+  await recordSecretMasks(fakeHostAt(root), { 'named:db': 'planted value' })
+  const module = moduleWith({ check: () => Promise.reject(new Error('k3s refuses planted value')) })
+  expect((await run(root, { module })).end).toMatchObject({ message: 'k3s refuses [secret]' })
 })
