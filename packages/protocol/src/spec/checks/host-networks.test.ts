@@ -16,6 +16,11 @@ nodes: { one: { address: [10.0.0.11/32, "fd0a::11"], nodeName: one.example.org }
     expect(spec?.nodes).toEqual({ one: { address: '10.0.0.11,fd0a::11', nodeName: 'one.example.org' } })
   })
 
+  it("accepts IPv6 Services further up inside the pods' range", () => {
+    const ranges = 'pods: "10.42.0.0/16,2001:cafe:42:0::/56", services: "10.43.0.0/16,2001:cafe:42:1::/112"'
+    expect(specErrorsOf(specWith(`network: { ${ranges} }`))).toEqual([])
+  })
+
   it.each([
     [
       'network: { pods: "10.42.0.0/16,fd42::/56" }',

@@ -111,11 +111,21 @@ const MUST_NOT_OVERLAP: readonly (readonly [field: Field, other: Field])[] = [
   ['external', 'node'],
 ]
 
+/**
+ * k3s's docs used to put the IPv6 Services further up inside the pods' range, and many clusters still have
+ * that. It works, because Kubernetes gives no Node the part with the Services.
+ */
+const isServiceRangeInPods = (services: string, pods: string): boolean => {
+  const [inner, outer] = [parseCidr(services), parseCidr(pods)]
+  return inner?.family === 6 && outer !== null && inner.prefix > outer.prefix && inner.base > outer.base
+}
+
 const checkOverlaps = ({ network }: ClusterSpec): readonly SpecIssue[] =>
   MUST_NOT_OVERLAP.flatMap(([field, other]) =>
     cidrsIn(network[field]).flatMap((value) =>
       cidrsIn(network[other])
         .filter((taken) => cidrStringsOverlap(value, taken))
+        .filter((taken) => other !== 'pods' || !isServiceRangeInPods(value, taken))
         .map((taken) => ({ path: ['network', field], value, reason: `overlaps network.${other} ${taken}` })),
     ),
   )

@@ -1,4 +1,5 @@
 import {
+  cidrStringsOverlap,
   normalizeMemberAddresses,
   canonicalRuleset,
   type ClusterSpec,
@@ -96,7 +97,10 @@ const buildDesiredFirewall = (
       proto,
       ports,
     })),
-    overlay: [network.pods, network.services].flatMap(splitCommaList),
+    // nftables refuses a set in which one range contains another.
+    overlay: [network.pods, network.services]
+      .flatMap(splitCommaList)
+      .filter((cidr, at, all) => !all.slice(0, at).some((one) => cidrStringsOverlap(one, cidr))),
     ...podTrafficOf(spec),
     ...(host.outside === undefined ? {} : { outside: [...host.outside] }),
     ...(role === 'server' && spec.vip?.by === 'keepalived' ? { vrrp: true } : {}),
