@@ -8,8 +8,6 @@ export const SLOWEST_TEST_FILES = [
   'test/lab/ha-lifecycle.slow.test.ts',
   'test/lab/snapshots.test.ts',
   'test/lab/tour.test.ts',
-  'test/lab/k3s-etcd-contract.test.ts',
-  'test/lab/k3s-contract.test.ts',
   'test/lab/steps/etcd.test.ts',
   'test/lab/install.test.ts',
   'test/page/keyboard-flows.test.ts',

@@ -12,6 +12,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,up}',
   ],
   ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
+  'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,kubeconfig,labels-and-drain,options,other-systems}'],
