@@ -1,4 +1,4 @@
-# k3s configurations as people run them, written anew with other names, addresses and paths. They derive from
+# Model-written k3s configurations like those that people run, with other names, addresses and paths. They derive from
 # public home-lab repositories on GitHub, from the flags that hetzner-k3s (vitobotta/hetzner-k3s), k3sup
 # (alexellis/k3sup) and k3s-ansible (k3s-io/k3s-ansible, techno-tim/k3s-ansible) pass, and from the k3s docs on
 # hardening and networking.
