@@ -57,7 +57,7 @@ const recordStartWith = async (
   await host.files.write(HOST_PATHS.started, renderStateFile({ ...started, settings: digest }), 0o644)
 }
 
-/** The records come first, because a second attempt can't tell any more what the old drop-in was. */
+/** The records come first, because a second attempt can no longer read the old drop-in. */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const [dropIn, kept] = (await readTexts(host, context)).next
   await recordStartWith(host, context, dropIn)

@@ -8,3 +8,4 @@ export {
 } from '../spec/options/denied-options.ts'
 export { isHarmlessSetting } from '../spec/options/harmless-options.ts'
 export { itemsOf, type OptionSetting, settingNameOf, settingsIn } from '../spec/options/option-names.ts'
+export { FLAG_ALIASES } from '../spec/options/option-names.ts'

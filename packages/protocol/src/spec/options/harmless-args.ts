@@ -158,7 +158,7 @@ export const harmlessValuesOf = (option: string, name: string): RegExp | undefin
 
 const BOOLEAN = { valid: /^(?:true|false|[tf01])$/i, text: 'true or false', example: 'false' }
 
-/** What a component can parse at all, for the flags whose pattern tells their type. */
+/** What a component can parse at all, for the flags whose pattern implies their type. */
 const TYPES = new Map([
   [count, { valid: /^-?\d+$/, text: 'a whole number', example: '100' }],
   [duration, { valid: /^(?:0|(?:[\d.]+(?:[nuµm]?s|m|h))+)$/, text: 'a duration', example: '30s' }],

@@ -1,7 +1,8 @@
 // The spellings of option names and component arguments that mean the same to k3s or to a person.
 import type { ConfigValue, K3sConfig } from '../../k3s/config.ts'
 
-const ALIASES: ReadonlyMap<string, string> = new Map([
+/** The other names of k3s flags. */
+export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
   ['c', 'config'],
   ['d', 'data-dir'],
   ['i', 'node-ip'],
@@ -21,7 +22,7 @@ const bareName = (written: string): string =>
     .replaceAll('_', '-')
 
 /** Returns the option that a key means, such as `token` for `-t`, `--Token` or `token+`. */
-export const optionNameOf = (key: string): string => ALIASES.get(bareName(key)) ?? bareName(key)
+export const optionNameOf = (key: string): string => FLAG_ALIASES.get(bareName(key)) ?? bareName(key)
 
 /** True for a key such as `kubelet-arg+`, which adds to a list instead of replacing it. */
 export const isAppendingKey = (key: string): boolean => key.endsWith('+')

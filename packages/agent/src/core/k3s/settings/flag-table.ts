@@ -37,19 +37,6 @@ export const FLAG_KINDS: ReadonlyMap<string, FlagKind> = new Map(
   ),
 )
 
-/** The other names of k3s flags. */
-export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
-  ['c', 'config'],
-  ['d', 'data-dir'],
-  ['i', 'node-ip'],
-  ['kube-cloud-controller-arg', 'kube-cloud-controller-manager-arg'],
-  ['kube-controller-arg', 'kube-controller-manager-arg'],
-  ['l', 'log'],
-  ['o', 'write-kubeconfig'],
-  ['s', 'server'],
-  ['t', 'token'],
-])
-
 /** List flags whose entries may hold several comma-separated values. */
 export const COMMA_SEPARATED_FLAGS: ReadonlySet<string> = new Set([
   'cluster-cidr',

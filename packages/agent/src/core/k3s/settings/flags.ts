@@ -1,8 +1,8 @@
 import type { Role } from '@drover/protocol'
+import { FLAG_ALIASES } from '@drover/protocol/options'
 import {
   K3S_AGENT_ENV_FLAGS,
   COMMA_SEPARATED_FLAGS,
-  FLAG_ALIASES,
   FLAG_KINDS,
   K3S_FLAG_BY_ENV_VAR,
   SECRET_FLAGS,

@@ -34,7 +34,7 @@ const foldersInUse = (input: PlannerInput, member: Member): K3sFolders | null =>
   const existing = isToBeAdopted(input, member) ? existingK3sOn(member) : undefined
   if (existing !== undefined) return k3sFoldersOf(existing.flags)
   if (k3s === null || (!k3s.wasActive && k3s.state === 'stopped')) return null
-  // Without the drop-in, the links tell. Without the links, they are made again.
+  // Without the drop-in, the links show which folders are in use. Missing links are created again.
   return config === null || isDropInChanged(member)
     ? folders
     : { ...foldersInDropIn(config.text), ...folders }
