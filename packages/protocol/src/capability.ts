@@ -94,6 +94,15 @@ export const Capability = {
   completeAdoption: 7,
   /** From level 7, the Drover agent follows any Helm chart, and restarts its failed job. */
   anyChart: 7,
+
+  /** From level 8 (0.8.0), the Drover agent updates itself to a signed release. */
+  selfUpdate: 8,
+  /** From level 8, the Drover agent reboots its host. */
+  reboot: 8,
+  /** From level 8, the Drover agent installs OS updates, and reports a pending reboot. */
+  osUpdates: 8,
+  /** From level 8, the Drover agent compacts and defragments etcd, and clears its NOSPACE alarm. */
+  etcdMaintenance: 8,
 } as const
 
 /** The capability level of this build's Drover agent. */
