@@ -13,6 +13,7 @@ import {
 } from './manual-install.ts'
 import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
+import { timeWithTimeline } from './timeline.ts'
 import { asFirstServerConfig, withDefaultEtcdTiming, toManualInstallConfig } from './manual-config.ts'
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3'] as const
@@ -60,7 +61,7 @@ const measure = async (site: Site): Promise<readonly BenchRow[]> => {
     {
       name: 'one server on SQLite to three on etcd, Drover',
       value: s(drover.seconds),
-      limit: '0.85',
+      limit: '0.65',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },
@@ -85,10 +86,8 @@ const measureDuring = async (
   })
   try {
     await until('a first answer', () => (probe.times.length > 0 ? true : null)) // Wait for a first response, because an API outage is measured as the gap between two responses.
-    const startedAt = performance.now()
-    await work()
     return {
-      seconds: (performance.now() - startedAt) / 1000,
+      seconds: await timeWithTimeline(site, work),
       apiGap: longestGap(probe.times, Date.now()) / 1000,
     }
   } finally {

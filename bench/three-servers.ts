@@ -12,6 +12,7 @@ import { fetchAdminKubeconfig, startApiProbe } from './ha/start-probe.ts'
 import { installClusterManually, type ManualNode, prepareManualInstall } from './manual-install.ts'
 import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
+import { timeWithTimeline } from './timeline.ts'
 import { asFirstServerConfig, withDefaultEtcdTiming, toManualInstallConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/ha-three.yaml', import.meta.url))
@@ -104,7 +105,6 @@ const measureDuring = async (
   work: () => Promise<unknown>,
 ): Promise<Measurement> => {
   const servers = hosts.slice(0, SERVERS)
-  const startedAt = performance.now()
   const voters = servers.map(sampleVoterCount)
   const probing = Promise.any(
     servers.map(async (server) => {
@@ -113,8 +113,7 @@ const measureDuring = async (
     }),
   )
   try {
-    await work()
-    const seconds = (performance.now() - startedAt) / 1000
+    const seconds = await timeWithTimeline(site, work)
     const { admin, probe } = await probing
     const apiGap = longestGap(probe.times, Date.now()) / 1000
     probe.stop()
@@ -160,7 +159,7 @@ const rowsOf = (
     {
       name: '3 servers and 2 agents, Drover, apply to Ready',
       value: s(drover.seconds),
-      limit: '0.80',
+      limit: '0.65',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },

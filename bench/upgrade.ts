@@ -8,6 +8,7 @@ import { fetchAdminKubeconfig, startApiProbe, startWebProbe } from './ha/start-p
 import { type ManualNode, prepareManualInstall, upgradeClusterManually } from './manual-install.ts'
 import { measureOnLabHosts } from './on-site.ts'
 import type { BenchRow } from './row.ts'
+import { timeWithTimeline } from './timeline.ts'
 
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
 const AGENTS = ['agent-1', 'agent-2'] as const
@@ -99,11 +100,9 @@ const measureDuring = async (
     ),
   )
   const web = startWebProbe(site, addresses)
-  const startedAt = performance.now()
   try {
-    await work()
     return {
-      seconds: (performance.now() - startedAt) / 1000,
+      seconds: await timeWithTimeline(site, work),
       writes: longestGaps(
         writing.flatMap(({ times }) => times),
         Date.now(),
