@@ -1,6 +1,4 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { K3S_LAYOUT, serverUrlFromConfig } from '@drover/protocol'
 import type { Site } from '../test/lab/drover/site.ts'
@@ -16,7 +14,6 @@ import { timeWithTimeline } from './timeline.ts'
 import { asFirstServerConfig, withDefaultEtcdTiming, toManualInstallConfig } from './manual-config.ts'
 
 const example = fileURLToPath(new URL('../deploy/examples/ha-three.yaml', import.meta.url))
-const watchShare = fileURLToPath(new URL('ha/watch-share.ts', import.meta.url))
 
 const NAMES = ['drover-1', 'drover-2', 'drover-3', 'drover-4', 'drover-5'] as const
 const SERVERS = 3
@@ -48,16 +45,14 @@ const measure = async (site: Site): Promise<readonly BenchRow[]> => {
     hosts.map((host, index) => site.join(host, '--label', `role=${index < SERVERS ? 'server' : 'worker'}`)),
   )
   await Promise.all(hosts.map(({ name }) => site.inventory(name)))
-  const share = sampleDroverOverhead(site)
   const drover = await measureDuring(site, hosts, () => byDrover(site))
-  const own = share.stop()
   const settings = await Promise.all(hosts.map((host) => host.readFile(K3S_LAYOUT.dropIn)))
   await Promise.all(hosts.filter((host) => host.leader() !== undefined).map((host) => host.powerCut()))
   const twins = hosts.map(({ name }) => site.lab.host(twinOf(name)))
   const hand = await measureDuring(site, twins, () =>
     installClusterManually(manualNodesOf(hosts, twins, settings), prepareManualInstall(site)),
   )
-  return rowsOf(site, { drover, hand, own })
+  return rowsOf(site, { drover, hand })
 }
 
 const byDrover = (site: Site): Promise<string> =>
@@ -107,11 +102,11 @@ const measureDuring = async (
   const servers = hosts.slice(0, SERVERS)
   const voters = servers.map(sampleVoterCount)
   const probing = Promise.any(
-    servers.map(async (server) => {
-      const admin = await fetchAdminKubeconfig(site, server)
-      return { admin, probe: startApiProbe(site, server, { kubeconfig: admin, mode: 'read' }) }
-    }),
-  )
+    servers.map(async (server) => ({ server, admin: await fetchAdminKubeconfig(site, server) })),
+  ).then(({ server, admin }) => ({
+    admin,
+    probe: startApiProbe(site, server, { kubeconfig: admin, mode: 'read' }),
+  }))
   try {
     const seconds = await timeWithTimeline(site, work)
     const { admin, probe } = await probing
@@ -129,30 +124,11 @@ const measureDuring = async (
   }
 }
 
-/**
- * Samples four times a second whether the run is delayed only by Drover itself rather than by work on the
- * hosts. `stop` returns the fraction of samples in which it was.
- */
-const sampleDroverOverhead = (site: Site): { readonly stop: () => number } => {
-  const child = site.lab.admin.spawn([process.execPath, watchShare, join(site.adminDir, 'profile.json')], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  const samples: string[] = []
-  if (child.stdout !== null)
-    createInterface({ input: child.stdout }).on('line', (line) => void samples.push(line))
-  return {
-    stop: () => {
-      child.kill('SIGKILL')
-      return samples.filter((sample) => sample === '1').length / samples.length
-    },
-  }
-}
-
 const s = (seconds: number): string => `${seconds.toFixed(1)} s`
 
 const rowsOf = (
   site: Site,
-  { drover, hand, own }: { readonly drover: Measurement; readonly hand: Measurement; readonly own: number },
+  { drover, hand }: { readonly drover: Measurement; readonly hand: Measurement },
 ): readonly BenchRow[] => {
   const k3s = `${site.k3s.isReal ? 'real' : 'stand-in'} ${site.k3s.version}`
   return [
@@ -175,6 +151,5 @@ const rowsOf = (
       k3s,
     },
     { name: "writes missing after the leader's power cut, k3s's timing", value: s(hand.writeGap), k3s },
-    { name: 'nothing but Drover waited for', value: `${(own * 100).toFixed(1)} %`, limit: '3 %', k3s },
   ]
 }

@@ -1,4 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
 import { type RunResponse, RunResponseSchema } from '@drover/protocol'
 import { listResources, type Site } from '../test/lab/drover/site.ts'
 
@@ -75,6 +77,19 @@ const sampleCpu = (): { readonly stop: () => string } => {
   }
 }
 
+/**
+ * Waits up to a minute until the machine has been half idle for six seconds. Enrolment and a new cluster are
+ * followed by background work, which would otherwise count against whichever side goes first.
+ */
+const awaitCalm = async (): Promise<void> => {
+  const limit = TICKS_PER_SECOND * availableParallelism()
+  for (let [calm, tries] = [0, 0]; calm < 3 && tries < 30; tries += 1) {
+    const before = busyTicks()
+    await wait(2_000)
+    calm = busyTicks() - before < limit ? calm + 1 : 0
+  }
+}
+
 const orderLines = (runs: readonly RunResponse[], from: number): readonly string[] => {
   const offset = (time: number): string => ((time - from) / 1000).toFixed(1).padStart(6)
   return runs
@@ -88,10 +103,11 @@ const orderLines = (runs: readonly RunResponse[], from: number): readonly string
 }
 
 /**
- * Runs `work`, and returns how many seconds it took. With `BENCH_TIMELINE=1`, it also prints when each of
- * Drover's steps started and ended, and which programs used the CPU.
+ * Runs `work` on a calm machine, and returns how many seconds it took. With `BENCH_TIMELINE=1`, it also
+ * prints when each of Drover's steps started and ended, and which programs used the CPU.
  */
 export const timeWithTimeline = async (site: Site, work: () => Promise<unknown>): Promise<number> => {
+  await awaitCalm()
   const cpu = process.env['BENCH_TIMELINE'] === '1' ? sampleCpu() : undefined
   const from = Date.now()
   await work()

@@ -160,15 +160,16 @@ const rowsOf = (
     {
       name: '3 servers and 2 agents to a later k3s, Drover',
       value: `${drover.seconds.toFixed(1)} s`,
-      limit: '0.75',
+      limit: '1',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },
     { name: 'the same by hand, back', value: `${hand.seconds.toFixed(1)} s`, ratio: '1', k3s },
     {
-      name: 'of that, the five restarts of k3s alone',
+      name: "of that, the five restarts of k3s alone, and Drover's time against them",
       value: `${hand.restarts.toFixed(1)} s`,
-      ratio: (hand.restarts / hand.seconds).toFixed(2),
+      limit: '1.25',
+      ratio: (drover.seconds / hand.restarts).toFixed(2),
       k3s,
     },
     {

@@ -313,8 +313,8 @@ export type PlannerInput = {
   /** When each wait started, by wait key. */
   readonly waiting: Readonly<Record<string, Time>>
   /**
-   * Set while Drover is changing etcd membership. Servers then report their etcd status four times a second,
-   * and those reports count as stale sooner.
+   * Set while Drover is changing etcd membership. Servers then report their etcd status every second, and
+   * those reports count as stale sooner.
    */
   readonly isPaced?: true
   /** The history of actions that were already sent. Omitted when empty. */

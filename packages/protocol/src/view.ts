@@ -137,6 +137,6 @@ export type ClusterViewPatch = {
 
 /**
  * The ages in ms at which reported state counts as stale. `etcd` applies to a server's etcd status during a
- * membership change, when servers report four times a second.
+ * membership change, when servers report every second.
  */
 export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

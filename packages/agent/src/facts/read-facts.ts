@@ -32,6 +32,8 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   trust: 0,
   firewall: 5_000,
   peers: 5_000,
+  sysctls: 5_000,
+  backupCopies: 5_000,
   manifests: 2_000,
   vip: 2_000,
   installable: 60_000,

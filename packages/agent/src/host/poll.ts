@@ -1,7 +1,8 @@
 import type { HostReader } from './host.ts'
 
 type PollOptions<T> = {
-  readonly intervalMs: number
+  /** The pause between attempts, or a function that returns the next one. */
+  readonly intervalMs: number | (() => number)
   /** How many times to try again after the first attempt. Unlimited by default. */
   readonly retries?: number
   /** Returns true for a result that ends the wait. By default, any truthy result does. */
@@ -22,7 +23,7 @@ export const poll = async <T>(
   for (let count = 0; ; count += 1) {
     const result = await attempt(count)
     if (until(result) || count >= retries || signal?.aborted === true) return result
-    await host.pause(intervalMs)
+    await host.pause(typeof intervalMs === 'number' ? intervalMs : intervalMs())
   }
 }
 

@@ -30,7 +30,7 @@ const executorOf = (options: OrderServiceOptions): Executor =>
     hostId: hostIdOf(options.nodeKey),
     coordinatorKey: options.coordinator,
     serverNow: options.serverNow,
-    launcher: createUnitLauncher(options.host, [process.execPath, options.program]),
+    launcher: createUnitLauncher(options.host, options.program),
     onReport: options.onReport,
     onWarning: options.log,
   })

@@ -5,6 +5,7 @@ import type { InventorySectionName } from '@drover/protocol'
 import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { runProgram, toolPath } from '../host/real/exec.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
+import { type ChildInvocation, childInvocation } from '../runner/child-process.ts'
 
 const TIMEOUT_SECONDS = 60
 
@@ -26,9 +27,9 @@ export const createInventoryCollector = (
   const systemdRun =
     existsSync('/run/systemd/system') && process.geteuid?.() === 0 ? toolPath('systemd-run') : null
   return async (sections, fresh) => {
-    const childArgs = [program, 'inventory', ...(fresh ? ['--fresh'] : []), ...sections]
+    const child = childInvocation(program, ['inventory', ...(fresh ? ['--fresh'] : []), ...sections])
     const result = await runProgram({
-      ...commandOf(systemdRun, childArgs),
+      ...commandOf(systemdRun, child),
       timeoutMs: (TIMEOUT_SECONDS + 5) * 1000,
     })
     const lines = result.stdout.trimEnd().split('\n')
@@ -45,9 +46,9 @@ export const createInventoryCollector = (
 
 const commandOf = (
   systemdRun: string | null,
-  childArgs: readonly string[],
+  { command, setenv }: ChildInvocation,
 ): { readonly file: string; readonly args: readonly string[] } => {
-  if (systemdRun === null) return { file: process.execPath, args: childArgs }
+  if (systemdRun === null) return { file: command[0], args: command.slice(1) }
   const unit = [
     '--quiet',
     '--pipe',
@@ -59,6 +60,6 @@ const commandOf = (
   ]
   return {
     file: systemdRun,
-    args: [...unit, '--description=Drover inventory', '--', process.execPath, ...childArgs],
+    args: [...unit, setenv, '--description=Drover inventory', '--', ...command],
   }
 }

@@ -137,7 +137,8 @@ const assemble = (options: AgentDaemonOptions) => {
     monotonic,
     onError,
   })
-  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => inventory.collect(['state']))
+  // The end of a running step calls this again.
+  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => orders.open() > 0 || inventory.collect(['state']))
   const collectNetwork = debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network']))
   const watches = [
     createInventoryWatch(collectNetwork, readNetwork),

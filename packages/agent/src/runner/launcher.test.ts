@@ -26,13 +26,15 @@ const hostWith = (ran: string[][], unit: UnitState, code = 0): Parameters<typeof
 describe('createUnitLauncher', () => {
   it("the launcher starts a step as its own systemd unit, with a time limit and the order's id", async () => {
     const ran: string[][] = []
-    await createUnitLauncher(hostWith(ran, UNIT), ['/node', '/children.cjs']).start(ID, 61_500)
+    await createUnitLauncher(hostWith(ran, UNIT), '/children.cjs').start(ID, 61_500)
     const [command = []] = ran
     expect(command.slice(0, 2)).toEqual(['systemd-run', '--unit=drover-step-ord-aaaaaaaaaaaaaaaa-2'])
     expect(command).toContain('--property=RuntimeMaxSec=62')
+    expect(command).toContain('--setenv=NODE_COMPILE_CACHE=/run/drover/compile-cache/run-step')
     expect(command.slice(command.indexOf('--'))).toEqual([
       '--',
-      '/node',
+      process.execPath,
+      '--min-semi-space-size=8',
       '/children.cjs',
       'run-step',
       ID.order,
@@ -41,7 +43,9 @@ describe('createUnitLauncher', () => {
   })
 
   it("the launcher's error includes systemd's output when a step's unit fails to start", async () => {
-    await expect(createUnitLauncher(hostWith([], UNIT, 1), ['/node']).start(ID, 1)).rejects.toMatchObject({
+    await expect(
+      createUnitLauncher(hostWith([], UNIT, 1), '/children.cjs').start(ID, 1),
+    ).rejects.toMatchObject({
       code: 'step.tool',
       evidence: 'refused',
     })
@@ -56,6 +60,8 @@ describe('createUnitLauncher', () => {
     ['refreshing', true],
     ['maintenance', true],
   ])('for a unit that is %s, isRunning returns %s', async (active, running) => {
-    expect(await createUnitLauncher(hostWith([], { ...UNIT, active }), ['/node']).isRunning(ID)).toBe(running)
+    expect(await createUnitLauncher(hostWith([], { ...UNIT, active }), '/children.cjs').isRunning(ID)).toBe(
+      running,
+    )
   })
 })

@@ -1,6 +1,7 @@
 import { runAsUnit } from '../host/run-as-unit.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 import { isUnitStopped, type UnitsReader } from '../host/units.ts'
+import { childInvocation } from './child-process.ts'
 import type { AttemptId } from './journal.ts'
 
 /**
@@ -37,24 +38,23 @@ const HARDENING_PROPERTIES = [
   'CapabilityBoundingSet=~CAP_SYS_TIME CAP_SYS_BOOT CAP_SYS_RAWIO CAP_SYS_PACCT CAP_WAKE_ALARM CAP_MAC_ADMIN CAP_MAC_OVERRIDE CAP_AUDIT_CONTROL',
 ] as const
 
-/**
- * Runs steps as transient systemd units; `command` is the child's program and first arguments, such as node
- * and children.cjs.
- */
+/** Runs steps as transient systemd units. `program` is the path of children.cjs. */
 export const createUnitLauncher = (
   host: { readonly tools: Pick<ToolsWriter, 'change'>; readonly units: Pick<UnitsReader, 'state'> },
-  command: readonly string[],
+  program: string,
 ): Launcher => ({
-  start: (id, limitMs) =>
-    runAsUnit(host.tools, {
+  start: (id, limitMs) => {
+    const { command, setenv } = childInvocation(program, ['run-step', id.order, String(id.attempt)])
+    return runAsUnit(host.tools, {
       unit: stepUnitName(id),
-      options: ['--collect'],
+      options: ['--collect', setenv],
       properties: [
         ...UNIT_PROPERTIES,
         ...HARDENING_PROPERTIES,
         `RuntimeMaxSec=${String(Math.ceil(limitMs / 1000))}`,
       ],
-      command: [...command, 'run-step', id.order, String(id.attempt)],
-    }),
+      command,
+    })
+  },
   isRunning: async (id) => !isUnitStopped(await host.units.state(stepUnitName(id))),
 })

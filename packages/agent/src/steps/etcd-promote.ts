@@ -30,7 +30,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 /** Slightly longer than the time that k3s itself gives a learner to catch up. */
 const PROMOTE_TIMEOUT_MS = 360_000
-const POLL_INTERVAL_MS = 100
+/** A learner catches up within moments, but its server takes seconds to add it. */
+const POLL_INTERVAL_MS = { learner: 100, absent: 400 } as const
 
 /** The outcome of one promotion request: whether etcd accepted it, and a progress message. */
 type PromoteOutcome = { readonly accepted: boolean; readonly waitingFor: string }
@@ -87,9 +88,10 @@ const apply = async (host: HostWriter, context: Context): Promise<{ id: string; 
   const checkReachable = createReachabilityCheck(host, context)
   let promoted = false
   const report = skipRepeatedMessages(context.reportProgress)
-  let id = ''
-  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
+  let [id, isLearner] = ['', false]
+  await poll(host, { intervalMs: () => POLL_INTERVAL_MS[isLearner ? 'learner' : 'absent'] }, async () => {
     const found = await lookUpMember(host, context)
+    isLearner = found.is === 'learner'
     await checkReachable(found)
     if (found.is === 'voter') {
       id = found.id

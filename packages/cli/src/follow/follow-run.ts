@@ -10,7 +10,7 @@ import { runResultLines } from '../render/runs/run-result.ts'
 import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
 
-const POLL_INTERVAL_MS = 1000
+const POLL_INTERVAL_MS = 500
 const MAX_OUTAGE_MS = 120_000
 
 /**

@@ -1,22 +1,13 @@
-import { type ToAgentBody, type Plan, type HostId, STALE_AFTER_MS, type Time } from '@drover/protocol'
+import { type Plan, type HostId, STALE_AFTER_MS, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
 
 /**
- * During an etcd membership change, servers report every 250 ms. Each request to do so lasts 20 s and is
- * renewed halfway through.
+ * During an etcd membership change, servers report every second. More often would take CPU from k3s while it
+ * starts. Each request to do so lasts 20 s and is renewed halfway through.
  */
-const MEMBERSHIP_PACE = { everyMs: 250, forMs: 20_000 } as const
-/** For mere restarts, faster reporting gains nothing and takes CPU from k3s while it starts. */
-const RESTART_PACE = { ...MEMBERSHIP_PACE, everyMs: 1_000 } as const
-
-const paceOf = ({ phases }: Plan): ToAgentBody<'observe'> =>
-  phases.some(({ lines }) =>
-    lines.some(({ action }) => action.class === 'membership' && action.kind !== 'k3s.start'),
-  )
-    ? MEMBERSHIP_PACE
-    : RESTART_PACE
+const MEMBERSHIP_PACE = { everyMs: 1_000, forMs: 20_000 } as const
 
 /** Whether a plan adds, removes or restarts etcd members. */
 export const changesEtcdMembers = ({ phases }: Plan): boolean =>
@@ -40,7 +31,7 @@ export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): 
  * Asks a connected server to keep reporting at the faster rate. Returns when its fast reporting began, or
  * null if it isn't connected.
  */
-const renewFastReporting = (context: Deps, host: HostId, plan: Plan): Time | null => {
+const renewFastReporting = (context: Deps, host: HostId): Time | null => {
   const { state, now, log } = context
   const [session, live] = [context.hub().session(host), state.live.get(host)]
   if (session?.state !== 'active' || live?.online !== true) return null
@@ -49,24 +40,20 @@ const renewFastReporting = (context: Deps, host: HostId, plan: Plan): Time | nul
   if (remainingMs(context, host) > MEMBERSHIP_PACE.forMs / 2) return since
   state.live.set(host, { ...live, fastReporting: { since, until: now() + MEMBERSHIP_PACE.forMs } })
   session
-    .send('observe', paceOf(plan))
+    .send('observe', MEMBERSHIP_PACE)
     .catch((error: unknown) => log.warn({ host, error }, "couldn't ask a server to report more often"))
   return since
 }
 
 /**
- * Asks all servers to report up to four times a second, because etcd membership changes need reports less
- * than 5 s old. Returns the servers with older reports that still have time to respond. The caller should
- * wait for those, or the planner would treat them as unreachable.
+ * Asks all servers to report every second, because etcd membership changes need reports less than 5 s old.
+ * Returns the servers with older reports that still have time to respond. The caller should wait for those,
+ * or the planner would treat them as unreachable.
  */
-export const requestFastReporting = (
-  context: Deps,
-  roles: Plan['settled']['roles'],
-  plan: Plan,
-): readonly HostId[] => {
+export const requestFastReporting = (context: Deps, roles: Plan['settled']['roles']): readonly HostId[] => {
   const awaited: HostId[] = []
   for (const host of Object.keys(roles) as HostId[]) {
-    const since = roles[host] === 'server' ? renewFastReporting(context, host, plan) : null
+    const since = roles[host] === 'server' ? renewFastReporting(context, host) : null
     if (since !== null && context.now() - since < STALE_AFTER_MS.etcd && hasStaleEtcdFacts(context, host))
       awaited.push(host)
   }

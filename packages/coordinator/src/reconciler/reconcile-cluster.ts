@@ -86,7 +86,7 @@ const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boo
  * for this cluster since startup, it also records the wait so that the status shows it.
  */
 const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
-  const awaited = requestFastReporting(context, cluster.settled.roles, plan)
+  const awaited = requestFastReporting(context, cluster.settled.roles)
   const { plans } = context.state
   if (awaited.length > 0 && !plans.has(cluster.name)) {
     const input = inputOf(context, cluster, { forecast: plan, isPaced: true })
@@ -116,8 +116,8 @@ const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Prom
 }
 
 /**
- * Builds the planner's input. `isPaced` means that the servers report up to four times a second for an etcd
- * membership change.
+ * Builds the planner's input. `isPaced` means that the servers report every second for an etcd membership
+ * change.
  */
 const inputOf = (
   context: Deps,

@@ -1,7 +1,8 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import type { IpLink } from '../parse/linux/ip-addr.ts'
 
-const CONTAINER_NAMES =
+/** The links of CNIs, container engines and hypervisors. */
+export const CONTAINER_NAMES =
   /^(?:cni0|flannel[.-].*|cali.*|.*\.cali(?:co)?|tunl0|lxc.*|cilium_.*|kube-.*|nodelocaldns|docker0|docker_gwbridge|br-[0-9a-f]{12}|virbr\d.*|podman\d+)$/
 const TUNNEL_NAMES = /^(?:tun|tap|ppp|wg|zt|tailscale|utun|nordlynx)/
 const TUNNEL_KINDS: ReadonlySet<string> = new Set([

@@ -21,7 +21,6 @@ const UNSIZED_BUFFER_BYTES = 4_096
 
 // These wrap node:fs by hand, because importing node:fs/promises would add 0.8 MB to the long-running agent's
 // memory.
-const close = promisify(fs.close)
 const fstat = promisify(fs.fstat)
 const lstat = promisify(fs.lstat)
 const open = promisify(fs.open)
@@ -54,13 +53,9 @@ const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Arra
     if (!stats.isFile()) throw new Error(`${path} isn't a regular file`)
     if (stats.size > maxBytes)
       throw new Error(`${path} has ${String(stats.size)} bytes; the limit is ${String(maxBytes)}`)
-    return await readToEnd(file, {
-      first: stats.size === 0 ? UNSIZED_BUFFER_BYTES : stats.size + 1,
-      maxBytes,
-      path,
-    })
+    return await readToEnd(file, { size: stats.size, maxBytes, path })
   } finally {
-    await close(file)
+    fs.closeSync(file)
   }
 }
 
@@ -70,13 +65,14 @@ const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Arra
  */
 const readToEnd = async (
   file: number,
-  { first, maxBytes, path }: { first: number; maxBytes: number; path: string },
+  { size, maxBytes, path }: { size: number; maxBytes: number; path: string },
 ): Promise<Uint8Array> => {
-  let bytes = new Uint8Array(first)
+  let bytes = new Uint8Array(size === 0 ? UNSIZED_BUFFER_BYTES : size + 1)
   for (let length = 0; ;) {
     const { bytesRead } = await readInto(file, bytes, length, bytes.length - length, null)
-    if (bytesRead === 0) return bytes.slice(0, length)
     length += bytesRead
+    // Each call is a round trip to another thread. A read that ends at the known size needs no second one.
+    if (bytesRead === 0 || length === size) return bytes.slice(0, length)
     if (length > maxBytes) throw new Error(`${path} has grown beyond ${String(maxBytes)} bytes`)
     if (length === bytes.length) bytes = grown(bytes)
   }
@@ -104,7 +100,7 @@ const hashOf = async (path: string, prefix = ''): Promise<string> => {
     }
     return hash.digest('hex')
   } finally {
-    await close(file)
+    fs.closeSync(file)
   }
 }
 

@@ -14,11 +14,17 @@ const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 }
 
 const RANKS: Readonly<Record<Result['outcome'], number>> = { open: 0, refused: 1, unreachable: 2, timeout: 3 }
 
+/** No result below this makes a difference, and each further connection to port 22 makes sshd fork and log. */
+const FAST_ENOUGH_US = 1_000
+
+const isFastEnough = ({ connectUs }: DialResult): boolean => (connectUs ?? Infinity) < FAST_ENOUGH_US
+
 const probeOne = async (target: Target, { from, tries }: ToAgentBody<'probe'>): Promise<Result> => {
   const dial = createTcpDialer({ from, withinMs: PROBE_LIMITS.tryMs })
   const done: DialResult[] = []
   while (
     done.length < tries &&
+    !done.some(isFastEnough) &&
     done.filter(({ outcome }) => outcome === 'timeout').length < PROBE_LIMITS.timeouts
   ) {
     // A busy host slows down individual attempts. Spacing several out makes it likely that one finds it idle.
@@ -34,7 +40,10 @@ const probeOne = async (target: Target, { from, tries }: ToAgentBody<'probe'>): 
   }
 }
 
-/** Opens `tries` consecutive TCP connections to each target, several targets in parallel. No data is sent. */
+/**
+ * Opens up to `tries` consecutive TCP connections to each target, several targets in parallel. No data is
+ * sent.
+ */
 export const probeTcpTargets = async (
   request: ToAgentBody<'probe'>,
 ): Promise<ToCoordinatorBody<'probed'>> => ({

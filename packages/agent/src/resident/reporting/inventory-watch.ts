@@ -3,6 +3,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { K3S_LAYOUT } from '@drover/protocol'
+import { CONTAINER_NAMES } from '../../core/inventory/link-kinds.ts'
 import { CERTIFICATE_FILES } from '../../core/k3s/certificates.ts'
 
 export type InventoryWatch = { readonly poll: () => void }
@@ -39,13 +40,13 @@ export const readCertificateTimes = (data: string = K3S_LAYOUT.data): string =>
     .join()
 
 /**
- * Returns the addresses and IPv4 routes. Link-local addresses come and go with every container and are left
- * out.
+ * Returns the addresses and IPv4 routes. Those of containers are left out, because they change with every pod
+ * and every Node that joins.
  */
 export const readNetwork = (): string => {
   const addresses = Object.entries(networkInterfaces()).flatMap(([name, list]) =>
     (list ?? [])
-      .filter((one) => !one.internal && !one.address.startsWith('fe80:'))
+      .filter((one) => !one.internal && !one.address.startsWith('fe80:') && !CONTAINER_NAMES.test(name))
       .map((one) => `${name} ${one.cidr ?? one.address}`),
   )
   return [...addresses.toSorted(), readRoutes()].join('\n')
@@ -57,6 +58,7 @@ const readRoutes = (): string => {
     const lines = readFileSync('/proc/net/route', 'utf8').trim().split('\n').slice(1)
     return lines
       .map((line) => line.split(/\s+/))
+      .filter(([iface = '']) => !CONTAINER_NAMES.test(iface))
       .map(([iface, dst, via, , , , metric, mask]) => [iface, dst, via, metric, mask].join(' '))
       .join('\n')
   } catch {

@@ -9,9 +9,10 @@ import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { openStartLog } from './wait-until-up.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
+import { createPauseUntilReady } from './pause-until-ready.ts'
 
 const UNIT = k3sUnitOf('server')
-const POLL_INTERVAL_MS = 300
+const POLL_INTERVAL_MS = 1_000
 
 /**
  * A unit can still look stopped just after a start request. It has only exited if its invocation id changed
@@ -52,7 +53,7 @@ export const waitForEtcdMigration = async (
   const { cursor, before } = (await readK3sStartRecord(host)) ?? { cursor: '', before: '' }
   const log = openStartLog(host, 'server', cursor)
   const report = skipRepeatedMessages(context.reportProgress)
-  await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
+  await poll(await createPauseUntilReady(host), { intervalMs: POLL_INTERVAL_MS }, async () => {
     const unit = await host.units.state(UNIT)
     if (unit.active === 'active' || context.signal.aborted) return true
     await log.poll(unit).catch(asMigrationError)

@@ -9,14 +9,15 @@ import { k3sNotReadyReason, type ReadinessTarget } from './readiness.ts'
 import { logCursorOfOrder } from './start-k3s.ts'
 import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
 
-const POLL_INTERVAL_MS = 500
+/** Each poll starts processes, so a k3s that works is only watched once a second. */
+const POLL_INTERVAL_MS = { waiting: 500, watching: 1_000 } as const
 const MAX_POLLS = 120
 
 /**
  * After a restart, k3s must stay up for three seconds. Its kubelet and controllers start after it reports
  * ready.
  */
-export const POLLS_AFTER_RESTART = 7
+export const POLLS_AFTER_RESTART = 4
 
 /** `polls` is how many polls in a row must find k3s and its kubelet working. With 0, only k3s is checked. */
 export type StabilityTarget = ReadinessTarget & { readonly polls: number }
@@ -55,7 +56,8 @@ export const waitUntilK3sStable = async (
   const report = skipRepeatedMessages(context.reportProgress)
   let good = 0
   const until = (): boolean => good >= Math.max(1, target.polls)
-  const options = { intervalMs: POLL_INTERVAL_MS, retries: MAX_POLLS, signal: context.signal, until }
+  const intervalMs = (): number => POLL_INTERVAL_MS[good > 0 ? 'watching' : 'waiting']
+  const options = { intervalMs, retries: MAX_POLLS, signal: context.signal, until }
   const problem = await poll(host, options, async () => {
     const found = await findProblem(host, target, log)
     good = found === null ? good + 1 : 0

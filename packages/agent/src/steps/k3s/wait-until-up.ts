@@ -11,6 +11,7 @@ import { completeFault, hasEtcdPeers, readK3sLog } from '../../host/read/k3s-fau
 import { HOST_PATHS, readClaimFile } from '../../host/read/k3s-markers.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
+import { createPauseUntilReady } from './pause-until-ready.ts'
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
 export type K3sStartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
@@ -87,8 +88,8 @@ export const openStartLog = (host: HostReader, role: Role, from: string): K3sSta
   }
 }
 
-/** The interval between polls of the unit. Every second poll also reads its log. Each poll spawns a process. */
-const POLL_INTERVAL_MS = 500
+/** The interval between polls of the unit. Every second poll also reads its log. */
+const POLL_INTERVAL_MS = 1_000
 
 const progressMessage = (unit: UnitState, restarts: number, lines: readonly string[]): string => {
   const again = restarts > 0 ? ` (restarts: ${String(restarts)})` : ''
@@ -107,7 +108,8 @@ export const waitUntilK3sUp = async (
 ): Promise<void> => {
   const log = openStartLog(host, from.role, from.cursor)
   const report = skipRepeatedMessages(context.reportProgress)
-  await poll(host, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
+  const pauses = await createPauseUntilReady(host)
+  await poll(pauses, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
     const unit = await host.units.state(k3sUnitOf(from.role))
     if (await isK3sUp(host, from.role, unit)) return true
     if (polls % 2 === 0 || isGone(unit)) await log.poll(unit)

@@ -41,7 +41,7 @@ export const isOfflinePastGrace = (
   { online }: HostView,
 ): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
-/** While membership is being changed, each member reports four times a second, and the age limit is tighter. */
+/** While membership is being changed, each member reports every second, and the age limit is tighter. */
 const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
   isPaced === true && now - (seenAt ?? 0) > STALE_AFTER_MS.etcd
 

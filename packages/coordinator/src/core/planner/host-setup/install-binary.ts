@@ -1,4 +1,11 @@
-import { type Action, type PlannerInput, formatMessage, type Rule, createMessage } from '@drover/protocol'
+import {
+  type Action,
+  type PlannerInput,
+  formatMessage,
+  type Rule,
+  type RuleResult,
+  createMessage,
+} from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
@@ -31,11 +38,20 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /**
+ * In a new HA cluster the servers go first. The agents have time while the servers join, and would only take
+ * bandwidth from them. An upgrade installs everywhere at once, so that it fails before anything restarts.
+ */
+const decide = (input: PlannerInput): RuleResult => {
+  const install = (members: readonly Member[]): RuleResult =>
+    decideForEachMember(input, members, (member) => decideHost(input, member))
+  const servers = remainingMembersOf(input, 'server')
+  const isNewHaCluster = servers.length > 1 && servers.every(({ own }) => own.k3s?.wasActive !== true)
+  const first = isNewHaCluster ? install(servers) : null
+  return first?.kind === 'act' ? first : install(remainingMembersOf(input))
+}
+
+/**
  * Ensures that every member has the spec's k3s binary and images, compared by hash. It doesn't wait for other
  * rules, because it starts nothing.
  */
-export const installBinary: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
-}
+export const installBinary: Rule = { independent: true, decide }
