@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -136,7 +137,8 @@ const receive = async (
       if (bytes > (total ?? download.maxBytes))
         throw new PermanentDownloadError('the origin sent more than it had announced')
       hash.update(chunk)
-      await file.writeFile(chunk) // writeFile writes everything, whereas write may stop short on a full disk.
+      // Only steps download, so this may block. It writes everything, whereas write may stop short on a full disk.
+      writeFileSync(file.fd, chunk)
       download.onBytes(bytes, total)
     }
     if (total !== null && bytes < total)

@@ -9,11 +9,6 @@ import { nullIfMissing } from './errno.ts'
 import { findBinFolder } from './bin-folder.ts'
 
 /**
- * The read buffer size for hashing. It is small because it is allocated for every file, and small files are
- * hashed every few seconds.
- */
-const HASH_BUFFER_BYTES = 65_536
-/**
  * The initial buffer size for files that report a size of zero, as those in /proc and /sys do. They are
  * usually small.
  */
@@ -86,15 +81,16 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
 
 /**
  * Returns a file's SHA-256, reading through one reused buffer. A stream would use more memory on a large
- * file, because its chunks are garbage-collected late.
+ * file, because its chunks are garbage-collected late. On a busy host each read waits for a CPU, so they are
+ * few.
  */
-const hashOf = async (path: string, prefix = ''): Promise<string> => {
+const hashOf = async (path: string, size: number, prefix = ''): Promise<string> => {
   const hash = createHash('sha256').update(prefix)
   const file = await open(path, 'r')
   try {
-    const buffer = new Uint8Array(HASH_BUFFER_BYTES)
+    const buffer = new Uint8Array(Math.min(MIB, size + UNSIZED_BUFFER_BYTES))
     for (;;) {
-      const { bytesRead } = await readInto(file, buffer, 0, HASH_BUFFER_BYTES, null)
+      const { bytesRead } = await readInto(file, buffer, 0, buffer.length, null)
       if (bytesRead === 0) break
       hash.update(buffer.subarray(0, bytesRead))
     }
@@ -138,6 +134,9 @@ export const createFileReader = (root: string): FilesReader => {
       if (real !== top && !real.startsWith(`${top}/`)) throw new Error(`${path} leads out of ${root}`)
       return absolutePath(real.slice(top.length) || '/')
     },
-    sha256: async (path, prefix) => ((await stat(path))?.kind === 'file' ? hashOf(at(path), prefix) : null),
+    sha256: async (path, prefix) => {
+      const found = await stat(path)
+      return found?.kind === 'file' ? hashOf(at(path), found.bytes, prefix) : null
+    },
   }
 }
