@@ -18,6 +18,7 @@ import { type HostRow, writeHost } from './hosts.ts'
 import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
 import { type OrderRow, writeOrder } from './orders.ts'
 import { type RequestRow, writeRequest } from './requests.ts'
+import { type RolloutChange, writeRollout } from './rollouts.ts'
 import { type RunRow, writeRun } from './runs.ts'
 import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
@@ -44,6 +45,7 @@ export type ChangeRows = {
   /** Results of the jobs that hosts ran on their own schedule. */
   readonly scheduledJobs: OrderRow
   readonly requests: RequestRow
+  readonly rollouts: RolloutChange
   readonly waits: ClusterWaits
   /** Complete snapshot backups. */
   readonly backups: CachedBackup
@@ -74,6 +76,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   orders: writeOrder,
   scheduledJobs: insertScheduledJob,
   requests: writeRequest,
+  rollouts: writeRollout,
   waits: writeWaits,
   backups: writeBackupRow,
   deletedCopies: deleteBackupRow,

@@ -185,5 +185,20 @@ export type Schema = {
   }
   audit: AuditEntry
   receiver: Versioned & { name: string; shown: Json; boxed: Buffer; notices: Json }
+  rollout: Versioned & {
+    id: string
+    created_at: number
+    approved_at: number | null
+    ended_at: number | null
+    body: Json
+  }
+  rollout_item: Versioned & {
+    rollout_id: string
+    name: string
+    state: string
+    cluster_uid: string | null
+    forecast_id: string | null
+    body: Json
+  }
   idempotency: { key: string; principal: string; digest: string; status: number; body: string; at: number }
 }

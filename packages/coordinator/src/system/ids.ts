@@ -3,7 +3,7 @@ import type { HostId } from '@drover/protocol'
 import { toBase32 } from '@drover/protocol/node'
 
 /** A fresh id: `<prefix>-` and 16 base32 characters (80 random bits). */
-export const newId = (prefix: 'run' | 'ord' | 'req' | 'fc'): string =>
+export const newId = (prefix: 'run' | 'ord' | 'req' | 'fc' | 'ro'): string =>
   `${prefix}-${toBase32(randomBytes(10))}`
 
 /** The UID of a new cluster. It begins with the name, because it may become the name of its backup folder. */

@@ -9,7 +9,7 @@ const HostChangeSchema = z.strictObject({
   diff: z.int().optional().describe("index into the plan's diffs.files; absent: there is no diff to show"),
 })
 
-const DiffSchema = z
+export const DiffSchema = z
   .strictObject({
     name: z.string().describe("`spec`, `manifest of add-on NAME`, or a file's path on the host"),
     lines: z

@@ -6,6 +6,7 @@ import { NO_OP_PLANS_MIGRATION } from './0005-quiet-plans.ts'
 import { PAGE_AND_AUDIT_MIGRATION } from './0006-page-and-audit.ts'
 import { CLUSTER_UID_MIGRATION } from './0007-cluster-uid.ts'
 import { COMPATIBILITY_MIGRATION } from './0008-compatibility.ts'
+import { ROLLOUTS_MIGRATION } from './0009-rollouts.ts'
 
 /** All migrations in order; the position is the schema version. Only ever appended to. */
 export const MIGRATIONS: readonly string[] = [
@@ -17,4 +18,5 @@ export const MIGRATIONS: readonly string[] = [
   PAGE_AND_AUDIT_MIGRATION,
   CLUSTER_UID_MIGRATION,
   COMPATIBILITY_MIGRATION,
+  ROLLOUTS_MIGRATION,
 ]

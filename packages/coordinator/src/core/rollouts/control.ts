@@ -1,0 +1,86 @@
+import { createMessage, DroverError, type Message, type Time } from '@drover/protocol'
+import { isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './rollout.ts'
+
+/** Who acts on a rollout, and when. */
+export type Actor = { readonly by: string; readonly now: Time }
+
+const skipped = (item: RolloutItem, message: Message, now: Time): RolloutItem => ({
+  ...item,
+  state: 'skipped',
+  message,
+  endedAt: now,
+})
+
+const assertOpen = ({ id, state }: Rollout): void => {
+  if (state === 'planned')
+    throw new DroverError(
+      'resource.conflict',
+      `rollout ${id} isn't approved: run drover rollout approve ${id}`,
+    )
+  if (state === 'done' || state === 'cancelled')
+    throw new DroverError('resource.conflict', `rollout ${id} is ${state}: see drover rollout status ${id}`)
+}
+
+/** A stopped rollout stays stopped, so that it keeps its reason. */
+export const paused = (rollout: Rollout, { by }: Actor): Rollout => {
+  assertOpen(rollout)
+  if (rollout.state === 'paused' || rollout.state === 'stopped') return rollout
+  return {
+    ...rollout,
+    state: 'paused',
+    message: createMessage('rollout.paused', { id: rollout.id, who: by }),
+  }
+}
+
+/** Continues a rollout. Failed items get another attempt, unless `skip` names them. */
+export const resumed = (rollout: Rollout, skip: readonly string[], { by, now }: Actor): Rollout => {
+  assertOpen(rollout)
+  const { id, items, state, waitEndsAt } = rollout
+  const unknown = skip.find((name) => !items.some((item) => item.name === name))
+  if (unknown !== undefined)
+    throw new DroverError(
+      'request.invalid',
+      `${unknown} isn't part of rollout ${id}: see drover rollout status ${id}`,
+    )
+  const header = {
+    state: 'running',
+    message: null,
+    waitEndsAt: state === 'stopped' ? null : waitEndsAt,
+  } as const
+  return mapItems({ ...rollout, ...header }, (item) => {
+    if (['unchanged', 'done', 'skipped'].includes(item.state)) return item
+    if (skip.includes(item.name))
+      return skipped(item, createMessage('rollout.item.skipped', { who: by }), now)
+    if (item.state !== 'failed') return item
+    return { ...item, state: 'starting', attempt: item.attempt + 1, message: null, endedAt: null }
+  })
+}
+
+export const cancelled = (rollout: Rollout, { by, now }: Actor): Rollout => {
+  if (rollout.state === 'cancelled') return rollout
+  if (rollout.state !== 'planned') assertOpen(rollout)
+  const message = createMessage('rollout.cancelled', { id: rollout.id, who: by })
+  const endedAt = rollout.state === 'planned' ? now : null
+  return mapItems({ ...rollout, state: 'cancelled', message, endedAt }, (item) =>
+    isWaitingForTurn(item) ? skipped(item, createMessage('rollout.item.cancelled'), now) : item,
+  )
+}
+
+/** True for an item that its rollout may still start, or start again. */
+export const mayStillStart = (item: RolloutItem): boolean =>
+  isWaitingForTurn(item) || item.state === 'starting' || item.state === 'failed'
+
+/**
+ * Takes from a rollout the clusters that a newer one has specs for. It ends if that leaves it nothing to
+ * start.
+ */
+export const replacedBy = (rollout: Rollout, newer: Rollout, now: Time): Rollout => {
+  const names = new Set(newer.items.map(({ name }) => name))
+  const isTaken = (item: RolloutItem): boolean => names.has(item.name) && mayStillStart(item)
+  if (rollout.state === 'cancelled' || !rollout.items.some(isTaken)) return rollout
+  const reason = createMessage('rollout.item.newer-rollout', { other: newer.id })
+  const rest = mapItems(rollout, (item) => (isTaken(item) ? skipped(item, reason, now) : item))
+  if (rest.state === 'postponed' || rest.items.some(mayStillStart)) return rest
+  const message = createMessage('rollout.replaced', { id: rollout.id, other: newer.id })
+  return { ...rest, state: 'cancelled', message }
+}

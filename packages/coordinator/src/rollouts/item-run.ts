@@ -1,0 +1,112 @@
+import { createMessage, formatMessage } from '@drover/protocol'
+import type { Context } from '../context/context.ts'
+import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
+import type { ItemProgress, Rollout, RolloutItem } from '../core/rollouts/rollout.ts'
+import { canRetryRun } from '../core/run/run.ts'
+import { retryRun } from '../operations/control-run.ts'
+import { approvePlan } from '../operations/plans/approve-plan.ts'
+import type { StoredPlan } from '../operations/plans/create-plan.ts'
+import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
+import { readRun, readRuns, type RunRow } from '../store/runs.ts'
+import { commonObstacleOf } from './obstacles.ts'
+
+export type ItemInRollout = { readonly rollout: Rollout; readonly item: RolloutItem }
+
+/** The approver of a rollout's runs. After a restart, it identifies the run that an item has already started. */
+export const approverOf = ({ id, approvedBy, createdBy }: Rollout): string =>
+  `${approvedBy ?? createdBy} (rollout ${id})`
+
+/** Returns the run that the rollout has started for an item, or null. */
+export const findItemRun = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  rollout: Rollout,
+  item: RolloutItem,
+): Promise<RunRow | null> => {
+  const [last, by] = [state.runs.get(item.name), approverOf(rollout)]
+  if (last?.approvedBy === by) return last
+  if (item.run !== null) return readRun(db, item.run)
+  return (await readRuns(db, { cluster: item.name, limit: 20 })).find((run) => run.approvedBy === by) ?? null
+}
+
+/** Approves a plan in the rollout's name. */
+export const approveItemPlan = async (
+  context: Context,
+  { rollout, item }: ItemInRollout,
+  { row }: Pick<StoredPlan, 'row'>,
+): Promise<ItemProgress> => {
+  const check = (): void => {
+    // Planning takes seconds, in which a user may have paused the rollout or skipped the item.
+    const current = context.state.rollouts.get(rollout.id)
+    const isStarting = current?.items.some(({ name, state }) => name === item.name && state === 'starting')
+    const isHeld = isDbRestoreUnconfirmed(context.state) || commonObstacleOf(context, item) !== null
+    if (current?.state !== 'running' || isStarting !== true || isHeld) throw new RolloutHeldError()
+  }
+  const run = await approvePlan(context, { row, hash: row.hash, by: approverOf(rollout), check })
+  return { state: 'running', run: run.id }
+}
+
+/** Thrown when a rollout is held while an item starts. The item starts again once the rollout continues. */
+export class RolloutHeldError extends Error {
+  override readonly name = 'RolloutHeldError'
+}
+
+/**
+ * Implements `start` for a kind that starts one run per cluster. `plan` is called only if the item has no run
+ * yet, and returns the plan to approve, or the item's outcome without one. On a later attempt, a run that has
+ * stopped is retried.
+ */
+export const startItemRun = async (
+  context: Context,
+  { rollout, item }: ItemInRollout,
+  plan: () => Promise<StoredPlan | ItemProgress>,
+): Promise<ItemProgress> => {
+  const run = await findItemRun(context, rollout, item)
+  if (run !== null) {
+    const isLast = context.state.runs.get(run.cluster)?.id === run.id
+    if (item.attempt > 1 && isLast && canRetryRun(run)) await retryRun(context, run)
+    return { state: 'running', run: run.id }
+  }
+  const obstacle = commonObstacleOf(context, item)
+  if (obstacle?.state === 'pending') throw new RolloutHeldError()
+  if (obstacle !== null) return { ...obstacle, state: obstacle.state }
+  const planned = await plan()
+  if ('state' in planned) return planned
+  const fatal = planned.forecast.findings.find(({ level }) => level === 'fatal')
+  if (fatal === undefined) return approveItemPlan(context, { rollout, item }, planned)
+  return {
+    state: 'failed',
+    message: createMessage('rollout.item.plan-error', { why: formatMessage(fatal.said) }),
+  }
+}
+
+/** Converts the state of a run to the progress of its item. */
+export const progressOfRun = ({ state: fleet }: Pick<Context, 'state'>, row: RunRow): ItemProgress => {
+  const { id: run, state, cluster } = row
+  if (state.kind === 'done') return { state: 'done', run }
+  if (state.kind === 'superseded')
+    return { state: 'skipped', run, message: createMessage('rollout.item.replaced', { run: state.by }) }
+  if (state.kind === 'cancelled')
+    return { state: 'failed', run, message: createMessage('rollout.item.run-cancelled', { who: state.by }) }
+  if (state.kind === 'paused')
+    return { state: 'running', run, message: createMessage('rollout.item.run-paused', { run }) }
+  if ('said' in state)
+    return {
+      state: 'failed',
+      run,
+      message: createMessage('rollout.item.run-failed', { why: formatMessage(state.said) }),
+    }
+  const window = fleet.plans.get(cluster)?.waits.find(isWindowWait)
+  return { state: 'running', run, ...(window === undefined ? {} : { message: window.reason }) }
+}
+
+/** Implements `progress` for a kind that uses `startItemRun`. */
+export const itemRunProgress = async (
+  context: Context,
+  rollout: Rollout,
+  item: RolloutItem,
+): Promise<ItemProgress> => {
+  const run = await findItemRun(context, rollout, item)
+  return run === null || !context.state.clusters.has(run.cluster)
+    ? { state: 'skipped', message: createMessage('rollout.item.deleted') }
+    : progressOfRun(context, run)
+}

@@ -1,0 +1,78 @@
+import type { Condition } from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { type CurrentConditions, currentConditions } from '../conditions/current.ts'
+import { conditionsView } from '../conditions/responses.ts'
+import type { Context } from '../context/context.ts'
+import type { ItemHealth } from '../core/rollouts/decide.ts'
+import type { Fault } from '../core/rollouts/health-gate.ts'
+import type { RolloutItem } from '../core/rollouts/rollout.ts'
+import { hostNameOf } from '../state/host-name.ts'
+import { mapYielding } from '../system/map-yielding.ts'
+import { isOffline, isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
+
+/** A host that has just connected may still be starting k3s. */
+const JUST_CONNECTED_MS = 60_000
+
+/** These follow schedules of their own, so they say nothing about a change that is minutes old. */
+const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
+  'SnapshotRecent',
+  'BackupRecent',
+  'BackupRedundant',
+  'BackupRestorable',
+])
+
+const faultsIn = (conditions: readonly Condition[], host: string | null): readonly Fault[] =>
+  conditions.flatMap(({ type, status, reason, message, muted, causedBy }) =>
+    status === 'True' || muted !== null || BACKUP_CONDITIONS.has(type)
+      ? []
+      : [{ type, host, status, reason, isEffect: causedBy !== undefined, text: message.replace(/\.$/, '') }],
+  )
+
+const clusterFaultsOf = (context: Deps, current: CurrentConditions): readonly Fault[] => {
+  if (current.isHealthy) return []
+  const { hosts, conditions } = conditionsView(context, current)
+  return [...hosts.flatMap((host) => faultsIn(host.conditions, host.name)), ...faultsIn(conditions, null)]
+}
+
+const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fault[] =>
+  hosts
+    .filter((id) => isOffline(state, id))
+    .map((id) => {
+      const host = hostNameOf(state, id)
+      const isUnreachable = now() - (state.live.get(id)?.onlineAt ?? 0) >= UNREACHABLE_AFTER_MS
+      const [status, reason] = isUnreachable
+        ? (['False', 'HostUnreachable'] as const)
+        : (['Unknown', 'Reconnecting'] as const)
+      return { type: 'Reachable', host, status, reason, isEffect: false, text: `${host} is unreachable` }
+    })
+
+/** While hosts are still reconnecting to a new coordinator, nothing is known about their cluster. */
+const excuseReconnects = (context: Deps, faults: readonly Fault[]): readonly Fault[] =>
+  isReconnectingAfterStart(context) && faults.some(({ type }) => type === 'Reachable')
+    ? faults.map((fault) => (fault.type === 'Reachable' ? { ...fault, status: 'Unknown' } : fault))
+    : faults
+
+/** Returns the current health of items, by name. */
+export const observeHealth = async (
+  context: Deps,
+  items: readonly RolloutItem[],
+): Promise<ReadonlyMap<string, ItemHealth>> => {
+  if (items.length === 0) return new Map()
+  const { state, now } = context
+  const evaluated = await currentConditions(
+    context,
+    items.flatMap(({ cluster }) => cluster ?? []),
+  )
+  const clusters = new Map(evaluated.map((current) => [current.row.name, current]))
+  const entries = await mapYielding(items, (item) => {
+    const current = clusters.get(item.cluster ?? '')
+    const faults = current === undefined ? hostFaultsOf(context, item) : clusterFaultsOf(context, current)
+    const hasJustConnected = requiredHostsOf(state, item).some(
+      (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,
+    )
+    return [item.name, { faults: excuseReconnects(context, faults), hasJustConnected }] as const
+  })
+  return new Map(entries)
+}

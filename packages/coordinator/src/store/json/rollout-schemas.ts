@@ -1,0 +1,46 @@
+import * as z from 'zod'
+import { RolloutStrategySchema } from '@drover/protocol/rollouts'
+import type { RolloutHeader, RolloutItem } from '../../core/rollouts/rollout.ts'
+import { lenientSchemaOf } from './lenient-schema.ts'
+import { StoredMessageSchema, storedObjectSchema, StringListSchema } from './schema-helpers.ts'
+
+const [text, number] = [z.string(), z.number()]
+const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]
+
+export const STORED_ROLLOUT = storedObjectSchema<RolloutHeader>({
+  id: text,
+  kind: text,
+  title: text,
+  params: z.unknown(),
+  strategy: lenientSchemaOf(RolloutStrategySchema, 'required'),
+  state: text,
+  message: StoredMessageSchema.nullable(),
+  adminOnly: textOrNull,
+  scope: textOrNull,
+  wave: number,
+  waitEndsAt: numberOrNull,
+  postponedAt: numberOrNull,
+  createdBy: text,
+  createdAt: number,
+  approvedBy: textOrNull,
+  approvedAt: numberOrNull,
+  endedAt: numberOrNull,
+})
+
+export const STORED_ROLLOUT_ITEM = storedObjectSchema<RolloutItem>({
+  name: text,
+  cluster: textOrNull,
+  uid: textOrNull,
+  hosts: StringListSchema,
+  params: z.unknown(),
+  plan: textOrNull,
+  state: text,
+  wave: numberOrNull,
+  isCanary: z.boolean(),
+  attempt: number,
+  baseline: StringListSchema.nullable(),
+  run: textOrNull,
+  message: StoredMessageSchema.nullable(),
+  startedAt: numberOrNull,
+  endedAt: numberOrNull,
+})
