@@ -1,3 +1,4 @@
+import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import {
   type ApprovalOptions,
@@ -7,9 +8,13 @@ import {
   WAIT_OPTION,
   YES_OPTION,
 } from '../actions/execute-plan.ts'
+import { executeRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
+import { type FolderOptions, planSpecFolder } from '../actions/plan-spec-folder.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
+import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../input/rollout-options.ts'
+import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
@@ -28,7 +33,10 @@ const UPGRADE_OPTION = [
 ] as const
 
 const CLUSTER_ARGUMENT = ['[cluster]', "use this cluster's approved spec again, to repair its hosts"] as const
-const FILE_OPTION = ['-f, --file <file>', 'the spec file, or - for standard input'] as const
+const FILE_OPTION = [
+  '-f, --file <file>',
+  'the spec file, a folder of specs, or - for standard input',
+] as const
 
 const usageError = (message: string, remedy: string): CliError => new CliError(2, message, { remedy })
 
@@ -63,6 +71,45 @@ const checkSpecSource = (
     throw usageError('--upgrade needs a spec file', `Run drover ${command} -f FILE --upgrade`)
 }
 
+type PlanOptions = PlanDetailOptions & SpecOptions & RolloutOptions & { readonly output: string }
+
+const namesFolder = <T extends PlanOptions>(options: T): options is T & FolderOptions =>
+  options.file !== undefined && isFolder(options.file)
+
+const checkOptions = (command: Command): void => {
+  const [name, options] = [command.name(), command.opts<PlanOptions>()]
+  checkSpecSource(name, command.args[0], options)
+  const isRollout = namesFolder(options)
+  if (!isRollout && hasRolloutOptions(options))
+    throw usageError(
+      '--canary, --wave-size and --wave-wait need a folder of specs',
+      `Leave them out, or run drover ${name} -f DIR`,
+    )
+  if (isRollout && options.steps === true)
+    throw usageError(
+      '--steps shows one cluster, not a folder',
+      'For one of its specs: drover plan -f FILE --steps',
+    )
+}
+
+const planFolder = async (io: Io, options: FolderOptions & PlanOptions): Promise<void> => {
+  const summary = await planSpecFolder(io, options)
+  showRolloutPlan(io, summary, summary)
+  if (!summary.quiet && options.output !== 'json')
+    io.out(`\nApprove it with: drover rollout approve ${summary.id}\n`)
+}
+
+const DRY_RUN_NOTICE = '\nThis was a dry run: nothing was changed.\n'
+
+type ApplyOptions = PlanOptions & ApprovalOptions & { readonly dryRun?: true }
+
+const applyFolder = async (io: Io, options: FolderOptions & ApplyOptions): Promise<void> => {
+  const summary = await planSpecFolder(io, options)
+  if (options.dryRun !== true) return executeRollout(io, summary, options)
+  showRolloutPlan(io, summary)
+  io.out(DRY_RUN_NOTICE)
+}
+
 type PlanCall = {
   readonly params: { readonly name: string }
   readonly body: { readonly spec?: string; readonly files?: ReturnType<typeof readManifestFiles> }
@@ -91,32 +138,32 @@ const requestPlan = async (
   })
 }
 
-/** `drover plan CLUSTER|-f FILE` */
+/** `drover plan CLUSTER|-f FILE|-f DIR` */
 export const plan: CliCommand = (program, io) => {
-  program
+  const command = program
     .command('plan')
     .description('show what a spec would change, without changing anything')
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('plan'))
     .option(...FILE_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
+  addRolloutOptions(command)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover plan -f home.yaml')
-    .hook('preAction', (command) => checkSpecSource('plan', command.args[0], command.opts()))
-    .action(
-      async (cluster: string | undefined, options: PlanDetailOptions & SpecOptions & { output: string }) => {
-        const response = await requestPlan(io, { ...options, cluster }, true)
-        printResult(io, response, renderPlan(response, { ...options, columns: io.columns }))
-        throwOnPlanErrors(response)
-        if (!response.quiet && options.output !== 'json')
-          io.out(`\nApprove it with: drover approve ${response.id}\n`)
-      },
-    )
+    .hook('preAction', checkOptions)
+    .action(async (cluster: string | undefined, options: PlanOptions) => {
+      if (namesFolder(options)) return planFolder(io, options)
+      const response = await requestPlan(io, { ...options, cluster }, true)
+      printResult(io, response, renderPlan(response, { ...options, columns: io.columns }))
+      throwOnPlanErrors(response)
+      if (!response.quiet && options.output !== 'json')
+        io.out(`\nApprove it with: drover approve ${response.id}\n`)
+    })
 }
 
-/** `drover apply CLUSTER|-f FILE [--yes] [--wait]` */
+/** `drover apply CLUSTER|-f FILE|-f DIR [--yes] [--wait]` */
 export const apply: CliCommand = (program, io) => {
-  program
+  const command = program
     .command('apply')
     .description('show what a spec would change, ask for approval, and apply it')
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('apply'))
@@ -126,16 +173,19 @@ export const apply: CliCommand = (program, io) => {
     .option(...WAIT_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
+  addRolloutOptions(command)
     .addOption(outputOption())
-    .addHelpText('after', '\nExample: drover apply -f home.yaml')
-    .hook('preAction', (command) => checkSpecSource('apply', command.args[0], command.opts()))
-    .action(
-      async (cluster: string | undefined, options: ApprovalOptions & SpecOptions & { dryRun?: true }) => {
-        const response = await requestPlan(io, { ...options, cluster }, options.dryRun)
-        if (options.dryRun !== true) return executePlan(io, response, options)
-        showPlan(io, response, options)
-        throwOnPlanErrors(response)
-        io.out('\nThis was a dry run: nothing was changed.\n')
-      },
+    .addHelpText(
+      'after',
+      '\nExample: drover apply -f home.yaml\n         drover apply -f clusters/ --canary staging --wave-size 20 --wave-wait 10m',
     )
+    .hook('preAction', checkOptions)
+    .action(async (cluster: string | undefined, options: ApplyOptions) => {
+      if (namesFolder(options)) return applyFolder(io, options)
+      const response = await requestPlan(io, { ...options, cluster }, options.dryRun)
+      if (options.dryRun !== true) return executePlan(io, response, options)
+      showPlan(io, response, options)
+      throwOnPlanErrors(response)
+      io.out(DRY_RUN_NOTICE)
+    })
 }

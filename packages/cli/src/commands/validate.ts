@@ -1,33 +1,29 @@
-import { type FieldError, SPEC_SCHEMA_FILE, shellQuote } from '@drover/protocol'
+import { SPEC_SCHEMA_FILE, shellQuote } from '@drover/protocol'
 import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
+import { validateSpecFolder } from '../actions/validate-spec-folder.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { outputOption } from '../input/arguments.ts'
+import { isFolder } from '../input/spec-folder.ts'
 import { printFormatted, printResult } from '../output.ts'
+import { specErrorLine } from '../render/resources/spec-errors.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
-
-/** Formats an error as `FILE:LINE:COLUMN: error: …`, which editors and CI systems turn into a link. */
-const errorLine = (name: string, { line, column, path, reason, value, nearest }: FieldError): string =>
-  [
-    line === null ? name : `${name}:${String(line)}:${String(column ?? 1)}`,
-    ': error: ',
-    path === '' ? '' : `${path}: `,
-    reason,
-    value === null ? '' : ` (${value})`,
-    nearest === null ? '' : `; did you mean ${nearest}?`,
-  ].join('')
 
 const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation): readonly string[] => {
   const name = file === '-' ? '<stdin>' : file
   return [
-    ...errors.map((error) => errorLine(name, error)),
+    ...errors.map((error) => specErrorLine(name, error)),
     ...remarks.map(({ level, message }) => `${name}: ${level}: ${message}`),
     ...(valid ? [`${name}: the spec of cluster ${cluster ?? ''} is valid`] : []),
   ]
 }
 
-const renderResults = (results: readonly SpecValidation[], planOnly: readonly string[]): string => {
-  const file = results.length === 1 && results[0]?.file !== '-' ? results[0]?.file : undefined
+const renderResults = (
+  results: readonly SpecValidation[],
+  given: readonly string[],
+  planOnly: readonly string[],
+): string => {
+  const file = given.length === 1 && given[0] !== '-' ? given[0] : undefined
   const next = [
     '',
     'Only a plan can check:',
@@ -56,19 +52,23 @@ export const validate: CliCommand = (program, io) => {
     .command('validate')
     .description('check specs and their manifest files, without a coordinator')
     .argument('[files...]', 'the same as --file')
-    .option('-f, --file <files...>', 'the spec files, or - for standard input', [])
+    .option('-f, --file <files...>', 'the spec files or folders of specs, or - for standard input', [])
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover validate -f home.yaml')
     .action(async (named: readonly string[], { file }: Options) => {
       const files = [...new Set([...named, ...file])]
       if (files.length === 0)
         throw new CliError(2, 'which spec? Name a file', { remedy: 'Run drover validate -f FILE' })
-      const results = await Promise.all(files.map((one) => validateSpecFile(io, one)))
+      const results = (
+        await Promise.all(
+          files.map(async (one) => (isFolder(one) ? validateSpecFolder(io, one) : validateSpecFile(io, one))),
+        )
+      ).flat()
       const invalid = results.filter(({ valid }) => !valid)
       const { PLAN_ONLY_CHECKS } = await import('@drover/protocol/spec')
       const report = { valid: invalid.length === 0, specs: results, notChecked: PLAN_ONLY_CHECKS }
-      printResult(io, report, renderResults(results, PLAN_ONLY_CHECKS))
-      if (invalid.length > 0) throw invalidSpecsError(invalid, files.length)
+      printResult(io, report, renderResults(results, files, PLAN_ONLY_CHECKS))
+      if (invalid.length > 0) throw invalidSpecsError(invalid, results.length)
     })
 }
 

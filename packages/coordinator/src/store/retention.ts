@@ -4,6 +4,7 @@ import { pruneAuditLog } from './audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { DRY_RUN, replacesEarlierPlans } from './plans.ts'
+import { pruneEndedRollouts, pruneUnapprovedRollouts } from './rollouts.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
@@ -62,6 +63,18 @@ const prunePlans: RetentionRule['forget'] = async (db, before, max) => {
     .select('id')
     .where('approved_at', 'is', null)
     .where('created_at', '<', before)
+    .where((by) =>
+      by.not(
+        by.exists(
+          by
+            .selectFrom('rollout_item')
+            .innerJoin('rollout', 'rollout.id', 'rollout_item.rollout_id')
+            .select('rollout.id')
+            .whereRef('rollout_item.forecast_id', '=', 'forecast.id')
+            .where('rollout.ended_at', 'is', null),
+        ),
+      ),
+    )
     .where((by) =>
       by.or([
         by('cluster', 'not in', by.selectFrom('cluster').select('name')),
@@ -163,7 +176,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
   {
     what: 'plans that nobody approved',
     days: 30,
-    stays: 'the newest plan of each cluster',
+    stays: 'the newest plan of each cluster, and the plans of open rollouts',
     forget: prunePlans,
   },
   {
@@ -172,6 +185,8 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
     stays: 'requests that are open, and those for snapshots of clusters that exist',
     forget: pruneRequests,
   },
+  { what: 'rollouts that have ended', days: 90, stays: '–', forget: pruneEndedRollouts },
+  { what: 'rollouts that nobody approved', days: 7, stays: '–', forget: pruneUnapprovedRollouts },
   { what: 'events', days: 365, stays: 'at most the newest 100,000', forget: pruneEvents },
   {
     what: 'the audit log',

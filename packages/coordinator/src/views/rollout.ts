@@ -1,21 +1,30 @@
 import { createMessage, type PlanId } from '@drover/protocol'
-import { ITEM_STATES, type RolloutResponse, type RolloutSummary } from '@drover/protocol/rollouts'
+import {
+  ITEM_STATES,
+  type RolloutResponse,
+  type RolloutStrategy,
+  type RolloutSummary,
+} from '@drover/protocol/rollouts'
 import type { Rollout } from '../core/rollouts/rollout.ts'
 import type { CountedRollout } from '../store/rollouts.ts'
 
 /** The one cluster that a token is limited to. */
 export type TokenScope = { readonly name: string; readonly uid: string }
 
+export const visibleStrategyOf = (strategy: RolloutStrategy, scope: TokenScope | null): RolloutStrategy => {
+  const { canary } = strategy
+  if (scope === null || typeof canary === 'number') return strategy
+  return { ...strategy, canary: canary.includes(scope.name) ? [scope.name] : canary.length }
+}
+
 /** Removes the names of other clusters. A title may have some, unless the token's own scope made the rollout. */
 const limitedTo = (rollout: CountedRollout, { name, uid }: TokenScope): CountedRollout => {
   const { id, kind, message, strategy } = rollout
-  const { canary } = strategy
-  const own = typeof canary === 'number' || !canary.includes(name) ? 1 : [name]
   const isElsewhere = message?.code === 'rollout.stopped' && message.args['name'] !== name
   return {
     ...rollout,
     title: rollout.scope === uid ? rollout.title : kind,
-    strategy: { ...strategy, canary: typeof canary === 'number' ? canary : own },
+    strategy: visibleStrategyOf(strategy, { name, uid }),
     message: isElsewhere ? createMessage('rollout.stopped.elsewhere', { id }) : message,
   }
 }

@@ -40,6 +40,11 @@ export const ResumeRolloutSchema = z.strictObject({
     .describe('items to leave as they are'),
 })
 
+/** Body of POST …/skip. */
+export const SkipItemsSchema = z.strictObject({
+  names: z.array(z.string().max(200)).min(1).max(MAX_ROLLOUT_ITEMS),
+})
+
 const remark = z.strictObject({ cluster: NameSchema, text: z.string() })
 
 const ChangeGroupSchema = z.strictObject({
@@ -70,7 +75,7 @@ export const RolloutPlanSchema = z
     waiting: z.array(remark).describe('clusters that wait for their maintenance window or for a run'),
     destructive: z.array(remark).describe('steps that remove a host or delete data'),
     adminOnly: z.array(remark).describe('changes that only an admin may approve'),
-    warnings: z.array(remark),
+    warnings: z.array(remark.extend({ code: z.string() })),
     replaces: z
       .array(
         z.strictObject({ id: RolloutIdSchema, state: RolloutStateSchema, clusters: z.array(NameSchema) }),

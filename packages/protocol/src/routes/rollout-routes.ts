@@ -5,6 +5,7 @@ import {
   ResumeRolloutSchema,
   RolloutPlanSchema,
   RolloutSpecsSchema,
+  SkipItemsSchema,
   SPEC_BATCH,
 } from '../rollouts/rollout-plan.ts'
 import { RolloutIdSchema, RolloutSchema, RolloutSummarySchema } from '../rollouts/rollout.ts'
@@ -97,6 +98,12 @@ export const ROLLOUT_ROUTES = {
     path: '/api/v1/rollouts/:id/resume',
     summary: 'Continue a rollout, and retry or skip its failed clusters',
     body: ResumeRolloutSchema,
+  },
+  'rollout.skip': {
+    ...CONTROL,
+    path: '/api/v1/rollouts/:id/skip',
+    summary: 'Take clusters out of a rollout, without resuming it',
+    body: SkipItemsSchema,
   },
   'rollout.cancel': {
     ...CONTROL,

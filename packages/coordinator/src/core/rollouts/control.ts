@@ -32,28 +32,34 @@ export const paused = (rollout: Rollout, { by }: Actor): Rollout => {
   }
 }
 
-/** Continues a rollout. Failed items get another attempt, unless `skip` names them. */
-export const resumed = (rollout: Rollout, skip: readonly string[], { by, now }: Actor): Rollout => {
+/** Takes items out of a rollout. A change that has already started goes on, but is no longer waited for. */
+export const withoutItems = (rollout: Rollout, names: readonly string[], { by, now }: Actor): Rollout => {
   assertOpen(rollout)
-  const { id, items, state, waitEndsAt } = rollout
-  const unknown = skip.find((name) => !items.some((item) => item.name === name))
+  const [{ id, items }, named] = [rollout, new Set(names)]
+  const known = new Set(items.map(({ name }) => name))
+  const unknown = names.find((name) => !known.has(name))
   if (unknown !== undefined)
     throw new DroverError(
       'request.invalid',
       `${unknown} isn't part of rollout ${id}: see drover rollout status ${id}`,
     )
-  const header = {
-    state: 'running',
-    message: null,
-    waitEndsAt: state === 'stopped' ? null : waitEndsAt,
-  } as const
-  return mapItems({ ...rollout, ...header }, (item) => {
-    if (['unchanged', 'done', 'skipped'].includes(item.state)) return item
-    if (skip.includes(item.name))
-      return skipped(item, createMessage('rollout.item.skipped', { who: by }), now)
-    if (item.state !== 'failed') return item
-    return { ...item, state: 'starting', attempt: item.attempt + 1, message: null, endedAt: null }
-  })
+  return mapItems(rollout, (item) =>
+    named.has(item.name) && !['unchanged', 'done', 'skipped'].includes(item.state)
+      ? skipped(item, createMessage('rollout.item.skipped', { who: by }), now)
+      : item,
+  )
+}
+
+/** Continues a rollout. Failed items get another attempt. */
+export const resumed = (rollout: Rollout): Rollout => {
+  assertOpen(rollout)
+  if (rollout.state !== 'paused' && rollout.state !== 'stopped') return rollout
+  const waitEndsAt = rollout.state === 'stopped' ? null : rollout.waitEndsAt
+  return mapItems({ ...rollout, state: 'running', message: null, waitEndsAt }, (item) =>
+    item.state === 'failed'
+      ? { ...item, state: 'starting', attempt: item.attempt + 1, message: null, endedAt: null }
+      : item,
+  )
 }
 
 export const cancelled = (rollout: Rollout, { by, now }: Actor): Rollout => {

@@ -39,3 +39,13 @@ export const eventsBetween = (before: Rollout, after: Rollout): readonly Rollout
     ...(said === null ? [] : [{ cluster, said }]),
   ]
 }
+
+/** The rollout doesn't record who has resumed it, so this event is made by the caller who knows. */
+export const resumeEventsOf = (
+  before: Rollout,
+  { id, state }: Rollout,
+  who: string,
+): readonly RolloutEvent[] =>
+  state === 'running' && (before.state === 'paused' || before.state === 'stopped')
+    ? [{ cluster: null, said: createMessage('rollout.resumed', { id, who }) }]
+    : []

@@ -3,9 +3,12 @@ import type { RolloutKindName } from '@drover/protocol/rollouts'
 import type { Context } from '../../context/context.ts'
 import type { Obstacle, Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
 import { commonObstacleOf } from '../obstacles.ts'
+import { APPLY_KIND } from './apply.ts'
 import type { RolloutKind } from './kind.ts'
 
-const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {}
+const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
+  apply: APPLY_KIND,
+}
 
 export const kindOf = ({ kind }: Rollout): RolloutKind => {
   const found = KINDS[kind]

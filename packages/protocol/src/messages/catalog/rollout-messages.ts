@@ -33,4 +33,9 @@ export const ROLLOUT_MESSAGES = {
   'rollout.item.deleted': 'the cluster was deleted',
   'rollout.item.skipped': '{who} skipped it',
   'rollout.item.cancelled': 'the rollout was cancelled',
+  'finding.rollout-pending': 'rollout {id} is about to apply another spec to {cluster}',
+} as const
+
+export const ROLLOUT_FIXES = {
+  'finding.rollout-pending': 'to keep this spec, run drover rollout skip {id} {cluster}',
 } as const

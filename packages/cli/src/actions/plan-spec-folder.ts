@@ -1,0 +1,95 @@
+import { basename, resolve } from 'node:path'
+import { type RolloutPlan, type RolloutSpec, SPEC_BATCH } from '@drover/protocol/rollouts'
+import { pluralize } from '@drover/protocol/summary'
+import { CliError, isNotFoundError } from '../cli-error.ts'
+import { retryThroughOutage } from '../client/retry-through-outage.ts'
+import { createLiveScreen } from '../follow/live-screen.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
+import { readSpec } from '../input/read-spec.ts'
+import { type RolloutOptions, strategyOf } from '../input/rollout-options.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { specErrorLine } from '../render/resources/spec-errors.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+import { validateSpecFolder } from './validate-spec-folder.ts'
+
+export type FolderOptions = RolloutOptions & { readonly file: string; readonly upgrade?: true }
+
+/** Reads all specs of a folder. Throws with every file's errors if any is invalid. */
+const readValidSpecs = async (io: Io, folder: string): Promise<readonly RolloutSpec[]> => {
+  const results = await validateSpecFolder(io, folder)
+  const invalid = results.filter(({ valid }) => !valid)
+  if (invalid.length > 0) {
+    const lines = invalid.flatMap(({ file, errors }) => errors.map((error) => specErrorLine(file, error)))
+    io.err(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+    printResult(io, { valid: false, specs: invalid })
+    const where = `${String(invalid.length)} of ${pluralize(results.length, 'spec')}`
+    throw new CliError(1, `${pluralize(lines.length, 'error')} in ${where}; nothing was changed`, {
+      remedy: 'Correct the files, then run the command again.',
+    })
+  }
+  const specs: RolloutSpec[] = []
+  for (const { file } of results) {
+    const { text, cluster, folder: own } = await readSpec(io, file)
+    specs.push({
+      cluster: cluster as RolloutSpec['cluster'],
+      file,
+      spec: text,
+      files: readManifestFiles(text, own),
+    })
+  }
+  return specs
+}
+
+const inBatches = (specs: readonly RolloutSpec[]): readonly RolloutSpec[][] => {
+  const batches: RolloutSpec[][] = []
+  let bytes = 0
+  for (const spec of specs) {
+    const [size, last] = [Buffer.byteLength(JSON.stringify({ specs: [spec] })), batches.at(-1)]
+    const fits =
+      last !== undefined && last.length < SPEC_BATCH.maxSpecs && bytes + size <= SPEC_BATCH.maxBytes
+    if (fits) last.push(spec)
+    else batches.push([spec])
+    bytes = fits ? bytes + size : size
+  }
+  return batches
+}
+
+/** Progress goes to standard error, so that standard output has only the summary. */
+const createProgress = (io: Io, total: number): ((done: number) => void) => {
+  const screen = io.isTerminal ? createLiveScreen({ ...io, out: io.err }) : null
+  return (done) => {
+    const line = `Planning: ${String(done)} of ${pluralize(total, 'cluster')}`
+    if (screen === null) io.err(`${line}\n`)
+    else screen.draw(done === total ? [] : [line])
+  }
+}
+
+const explainMissingRoute = (error: unknown): never => {
+  if (!isNotFoundError(error)) throw error
+  throw new CliError(1, "this coordinator is older than 0.8.0, so it can't apply a folder", {
+    remedy: 'Upgrade the coordinator, or apply one file at a time with drover apply -f FILE',
+  })
+}
+
+/** Checks and plans all specs of a folder, as a rollout that waits for approval. */
+export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<RolloutPlan> => {
+  const specs = await readValidSpecs(io, options.file)
+  const [client, showProgress] = [io.client(), createProgress(io, specs.length)]
+  const source = `${basename(resolve(options.file)).slice(0, 100)}/`
+  const body = {
+    source,
+    specs: specs.length,
+    upgrade: options.upgrade === true,
+    strategy: strategyOf(options),
+  }
+  const { id } = await client.call('rollout.create', { body }).catch(explainMissingRoute)
+  let done = 0
+  showProgress(done)
+  for (const batch of inBatches(specs)) {
+    await retryThroughOutage(io, () => client.call('rollout.add', { params: { id }, body: { specs: batch } }))
+    done += batch.length
+    showProgress(done)
+  }
+  return retryThroughOutage(io, () => client.call('rollout.plan', { params: { id } }))
+}

@@ -1,0 +1,144 @@
+import type { Command } from 'commander'
+import { formatMessage, type PlanId } from '@drover/protocol'
+import type { RolloutResponse } from '@drover/protocol/rollouts'
+import { formatNameList } from '@drover/protocol/summary'
+import { approveRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
+import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { followRollout, throwIfHalted } from '../follow/follow-rollout.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import { parseRolloutId, splitNames } from '../input/rollout-options.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { renderRollout } from '../render/resources/rollouts.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+type WaitOption = { readonly wait?: true }
+
+const EXAMPLE_ID = 'ro-abcdefghijklmnop'
+const WAIT_FLAG = ['--wait', 'follow the rollout until it ends or stops'] as const
+
+const subcommand = (group: Command, name: string, example = ''): Command =>
+  group
+    .command(name)
+    .argument(name === 'status' ? '[rollout]' : '<rollout>', 'ID of the rollout', parseRolloutId)
+    .addOption(outputOption())
+    .addHelpText('after', `\nExample: drover rollout ${name} ${EXAMPLE_ID}${example}`)
+
+const newestRolloutId = async (io: Io): Promise<string> => {
+  const [newest] = await io.client().call('rollout.list')
+  if (newest !== undefined) return newest.id
+  throw new CliError(1, 'there are no rollouts yet', { remedy: 'To start one: drover apply -f DIR' })
+}
+
+const printStatus = async (
+  io: Io,
+  given: string | undefined,
+  options: WaitOption & { all?: true },
+): Promise<void> => {
+  const id = given ?? (await newestRolloutId(io))
+  if (options.wait === true) return void (await followRollout(io, id))
+  const rollout = await io.client().call('rollout.read', { params: { id } })
+  printResult(io, { rollout }, renderRollout(rollout, { now: io.now(), all: options.all === true }))
+  throwIfHalted(rollout)
+}
+
+const planIdOf = ({ id, items }: RolloutResponse, cluster: string): PlanId => {
+  const plan = items.find(({ name }) => name === cluster)?.plan ?? null
+  if (plan !== null) return plan
+  throw new CliError(1, `rollout ${id} has no plan for a cluster called ${cluster}`, {
+    remedy: `To see its clusters: drover rollout status ${id} --all`,
+  })
+}
+
+const addPlanCommands = (group: Command, io: Io): void => {
+  subcommand(group, 'plan', ' edge-1')
+    .description("show the summary of a rollout of specs, or one cluster's plan")
+    .argument('[cluster]', 'name of the cluster', nameArgument)
+    .option(...STEPS_OPTION)
+    .action(async (id: string, cluster: string | undefined, { steps }: PlanDetailOptions) => {
+      const [client, params] = [io.client(), { id }]
+      if (cluster === undefined) {
+        const summary = await client.call('rollout.plan', { params })
+        return showRolloutPlan(io, summary, summary)
+      }
+      const planId = planIdOf(await client.call('rollout.read', { params }), cluster)
+      const plan = await client.call('forecast.read', { params: { id: planId } })
+      printResult(io, plan, renderPlan(plan, { columns: io.columns, steps }))
+    })
+  subcommand(group, 'approve', ' --wait')
+    .description('start a rollout that drover plan -f DIR has planned')
+    .option(...WAIT_FLAG)
+    .action(async (id: string, { wait }: WaitOption) => {
+      const plan = await io.client().call('rollout.plan', { params: { id } })
+      if (plan.state === 'planned') showRolloutPlan(io, plan)
+      await approveRollout(io, plan, wait === true)
+    })
+}
+
+/** Reports the new state, with the clusters whose change goes on regardless. */
+const reportHalt = (io: Io, rollout: RolloutResponse): void => {
+  const { id, state, items } = rollout
+  const busy = items.filter((item) => item.state === 'running').map(({ name }) => name)
+  const lines = [
+    `Rollout ${id} is now ${state}.`,
+    ...(busy.length === 0 ? [] : [`Changes that have started will finish: ${formatNameList(busy)}.`]),
+    ...(state === 'cancelled' ? [] : [`Continue it with: drover rollout resume ${id}`]),
+  ]
+  printResult(io, { rollout }, `${lines.join('\n')}\n`)
+}
+
+const addControlCommands = (group: Command, io: Io): void => {
+  subcommand(group, 'pause')
+    .description('start no more clusters until the rollout is resumed')
+    .action(async (id: string) => reportHalt(io, await io.client().call('rollout.pause', { params: { id } })))
+  subcommand(group, 'resume', ' --skip edge-7')
+    .description('continue a paused or stopped rollout, and try its failed clusters again')
+    .option('--skip <clusters>', 'go on without these clusters, as in a,b', splitNames)
+    .option(...WAIT_FLAG)
+    .action(async (id: string, { skip = [], wait }: WaitOption & { readonly skip?: string[] }) => {
+      const rollout = await io.client().call('rollout.resume', { params: { id }, body: { skip } })
+      const text = `Rollout ${id} is now ${rollout.state}; follow it with: drover rollout status ${id} --wait\n`
+      printResult(io, { rollout }, text)
+      if (wait === true) await followRollout(io, id)
+    })
+  subcommand(group, 'skip', ' edge-7')
+    .description('take clusters out of a rollout')
+    .argument('<cluster...>', 'names of the clusters')
+    .action(async (id: string, given: readonly string[]) => {
+      const names = splitNames(given.join(','))
+      const rollout = await io.client().call('rollout.skip', { params: { id }, body: { names } })
+      const lines = rollout.items
+        .filter(({ name }) => names.includes(name))
+        .map(
+          ({ name, state, message }) =>
+            `${name}: ${message === null ? `already ${state}` : formatMessage(message)}`,
+        )
+      const isHalted = rollout.state === 'paused' || rollout.state === 'stopped'
+      const next = isHalted ? [`To continue the rollout: drover rollout resume ${id}`] : []
+      printResult(io, { rollout }, [...lines, ...next].map((line) => `${sanitizeLine(line)}\n`).join(''))
+    })
+  subcommand(group, 'cancel')
+    .description('end a rollout; changed clusters keep their change')
+    .action(async (id: string) =>
+      reportHalt(io, await io.client().call('rollout.cancel', { params: { id } })),
+    )
+}
+
+/** `drover rollout status|plan|approve|pause|resume|skip|cancel` */
+export const rollout: CliCommand = (program, io) => {
+  const group = program
+    .command('rollout')
+    .description('follow and control a change to many clusters; list them with drover get rollouts')
+    .addHelpText('after', '\nExample: drover rollout status')
+  subcommand(group, 'status', ' --wait')
+    .description(
+      'show a rollout, by default the newest; exits with 1 if it has stopped, and 3 if it is paused',
+    )
+    .option('--all', 'show each cluster on its own line')
+    .option(...WAIT_FLAG)
+    .action((id: string | undefined, options: WaitOption) => printStatus(io, id, options))
+  addPlanCommands(group, io)
+  addControlCommands(group, io)
+}

@@ -1,0 +1,116 @@
+import { DroverError, hasPermission } from '@drover/protocol'
+import type { RolloutResponse, RolloutSummary } from '@drover/protocol/rollouts'
+import type { Context } from '../../context/context.ts'
+import { type Actor, cancelled, paused, resumed, withoutItems } from '../../core/rollouts/control.ts'
+import { resumeEventsOf } from '../../core/rollouts/events.ts'
+import type { Rollout } from '../../core/rollouts/rollout.ts'
+import { requireRollout, saveRollouts } from '../../rollouts/save-rollout.ts'
+import { addSpecs, approveDraft, createDraft } from '../../rollouts/specs/draft.ts'
+import { clusterOfHost } from '../../state/fleet-state.ts'
+import type { Principal } from '../../store/api-tokens.ts'
+import { readCountedRollouts } from '../../store/rollouts.ts'
+import { rolloutPlanView } from '../../views/rollout-plan.ts'
+import { rolloutSummaryView, rolloutView, type TokenScope } from '../../views/rollout.ts'
+import type { Handlers } from '../types.ts'
+
+const MAX_LISTED = 100
+
+const scopeOf = ({ state }: Context, { cluster }: Principal): TokenScope | null =>
+  cluster === null ? null : { name: cluster, uid: state.clusters.get(cluster)?.uid ?? '' }
+
+const forbidden = (name: string, what: string): DroverError =>
+  new DroverError('auth.forbidden', `your token is only for cluster ${name}, and ${what}`)
+
+/** A cluster-scoped token controls a rollout only if that changes nothing but its cluster's own hosts. */
+const assertInScope = (context: Context, principal: Principal, { items }: Rollout): void => {
+  const scope = scopeOf(context, principal)
+  if (scope === null) return
+  if (items.some(({ uid }) => uid !== scope.uid))
+    throw forbidden(scope.name, 'this rollout has other clusters too')
+  if (items.some(({ hosts }) => hosts.some((id) => clusterOfHost(context.state, id)?.uid !== scope.uid)))
+    throw forbidden(scope.name, 'this rollout adds hosts to it')
+}
+
+/** Resuming starts changes, and skipping may remove the canary, so both need the same role as approving. */
+const assertMayRun = (context: Context, principal: Principal, rollout: Rollout): void => {
+  assertInScope(context, principal, rollout)
+  if (rollout.adminOnly !== null && !hasPermission(principal.role, 'admin'))
+    throw new DroverError('auth.forbidden', `only the role admin can ${rollout.adminOnly}`)
+}
+
+const summaryOf = (rollout: Rollout): RolloutSummary => {
+  const { items: _items, ...summary } = rolloutView(rollout)
+  return summary
+}
+
+type ControlRequest = { readonly params: { readonly id: string }; readonly principal: Principal }
+
+const control = (
+  context: Context,
+  { params, principal }: ControlRequest,
+  change: (rollout: Rollout, actor: Actor) => Rollout,
+): Promise<RolloutResponse> =>
+  context.withLock(async () => {
+    const before = await requireRollout(context, params.id)
+    assertInScope(context, principal, before)
+    const after = change(before, { by: principal.name, now: context.now() })
+    await saveRollouts(context, [{ before, after }], resumeEventsOf(before, after, principal.name))
+    return rolloutView(after)
+  })
+
+export const rolloutHandlers: Handlers<'rollout'> = {
+  'rollout.list': async (context, { principal }) => {
+    const scope = scopeOf(context, principal)
+    const rollouts = await readCountedRollouts(context.db, { uid: scope?.uid ?? null, limit: MAX_LISTED })
+    return rollouts.map((rollout) => rolloutSummaryView(rollout, scope))
+  },
+
+  'rollout.read': async (context, { params, principal }) =>
+    rolloutView(await requireRollout(context, params.id), scopeOf(context, principal)),
+
+  'rollout.create': async (context, { body, principal, ip }) => {
+    const scope = scopeOf(context, principal)?.uid ?? null
+    return summaryOf(await createDraft(context, body, { by: principal.name, from: ip, scope }))
+  },
+
+  'rollout.add': async (context, { params, body: { specs }, principal }) => {
+    const [draft, scope] = [await requireRollout(context, params.id), scopeOf(context, principal)]
+    const other = specs.find(({ cluster }) => scope !== null && cluster !== scope.name)
+    if (scope !== null && other !== undefined)
+      throw forbidden(scope.name, `${other.file} is the spec of cluster ${other.cluster}`)
+    if (draft.createdBy !== principal.name || draft.scope !== (scope?.uid ?? null))
+      throw new DroverError('auth.forbidden', 'only the token that created a rollout can add specs to it')
+    return summaryOf(await addSpecs(context, draft, specs))
+  },
+
+  'rollout.plan': async (context, { params, principal }) => {
+    const rollout = await requireRollout(context, params.id)
+    if (rollout.kind !== 'apply')
+      throw new DroverError(
+        'request.invalid',
+        `rollout ${rollout.id} has no specs: see drover rollout status ${rollout.id}`,
+      )
+    return rolloutPlanView(context, rollout, scopeOf(context, principal))
+  },
+
+  'rollout.approve': async (context, { params: { id }, body: { hash }, principal }) => {
+    const check = (rollout: Rollout): void => assertMayRun(context, principal, rollout)
+    return rolloutView(await approveDraft(context, { id, hash, by: principal.name, check }))
+  },
+
+  'rollout.pause': (context, request) => control(context, request, paused),
+
+  'rollout.resume': (context, request) =>
+    control(context, request, (rollout, actor) => {
+      assertMayRun(context, request.principal, rollout)
+      return resumed(withoutItems(rollout, request.body.skip, actor))
+    }),
+
+  'rollout.skip': (context, request) =>
+    control(context, request, (rollout, actor) => {
+      assertMayRun(context, request.principal, rollout)
+      return withoutItems(rollout, request.body.names, actor)
+    }),
+
+  'rollout.cancel': (context, request) => control(context, request, cancelled),
+}

@@ -1,0 +1,76 @@
+import { type Action, formatMessage, type HostId, type Plan } from '@drover/protocol'
+import { haveSameRevisions } from '@drover/protocol/secrets'
+import { targetRolesOf } from '../planner/cluster-state/role-changes.ts'
+import { stepDefinitionOf } from '../planner/step-of.ts'
+import { approvalKeyOf } from '../reconciler/check-approval.ts'
+
+const REMOVING_STEPS: ReadonlySet<Action['kind']> = new Set([
+  'etcd.leave',
+  'etcd.remove',
+  'etcd.discard',
+  'node.delete',
+])
+
+export const actionsOf = ({ phases }: Plan): readonly Action[] =>
+  phases.flatMap(({ lines }) => lines.map(({ action }) => action))
+
+export const isDestructive = (action: Action): boolean =>
+  action.class === 'destroy' || REMOVING_STEPS.has(action.kind)
+
+export const describeAction = ({ kind, params }: Action, host: string): string =>
+  `${formatMessage(stepDefinitionOf(kind).describe(params))} (on ${host})`
+
+export type PlanComparison = {
+  /** The plan that the user saw. */
+  readonly approved: Plan
+  /** The plan for the same spec, made when the cluster's turn has come. */
+  readonly fresh: Plan
+  /** The hosts whose steps in `approved` could only be estimated, because hosts were offline. */
+  readonly estimated: readonly HostId[]
+  readonly nameOf: (id: HostId) => string
+}
+
+/** Returns the steps of the fresh plan that the approved one doesn't have, or has less often. */
+export const addedActionsOf = ({ approved, fresh }: PlanComparison): readonly Action[] => {
+  const left = Map.groupBy(actionsOf(approved), approvalKeyOf)
+  return actionsOf(fresh).filter((action) => left.get(approvalKeyOf(action))?.pop() === undefined)
+}
+
+const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | null => {
+  const [before, after] = [targetRolesOf(approved.settled), targetRolesOf(fresh.settled)]
+  const id = (Object.keys({ ...before, ...after }) as HostId[]).find((one) => before[one] !== after[one])
+  if (id === undefined) return null
+  return after[id] === undefined
+    ? `${nameOf(id)} would be left out`
+    : `${nameOf(id)} would be a k3s ${after[id]}`
+}
+
+/**
+ * Returns what the fresh plan does beyond the approved one, or null. An estimated host may get steps with
+ * other details, but only of the kinds that were shown, and no destructive ones.
+ */
+export const findUnapprovedChange = (comparison: PlanComparison): string | null => {
+  const { approved, fresh, estimated, nameOf } = comparison
+  if (!haveSameRevisions(approved.settled.secrets, fresh.settled.secrets)) return 'a secret has a new value'
+  if (fresh.adminOnly !== undefined && fresh.adminOnly !== approved.adminOnly)
+    return `a change of ${fresh.adminOnly}`
+  const shownKinds = new Set(actionsOf(approved).map(({ kind }) => kind))
+  const added = addedActionsOf(comparison).find(
+    (action) =>
+      !estimated.includes(action.change ?? action.host) ||
+      !shownKinds.has(action.kind) ||
+      isDestructive(action),
+  )
+  return (
+    findChangedHost(comparison) ?? (added === undefined ? null : describeAction(added, nameOf(added.host)))
+  )
+}
+
+/** Returns a warning of a destructive plan that the user hasn't seen, such as one about a new volume, or null. */
+export const findUnseenWarning = ({ approved, fresh }: PlanComparison): string | null => {
+  if (!actionsOf(fresh).some(isDestructive)) return null
+  const warningsOf = ({ findings }: Plan): readonly string[] =>
+    findings.filter(({ level }) => level === 'asks').map(({ said }) => formatMessage(said))
+  const seen = warningsOf(approved)
+  return warningsOf(fresh).find((text) => !seen.includes(text)) ?? null
+}
