@@ -7,6 +7,7 @@ const CLUSTER_TOKEN_SCOPE: Readonly<Record<RouteSubject, string>> = {
   cluster: 'that cluster',
   host: 'its hosts',
   run: 'its runs',
+  rollout: 'its part of a rollout; it controls only those of its cluster alone',
   forecast: 'its plans',
   request: 'its requests',
   snapshot: 'its snapshots',

@@ -32,6 +32,7 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     resume: 'continue a paused run',
     cancel: 'stop a run after its current steps',
     retry: 'continue a run that failed, was cancelled or needs attention',
+    rollout: 'follow, pause, resume or cancel a change to many clusters',
   },
   'Hosts:': {
     add: 'enrol hosts over ssh',

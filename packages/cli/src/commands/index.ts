@@ -28,6 +28,7 @@ import { recovery } from './recovery.ts'
 import { release } from './release.ts'
 import { replace } from './replace.ts'
 import { restore } from './restore.ts'
+import { rollout } from './rollout.ts'
 import { rotate } from './rotate.ts'
 import { secret } from './secret.ts'
 import { snapshot } from './snapshot.ts'
@@ -71,6 +72,7 @@ export const COMMANDS: readonly CliCommand[] = [
   resume,
   cancel,
   retry,
+  rollout,
   kubeconfig,
   snapshot,
   backup,

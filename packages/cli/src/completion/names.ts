@@ -10,6 +10,7 @@ const NAME_FETCHERS = {
   hosts: async (io: Io) => (await io.client().call('host.list')).map(({ name }) => name),
   clusters: async (io: Io) => (await io.client().call('cluster.list')).map(({ name }) => name),
   runs: async (io: Io) => (await io.client().call('run.list')).map(({ id }) => id),
+  rollouts: async (io: Io) => (await io.client().call('rollout.list')).map(({ id }) => id),
   plans: async (io: Io) => (await io.client().call('forecast.list')).map(({ id }) => id),
   contexts: () => Promise.resolve(listContexts().map(({ name }) => name)),
 } as const
@@ -20,6 +21,7 @@ const KINDS_BY_PLACEHOLDER: Readonly<Record<string, Kind>> = {
   cluster: 'clusters',
   host: 'hosts',
   run: 'runs',
+  rollout: 'rollouts',
   plan: 'plans',
   context: 'contexts',
 }

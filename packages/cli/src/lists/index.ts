@@ -22,6 +22,7 @@ import {
 import { renderList } from '../render/text/list-output.ts'
 import { renderPorts } from '../render/resources/ports.ts'
 import { notificationChannelListing } from '../render/resources/notification-channels.ts'
+import { rolloutListing } from '../render/resources/rollouts.ts'
 import { secretListing } from '../render/resources/secrets.ts'
 import { taskListing } from '../render/resources/tasks.ts'
 import { renderTopology } from '../render/resources/topology.ts'
@@ -129,6 +130,18 @@ export const LISTS = {
         : Promise.all(ids.map((id) => fetchRun(io.client(), id)))
     },
     listing: runListing,
+  }),
+  rollouts: itemList({
+    noun: 'rollout',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io, query) => {
+      const ids = idsIn(query, 'ro')
+      return ids.length === 0
+        ? io.client().call('rollout.list')
+        : Promise.all(ids.map((id) => io.client().call('rollout.read', { params: { id } })))
+    },
+    listing: rolloutListing,
   }),
   addons: itemList({
     noun: 'add-on',

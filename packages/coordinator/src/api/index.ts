@@ -23,6 +23,7 @@ import { overviewHandlers } from './routes/overview.ts'
 import { metricsHandlers } from './routes/metrics.ts'
 import { notificationChannelHandlers } from './routes/notification-channels.ts'
 import { recoveryHandlers } from './routes/recovery.ts'
+import { rolloutHandlers } from './routes/rollouts.ts'
 import { runHandlers } from './routes/runs.ts'
 import { secretHandlers } from './routes/secrets.ts'
 import { webSessionHandlers } from './routes/web-sessions.ts'
@@ -42,6 +43,7 @@ export const HANDLERS: Handlers<string> = {
   ...secretHandlers,
   ...conditionHandlers,
   ...planHandlers,
+  ...rolloutHandlers,
   ...runHandlers,
   ...tokenHandlers,
   ...apiTokenHandlers,

@@ -36,6 +36,7 @@ import { supersededAlertCauses } from '../takeover/supersede.ts'
 import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
 import { coordinatorAlertsOf } from './coordinator-alerts.ts'
 import { deliverAlert } from './deliver.ts'
+import { rolloutAlertsOf } from './rollout-alerts.ts'
 
 /**
  * The maximum number of alerts sent to a channel in one go, because chat services accept about one message
@@ -72,7 +73,7 @@ type Problems = {
 
 /** A channel for one cluster hears nothing about the coordinator. */
 const causesFor = (
-  { now: clock, startedAt }: Context,
+  { now: clock, startedAt, state }: Context,
   { shown: { cluster }, notices }: NotificationChannelRow,
   { overview, backups, joinTokens }: Problems,
 ): readonly Summary[] => {
@@ -81,6 +82,7 @@ const causesFor = (
   const summaries = buildSummaries(overview, options, now)
   return [
     ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...joinTokens] : summaries),
+    ...rolloutAlertsOf(state, cluster),
     ...alertsAwaitingGrace(notices, { startedAt, now }),
   ]
 }

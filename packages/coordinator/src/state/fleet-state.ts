@@ -17,6 +17,7 @@ import type {
 } from '@drover/protocol'
 import type { BackupRefusal, BackupAttempts, CachedBackup } from '../core/backups/choose-backups.ts'
 import type { PlanChange } from '../core/planner/outline.ts'
+import type { Rollout } from '../core/rollouts/rollout.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { EarlierClusterBackup } from '../store/backups.ts'
 import type { HostRow, StoredInventory } from '../store/hosts.ts'
@@ -79,6 +80,8 @@ export type FleetState = {
   readonly orders: ReadonlyMap<string, OrderRow>
   /** Open requests. Closed ones are only in the database. */
   readonly requests: ReadonlyMap<string, RequestRow>
+  /** The rollouts that are approved and haven't ended. */
+  readonly rollouts: ReadonlyMap<string, Rollout>
   /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
@@ -194,6 +197,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   runs: new Map(),
   orders: new Map(),
   requests: new Map(),
+  rollouts: new Map(),
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),

@@ -5,6 +5,7 @@ import { readScheduledJobs } from '../store/scheduled-jobs.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
 import { type OrderRow, readRecentOrders } from '../store/orders.ts'
 import { readOpenRequests } from '../store/requests.ts'
+import { readOpenRollouts } from '../store/rollouts.ts'
 import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
@@ -74,6 +75,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
     recordK3sChange(state.k3sChanges, order)
   for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
   for (const [uid, records] of await readKubeconfigRecords(db)) state.kubeconfigs.set(uid, records)
+  for (const rollout of await readOpenRollouts(db)) state.rollouts.set(rollout.id, rollout)
   await loadDrillRecords(db, state.drills)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   for (const { cluster, key, since } of await readWaits(db)) {

@@ -74,6 +74,10 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       if (request.state === 'open') requests.set(request.id, request)
       else requests.delete(request.id)
     },
+    rollouts: ({ rollouts }, { rollout }) => {
+      if (rollout.approvedAt !== null && rollout.endedAt === null) rollouts.set(rollout.id, rollout)
+      else rollouts.delete(rollout.id)
+    },
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
     backups: ({ backups }, backup) =>
       void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),

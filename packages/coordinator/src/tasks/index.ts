@@ -17,6 +17,7 @@ import { createFetchTask } from '../backups/fetch-backups.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
 import { AUTO_APPROVING_TASKS } from './policies.ts'
 import { TAKEOVER_TASKS } from '../takeover/tasks.ts'
+import { ROLLOUT_TASK } from '../rollouts/advance-rollouts.ts'
 import type { Task } from './task.ts'
 
 type Deps = ChangeDeps &
@@ -36,6 +37,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   createUploadTask(),
   DRILL_TASK,
   KUBECONFIG_TASK,
+  ROLLOUT_TASK,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

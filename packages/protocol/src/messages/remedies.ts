@@ -20,6 +20,7 @@ import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
+import { ROLLOUT_FIXES } from './catalog/rollout-messages.ts'
 import { SYSTEM_FIXES } from './catalog/system-messages.ts'
 import { WEB_TLS_FIXES } from './catalog/web-tls-messages.ts'
 
@@ -50,6 +51,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,
   ...ROLE_CHANGE_FIXES,
+  ...ROLLOUT_FIXES,
   ...SYSTEM_FIXES,
   ...WEB_TLS_FIXES,
   ...INFORMATIONAL_REMEDIES,

@@ -10,6 +10,7 @@ export type RouteSubject =
   | 'cluster'
   | 'host'
   | 'run'
+  | 'rollout'
   | 'forecast'
   | 'request'
   | 'snapshot'

@@ -15,6 +15,7 @@ import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
+import { ROLLOUT_ROUTES } from './rollout-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SECRET_ROUTES } from './secret-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
@@ -30,6 +31,7 @@ const TABLE = {
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
   ...PLAN_ROUTES,
+  ...ROLLOUT_ROUTES,
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,
   ...RETENTION_ROUTES,

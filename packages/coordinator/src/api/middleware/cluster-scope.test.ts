@@ -31,7 +31,11 @@ const createCluster = async (cluster: string, host: string): Promise<ResourceIds
   expect(run).toMatchObject({ status: 201 })
   const request = await apiRequest(`POST /api/v1/clusters/${cluster}/snapshots`, admin, {})
   const line = await apiRequest('POST /api/v1/tokens', admin, { cluster })
+  const rollout = await apiRequest('POST /api/v1/rollouts', admin, { source: 'specs', specs: 1 })
+  const specs = [{ cluster, file: 'spec.yaml', spec: specOf(cluster, host) }]
+  await apiRequest(`POST /api/v1/rollouts/${String(rollout.json['id'])}/specs`, admin, { specs })
   return {
+    rollout: String(rollout.json['id']),
     cluster,
     host,
     forecast: id,
@@ -61,6 +65,7 @@ const guarded = (Object.entries(ROUTES) as [RouteName, Route][])
 const bodies: { readonly [K in RouteName]?: unknown } = {
   'access.make': { role: 'viewer' },
   'cluster.forecast': { spec: 'cluster: x' },
+  'rollout.create': { source: 'specs', specs: 1 },
   'spec.check': { spec: 'cluster: x' },
 }
 

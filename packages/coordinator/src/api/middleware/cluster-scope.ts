@@ -3,6 +3,7 @@ import { DroverError, type Event, type RouteSubject } from '@drover/protocol'
 import type { Context } from '../../context/context.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
 import { readFirstEventSeq } from '../../store/events.ts'
+import { readRollout } from '../../store/rollouts.ts'
 import { findEarlierClusterBackup } from '../../state/find-backup.ts'
 import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
 
@@ -12,7 +13,7 @@ type Deps = Pick<Context, 'db' | 'state'>
 // type that each route declares in the route table (`about`).
 
 type Owner = { readonly cluster: string | null } | null
-type OwnerLookup = (context: Deps, name: string) => Owner | Promise<Owner>
+type OwnerLookup = (context: Deps, name: string, scope: string | null) => Owner | Promise<Owner>
 
 const ownerOfHost: OwnerLookup = ({ state }, name) => {
   const host = hostByName(state, name)
@@ -20,6 +21,14 @@ const ownerOfHost: OwnerLookup = ({ state }, name) => {
 }
 const ownerOfToken: OwnerLookup = async ({ db }, id) =>
   (await readOwningCluster(db, 'api_token', id)) ?? readOwningCluster(db, 'join_token', id)
+
+/** A rollout has many clusters. It counts as the caller's if it has theirs, and its handlers hide the others. */
+const ownerOfRollout: OwnerLookup = async ({ db, state }, id, cluster) => {
+  const uid = state.clusters.get(cluster ?? '')?.uid
+  const rollout = uid === undefined ? null : (state.rollouts.get(id) ?? (await readRollout(db, id)))
+  if (rollout === null) return null
+  return rollout.scope === uid || rollout.items.some((item) => item.uid === uid) ? { cluster } : null
+}
 
 const noOwner: OwnerLookup = () => null
 
@@ -33,6 +42,7 @@ const OWNER_LOOKUPS: { readonly [S in Exclude<RouteSubject, 'caller' | 'site'>]:
   run: ({ db }, id) => readOwningCluster(db, 'run', id),
   forecast: ({ db }, id) => readOwningCluster(db, 'forecast', id),
   request: ({ db }, id) => readOwningCluster(db, 'request', id),
+  rollout: ownerOfRollout,
   token: ownerOfToken,
   access: ownerOfToken,
   // These resources are never named in a path.
@@ -59,7 +69,7 @@ const ownerOf = async (
 ): Promise<Owner> => {
   if (earlierCluster === true) return null
   if (subject === 'cluster') return { cluster: name ?? null }
-  return subject === 'token' || subject === 'access' ? ownerOfToken(context, id ?? '') : { cluster }
+  return subject === 'token' || subject === 'access' ? ownerOfToken(context, id ?? '', null) : { cluster }
 }
 
 const resourceIdOf = ({ params }: FastifyRequest): string | undefined => {
@@ -77,7 +87,7 @@ export const targetClusterOf = async (context: Deps, request: FastifyRequest): P
   const { snapshot: name = null } = request.params as { readonly snapshot?: string }
   if (findEarlierClusterBackup(context.state, request.principal, { cluster: resourceId, name }) !== undefined)
     return null
-  return (await OWNER_LOOKUPS[subject](context, resourceId))?.cluster ?? null
+  return (await OWNER_LOOKUPS[subject](context, resourceId, request.principal.cluster))?.cluster ?? null
 }
 
 /**
@@ -92,7 +102,10 @@ export const enforceClusterScope = async (context: Deps, request: FastifyRequest
   if (subject === 'site')
     throw new DroverError('auth.forbidden', `${only}, and this doesn't belong to any cluster`)
   const resourceId = resourceIdOf(request)
-  if (resourceId !== undefined && (await OWNER_LOOKUPS[subject](context, resourceId))?.cluster !== cluster)
+  if (
+    resourceId !== undefined &&
+    (await OWNER_LOOKUPS[subject](context, resourceId, cluster))?.cluster !== cluster
+  )
     throw new DroverError('resource.unknown', `${only}, and this isn't part of it`)
 }
 
@@ -120,7 +133,12 @@ export const filterToClusterScope = async (
   const { cluster } = request.principal
   const subject = subjectOf(request)
   const isStream = request.routeOptions.config.route?.gives !== undefined
-  if (cluster === null || isStream || subject === 'caller' || resourceIdOf(request) !== undefined)
+  if (
+    cluster === null ||
+    isStream ||
+    ['caller', 'rollout'].includes(subject) ||
+    resourceIdOf(request) !== undefined
+  )
     return response
   if (!Array.isArray(response))
     throw new Error(`${request.url} doesn't return a list, so it can't be filtered by cluster`)

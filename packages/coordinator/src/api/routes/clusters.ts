@@ -1,15 +1,11 @@
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
-import { checkNetwork, findBlockedJoins } from '../../sessions/check-network.ts'
+import { checkNetwork } from '../../sessions/check-network.ts'
 import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../sessions/search-logs.ts'
 import { generateAdoptionSpec } from '../../operations/generate-adoption-spec.ts'
-import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
-import { refreshHostsForSpec } from '../../operations/plans/refresh-inventory.ts'
-import { measureRoundTrips } from '../../operations/plans/measure-round-trips.ts'
-import { configWithReturnedHosts } from '../../operations/plans/returned-hosts.ts'
-import { findAddressConflicts } from '../../operations/plans/find-address-conflicts.ts'
-import { previewResolvedConfig, createPlan } from '../../operations/plans/create-plan.ts'
+import { planSpec } from '../../operations/plans/plan-spec.ts'
+import { findPendingSpecs } from '../../rollouts/specs/pending-spec.ts'
 import { planRotation } from '../../operations/plan-rotation.ts'
 import {
   planClusterDeletion,
@@ -24,7 +20,6 @@ import { clusterView } from '../../views/cluster.ts'
 import { cachedClusterView } from '../../views/cached-clusters.ts'
 import { findingView } from '../../views/waits-and-findings.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { writeSpecText } from '../../store/plan-notes.ts'
 import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
@@ -92,29 +87,20 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       )
     // A cluster-scoped token must not see or use unassigned hosts.
     const among = principal.cluster === null ? 'all' : 'members'
-    const [used, blocked] = await Promise.all([
-      findAddressConflicts(context, spec, among),
-      isAdoption ? [] : findBlockedJoins(context, spec, previewResolvedConfig(context, spec, among)),
-      refreshHostsForSpec(context, spec, among),
-      measureRoundTrips(context, spec, among),
-      waitForLeftoverOrders(context, spec.cluster),
-    ])
-    const stored = await createPlan(
+    const stored = await planSpec(
       context,
       {
         spec,
         by: principal.name,
         from: ip,
         among,
-        notes: [...notes, ...used, ...blocked],
+        notes: [...notes, ...findPendingSpecs(context.state, spec)],
         versionWord,
         isAdoption,
         isDryRun: query.dryRun === 'yes',
-        followsAddresses: true,
       },
-      configWithReturnedHosts(context.state, spec.cluster),
+      written,
     )
-    if (written !== null) await writeSpecText(context.db, stored.row.id, written)
     return newPlanResponse(context, stored)
   },
 

@@ -25,6 +25,7 @@ import {
   STORED_SPEC,
 } from './plan-schemas.ts'
 import type { JsonDocument } from './read-json.ts'
+import { STORED_ROLLOUT, STORED_ROLLOUT_ITEM } from './rollout-schemas.ts'
 import { lenientSchemaOf } from './lenient-schema.ts'
 
 const [text, number] = [z.string(), z.number()]
@@ -91,6 +92,8 @@ export const JSON_DOCUMENTS = {
   plan: document('plan', STORED_PLAN),
   specText: document('spec text', z.object({ text, files: storedMapSchema(text) })),
   runState: document('run state', STORED_RUN_STATE),
+  rollout: document('rollout', STORED_ROLLOUT),
+  rolloutItem: document('rollout item', STORED_ROLLOUT_ITEM),
   attempts: document('attempts', STORED_ATTEMPTS),
   orderState: document('order state', STORED_ORDER_STATE),
   message: document('message', StoredMessageSchema),

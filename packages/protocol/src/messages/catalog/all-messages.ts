@@ -27,6 +27,7 @@ import { RECOVERY_KEY_MESSAGES } from './recovery-key-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
 import { RESTORE_ONTO_MESSAGES } from './restore-onto-messages.ts'
 import { ROLE_CHANGE_MESSAGES } from './role-messages.ts'
+import { ROLLOUT_MESSAGES } from './rollout-messages.ts'
 import { RUN_MESSAGES } from './run-messages.ts'
 import { SECRET_MESSAGES } from './secret-messages.ts'
 import { SPEC_MESSAGES } from './spec-messages.ts'
@@ -64,6 +65,7 @@ export const MESSAGES = {
   ...HOST_CHECK_MESSAGES,
   ...RECOVERY_KEY_MESSAGES,
   ...RECOVERY_MESSAGES,
+  ...ROLLOUT_MESSAGES,
   ...RUN_MESSAGES,
   ...ENROLMENT_MESSAGES,
   ...EVENT_MESSAGES,

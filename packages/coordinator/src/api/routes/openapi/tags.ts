@@ -33,6 +33,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   request: CLUSTERS,
   forecast: PLANS,
   run: RUNS,
+  rollout: { name: 'Rollouts', description: 'One change to many clusters: a canary first, then waves' },
   snapshot: SNAPSHOTS,
   copy: SNAPSHOTS,
   retention: SNAPSHOTS,
