@@ -2,14 +2,65 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { DataDir } from '../system/data-dir.ts'
 import { dataFileError } from '../system/data-file-error.ts'
-import { type OpenedDatabase, openSqlite, type OpenDatabaseOptions } from '../store/sqlite/open.ts'
+import { readDatabaseUrl } from '../store/database-url.ts'
+import type { OpenedDatabase } from '../store/db.ts'
+import { POSTGRES_SCHEMA_VERSION } from '../store/postgres/migrations/index.ts'
+import { connectPostgres, openPostgres, type PostgresOptions } from '../store/postgres/open.ts'
+import { openSqlite, type OpenDatabaseOptions } from '../store/sqlite/open.ts'
+
+/** How to wait for PostgreSQL's lock, and what to do when it is lost. SQLite ignores it. */
+export type LockOptions = Pick<PostgresOptions, 'onWaiting' | 'onLost' | 'onWarning' | 'signal'>
 
 /**
- * Opens the coordinator's database. If it is damaged, the error names the database backup to restore. A
+ * Opens the coordinator's database, of the kind that its settings select. The coordinator itself passes
+ * `lock`. Without it, the database is opened for a command, which may run beside an active coordinator.
+ */
+export const openDatabase = async (
+  home: DataDir,
+  options: OpenDatabaseOptions & { readonly lock?: LockOptions },
+): Promise<OpenedDatabase> => {
+  const url = readDatabaseUrl(home)
+  if (url === undefined) return openSqliteDatabase(home, options)
+  const postgres = postgresOptionsOf(home, options)
+  return options.lock === undefined
+    ? connectPostgres(url, postgres)
+    : openPostgres(url, { ...postgres, ...options.lock })
+}
+
+/** Backs up the database before a migration, and refuses to start an existing installation on an empty one. */
+const postgresOptionsOf = (
+  home: DataDir,
+  { now, nativeBinding, onCommit }: OpenDatabaseOptions,
+): PostgresOptions => ({
+  nativeBinding,
+  liveFile: home.database,
+  ...(onCommit === undefined ? {} : { onCommit }),
+  beforeMigration: async (version, backup) =>
+    version === 0
+      ? assertNewInstallation(home)
+      : backup(`${home.database}.before-${String(POSTGRES_SCHEMA_VERSION)}-${String(now)}`),
+})
+
+const assertNewInstallation = ({ root, database, backups }: DataDir): void => {
+  const source = isMissingOrEmpty(database) ? newestBackupIn(backups) : database
+  if (source === null) return
+  throw dataFileError(
+    root,
+    "has a coordinator's data, but its PostgreSQL database is empty",
+    `Check the database URL. To fill that database: sudo drover-coordinator restore ${source}
+To start without hosts and clusters instead, move ${source === database ? `${database} and ` : ''}${backups} away.`,
+  )
+}
+
+/**
+ * Opens the data directory's SQLite file. If it is damaged, the error names the database backup to restore. A
  * missing or empty file is also refused when backups exist, because SQLite would silently start a new
  * database without hosts and clusters.
  */
-export const openDatabase = async (home: DataDir, options: OpenDatabaseOptions): Promise<OpenedDatabase> => {
+export const openSqliteDatabase = async (
+  home: DataDir,
+  options: OpenDatabaseOptions,
+): Promise<OpenedDatabase> => {
   const { database, backups } = home
   const newest = newestBackupIn(backups)
   const restoreHint = `Restore a backup: sudo drover-coordinator restore ${newest ?? `${backups}/FILE`}`

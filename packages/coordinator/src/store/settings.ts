@@ -13,6 +13,12 @@ export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => 
   }) as T
 }
 
+/**
+ * The setting that marks a database as a backup. A coordinator that starts on it pauses runs and automatic
+ * changes until an admin confirms the restore.
+ */
+export const IS_BACKUP_SETTING = 'is-backup'
+
 /** A key and its value, which is stored as JSON. */
 export type Setting = { readonly key: string; readonly value: unknown }
 

@@ -6,8 +6,7 @@ import {
   type TakeoverRecord,
 } from '../state/recovery.ts'
 import type { Db } from '../store/db.ts'
-import { EPOCH_SEEN_SETTING, readSetting, writeSetting } from '../store/settings.ts'
-import { IS_BACKUP_SETTING } from '../store/sqlite/backup.ts'
+import { EPOCH_SEEN_SETTING, IS_BACKUP_SETTING, readSetting, writeSetting } from '../store/settings.ts'
 import { takeoverEpoch } from './epochs.ts'
 
 export type RecoveryOptions = {

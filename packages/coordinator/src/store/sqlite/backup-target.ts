@@ -39,14 +39,18 @@ const isReplaceable = (path: string): boolean => {
   return header.toString('latin1') === SQLITE_HEADER
 }
 
+const filesOf = (database: string): string[] => [
+  lockFileOf(database),
+  ...['', '-wal', '-shm', '-journal'].map((suffix) => followLinks(database) + suffix),
+]
+
 /**
  * Returns the real path to which a backup of `database` may be written. Throws `request.invalid` for the live
  * database or its side files under any name, and for an existing file that isn't an earlier backup.
  */
-export const resolveBackupTarget = (to: string, database: string): string => {
-  const [target, live] = [followLinks(to), followLinks(database)]
-  const inUse = [lockFileOf(database), ...['', '-wal', '-shm', '-journal'].map((suffix) => live + suffix)]
-  if (inUse.some((file) => isSameFile(target, file)))
+export const resolveBackupTarget = (to: string, database?: string): string => {
+  const target = followLinks(to)
+  if (database !== undefined && filesOf(database).some((file) => isSameFile(target, file)))
     refuse(to, "is a part of the coordinator's live database")
   if (!isReplaceable(target)) refuse(to, "exists and isn't a database backup")
   if ((statOf(`${target}-wal`)?.size ?? 0) > 0) refuse(to, `is a database in use: ${target}-wal exists`)

@@ -3,7 +3,11 @@ import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSy
 import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
+import type { Db } from '../db.ts'
+import { IS_BACKUP_SETTING } from '../settings.ts'
 import { resolveBackupTarget } from './backup-target.ts'
+import { sqliteDb } from './dialect.ts'
+import { applyMigrations } from './apply-migrations.ts'
 
 /** An open database and the path of its native binding, which a bundle can't look up in a package. */
 export type SqliteSource = { readonly raw: Database.Database; readonly nativeBinding?: string | undefined }
@@ -11,12 +15,6 @@ export type SqliteSource = { readonly raw: Database.Database; readonly nativeBin
 /** Returns the better-sqlite3 option for a native binding shipped next to the program, if there is one. */
 export const nativeBindingOption = (nativeBinding: string | undefined): { nativeBinding?: string } =>
   nativeBinding === undefined ? {} : { nativeBinding }
-
-/**
- * The setting that marks a database file as a backup. A coordinator that starts on such a file pauses runs
- * and automatic changes until an admin confirms the restore.
- */
-export const IS_BACKUP_SETTING = 'is-backup'
 
 /** Sets {@link IS_BACKUP_SETTING}, in any schema version. */
 export const markAsBackup = (raw: Database.Database): void =>
@@ -33,22 +31,29 @@ const removeStalePartials = (folder: string): void => {
   }
 }
 
+/** `liveFile` is the path of the data directory's SQLite database, which a backup must never replace. */
+export type BackupOptions = { readonly nativeBinding?: string | undefined; readonly liveFile?: string }
+
+type BackupSteps = {
+  readonly write: (partial: string) => Promise<unknown>
+  readonly prepare: (copy: Database.Database) => void
+}
+
 /**
- * Writes a consistent backup with SQLite's online backup, and verifies it. The file is renamed into place
- * only when complete, so a failure leaves an earlier file with that name unchanged. `prepare` may modify the
- * backup.
+ * Writes a backup and verifies it. The file is renamed into place only when complete, so a failure leaves an
+ * earlier file with that name unchanged.
  */
-export const writeSqliteBackup = async (
-  { raw, nativeBinding }: SqliteSource,
+const writeBackup = async (
   to: string,
-  prepare: (copy: Database.Database) => void = () => undefined,
+  { write, prepare }: BackupSteps,
+  { nativeBinding, liveFile }: BackupOptions,
 ): Promise<void> => {
-  const target = resolveBackupTarget(to, raw.name)
+  const target = resolveBackupTarget(to, liveFile)
   removeStalePartials(dirname(target))
   const partial = join(dirname(target), `${PARTIAL_PREFIX}${randomUUID()}`)
   const file = openSync(partial, 'wx', 0o600)
   try {
-    await raw.backup(partial)
+    await write(partial)
     const copy = new Database(partial, nativeBindingOption(nativeBinding))
     try {
       const result = copy.pragma('integrity_check(1)', { simple: true })
@@ -65,4 +70,32 @@ export const writeSqliteBackup = async (
     closeSync(file)
     for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(partial + suffix, { force: true })
   }
+}
+
+/** Writes a consistent backup with SQLite's online backup. `prepare` may modify the backup. */
+export const writeSqliteBackup = (
+  { raw, nativeBinding }: SqliteSource,
+  to: string,
+  prepare: BackupSteps['prepare'] = () => undefined,
+): Promise<void> =>
+  writeBackup(to, { write: (partial) => raw.backup(partial), prepare }, { nativeBinding, liveFile: raw.name })
+
+/** Writes a backup of another kind of database. `fill` gets an empty one with the schema `version`. */
+export const writeCopiedBackup = (
+  to: string,
+  fill: (copy: Db) => Promise<unknown>,
+  options: BackupOptions & { readonly version: number },
+): Promise<void> => {
+  const write = async (partial: string): Promise<void> => {
+    const raw = new Database(partial, nativeBindingOption(options.nativeBinding))
+    try {
+      // The complete file is synced once, before it gets its name.
+      raw.pragma('synchronous = OFF')
+      applyMigrations(raw, options.version)
+      await fill(sqliteDb(raw))
+    } finally {
+      raw.close()
+    }
+  }
+  return writeBackup(to, { write, prepare: markAsBackup }, options)
 }

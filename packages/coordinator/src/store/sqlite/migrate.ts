@@ -1,19 +1,9 @@
 import { DroverError } from '@drover/protocol'
+import { applyMigrations } from './apply-migrations.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 import { writeSqliteBackup, type SqliteSource } from './backup.ts'
 
-/**
- * Records the schema version that migrations first started from; later calls change nothing. It is also
- * called after each migration, because a new database has no `setting` table before the first.
- */
-const recordFirstSchema = (raw: SqliteSource['raw'], version: number): void => {
-  raw.prepare("INSERT OR IGNORE INTO setting (key, value) VALUES ('first-schema', ?)").run(String(version))
-}
-
-/**
- * Applies the pending migrations, each atomically with its version number. An existing database is backed up
- * first.
- */
+/** Applies the pending migrations. An existing database is backed up first. */
 export const migrateDatabase = async (
   source: SqliteSource,
   options: { readonly file: string; readonly fresh: boolean; readonly now: number },
@@ -32,15 +22,5 @@ export const migrateDatabase = async (
       source,
       `${options.file}.before-${String(MIGRATIONS.length)}-${String(options.now)}`,
     )
-  for (const [index, sql] of MIGRATIONS.entries()) {
-    raw
-      .transaction(() => {
-        if ((raw.pragma('user_version', { simple: true }) as number) > index) return
-        if (index > 0) recordFirstSchema(raw, index)
-        raw.exec(sql)
-        recordFirstSchema(raw, index)
-        raw.pragma(`user_version = ${String(index + 1)}`)
-      })
-      .immediate()
-  }
+  applyMigrations(raw)
 }

@@ -1,19 +1,14 @@
 import { chmodSync, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
-import { Kysely } from 'kysely'
 import { DroverError } from '@drover/protocol'
-import type { Schema } from '../schema.ts'
+import type { OpenedDatabase } from '../db.ts'
+import type { OnCommit } from '../one-connection-driver.ts'
 import { writeSqliteBackup, nativeBindingOption, markAsBackup } from './backup.ts'
-import { DeadlockGuardDialect, type OnCommit } from './guarded-dialect.ts'
+import { sqliteDb } from './dialect.ts'
 import { migrateDatabase } from './migrate.ts'
 
-/** An open database: `db` for queries, and `backup` to write a complete, verified backup. */
-export type OpenedDatabase = {
-  readonly db: Kysely<Schema>
-  readonly backup: (file: string) => Promise<void>
-  readonly close: () => Promise<void>
-}
+export type { OpenedDatabase }
 
 /** `now` is in milliseconds, `nativeBinding` is for bundles, and `onCommit` is for tests. */
 export type OpenDatabaseOptions = {
@@ -45,7 +40,7 @@ export const openSqlite = async (file: string, options: OpenDatabaseOptions): Pr
   assertDurable(raw, file)
   if (!fresh) assertIntact(raw, file)
   await migrateDatabase(source, { file, fresh, now: options.now })
-  const db = new Kysely<Schema>({ dialect: new DeadlockGuardDialect(raw, options.onCommit) })
+  const db = sqliteDb(raw, options.onCommit)
   return { db, backup: async (to) => writeSqliteBackup(source, to, markAsBackup), close: () => db.destroy() }
 }
 

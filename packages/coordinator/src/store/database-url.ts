@@ -1,0 +1,47 @@
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import * as z from 'zod'
+import { writeFileDurably } from '@drover/protocol/node'
+import type { DataDir } from '../system/data-dir.ts'
+import { dataFileError } from '../system/data-file-error.ts'
+
+type Root = Pick<DataDir, 'root'>
+type Env = Readonly<Record<string, string | undefined>>
+
+/**
+ * The file that selects PostgreSQL. It is apart from config.json, because it has a password and isn't backed
+ * up.
+ */
+export const databaseSettingsFileOf = ({ root }: Root): string => join(root, 'database.json')
+
+const DatabaseSettingsSchema = z.strictObject({ url: z.string().trim().min(1) })
+
+const HINT = 'It must hold {"url": "postgres://USER:PASSWORD@HOST:5432/DATABASE"}.'
+
+/** Returns DROVER_DATABASE_URL, unless it is unset or empty. */
+export const databaseUrlFromEnv = (env: Env = process.env): string | undefined =>
+  env['DROVER_DATABASE_URL']?.trim() || undefined
+
+/** Returns PostgreSQL's URL from DROVER_DATABASE_URL or else database.json, or undefined for SQLite. */
+export const readDatabaseUrl = (dataDir: Root, env?: Env): string | undefined =>
+  databaseUrlFromEnv(env) ?? readUrlFile(databaseSettingsFileOf(dataDir))
+
+const readUrlFile = (file: string): string | undefined => {
+  if (!existsSync(file)) return undefined
+  const stat = statSync(file)
+  if (!stat.isFile()) throw dataFileError(file, "isn't a file", HINT)
+  if ((stat.mode & 0o077) !== 0)
+    throw dataFileError(file, 'can be read by other users', `Run: sudo chmod 600 ${file}`)
+  // `trim` also removes a byte order mark.
+  const text = readFileSync(file, 'utf8').trim()
+  try {
+    return DatabaseSettingsSchema.parse(JSON.parse(text)).url
+  } catch {
+    // The parsers' messages quote their input, which has the password.
+    throw dataFileError(file, 'is empty or invalid', HINT)
+  }
+}
+
+/** Selects PostgreSQL from the next start on. The file gets mode 0600. */
+export const writeDatabaseUrl = (dataDir: Root, url: string): void =>
+  writeFileDurably(databaseSettingsFileOf(dataDir), `${JSON.stringify({ url }, null, 2)}\n`)

@@ -1,0 +1,72 @@
+// The heartbeat shows standbys that the lock's holder is alive. It is a second connection, which holds an
+// advisory lock named after the first, and which the server ends when it falls silent. It runs in a thread,
+// so it goes on while the event loop is busy, and stops when the process is frozen or cut off.
+import { Worker } from 'node:worker_threads'
+import type { PostgresTarget } from './parse-url.ts'
+import type { Session } from './session.ts'
+
+/** The code of heartbeat-worker.ts, inlined by the bundler. Undefined when running from source. */
+declare const BUNDLED_HEARTBEAT_WORKER: string | undefined
+
+/**
+ * The first key of each heartbeat's advisory lock. The second is the process id of the session that it is
+ * for.
+ */
+export const HEARTBEAT_LOCK_CLASS = 0x44_52_56_48
+
+export const HEARTBEAT_TIMING = {
+  everyMs: 250,
+  /** The server ends a heartbeat that is silent for this long. */
+  silenceMs: 3_000,
+  /** The coordinator gives up a server that doesn't answer for this long. */
+  answerMs: 5_000,
+  /** The heartbeat stops when the event loop has been blocked for this long. */
+  maxStallMs: 20_000,
+}
+export type HeartbeatTiming = Readonly<typeof HEARTBEAT_TIMING>
+
+export type HeartbeatInput = {
+  readonly target: PostgresTarget
+  readonly setUp: string
+  /** Shared memory that the event loop sets and the thread clears. */
+  readonly ticks: Int32Array
+  readonly timing: HeartbeatTiming
+}
+export type HeartbeatReport = 'ready' | { readonly stopped: string }
+
+const startWorker = (workerData: HeartbeatInput): Worker =>
+  typeof BUNDLED_HEARTBEAT_WORKER === 'string'
+    ? new Worker(BUNDLED_HEARTBEAT_WORKER, { eval: true, execArgv: [], workerData })
+    : new Worker(new URL('heartbeat-worker.ts', import.meta.url), { execArgv: [], workerData })
+
+/**
+ * Starts the heartbeat for a session, whose server process is `pid`, and returns the function that stops it.
+ * If either of the two connections is lost, so is the other.
+ */
+export const startHeartbeat = async (
+  session: Session,
+  pid: number,
+  timing: HeartbeatTiming,
+): Promise<() => Promise<void>> => {
+  const ticks = new Int32Array(new SharedArrayBuffer(4))
+  const setUp = `set application_name = 'drover-heartbeat'; set idle_session_timeout = ${String(timing.silenceMs)};
+    select pg_advisory_lock_shared(${String(HEARTBEAT_LOCK_CLASS)}, ${String(pid)})`
+  session.lost.throwIfAborted()
+  const worker = startWorker({ target: session.target, setUp, ticks, timing })
+  const timer = setInterval(() => Atomics.store(ticks, 0, 1), timing.everyMs)
+  const stop = async (): Promise<void> => {
+    clearInterval(timer)
+    await worker.terminate()
+  }
+  await new Promise<void>((resolve, reject) => {
+    session.lost.addEventListener('abort', () => {
+      void stop()
+      reject(session.lost.reason as Error)
+    })
+    worker.on('error', ({ message }: Error) => void session.lose(message))
+    worker.on('message', (report: HeartbeatReport) =>
+      report === 'ready' ? resolve() : void session.lose(report.stopped),
+    )
+  })
+  return stop
+}

@@ -1,0 +1,38 @@
+import { HEARTBEAT_LOCK_CLASS } from './heartbeat.ts'
+import type { Session } from './session.ts'
+
+/** The first key of the active coordinator's advisory lock, which is per database. The second is 0. */
+export const ACTIVE_LOCK_CLASS = 0x44_52_56_41
+
+const LOCKS = `with locks as materialized (
+  select pid, classid::bigint as class, objid::bigint as key from pg_locks
+  where locktype = 'advisory' and objsubid = 2 and granted
+    and database = (select oid from pg_database where datname = current_database())
+), alive as (select key as pid from locks where class = ${String(HEARTBEAT_LOCK_CLASS)})`
+
+/** A session whose own heartbeat has ended neither takes the lock nor ends its holder. */
+const TRY_LOCK = `${LOCKS}
+select pg_try_advisory_lock(${String(ACTIVE_LOCK_CLASS)}, 0) as taken,
+  (select pid from locks where class = ${String(ACTIVE_LOCK_CLASS)} and pid not in (select pid from alive)) as silent
+where pg_backend_pid() in (select pid from alive)`
+
+const END_TIMEOUT_MS = 1_000
+
+/**
+ * Takes the lock if it is free. If its holder has no heartbeat, ends that session first, which rolls back its
+ * transaction. Timeouts of that session itself would miss a holder that froze in the middle of a query.
+ */
+export const tryTakeLock = async (session: Session): Promise<boolean> => {
+  const [found] = (await session.query<{ taken: boolean; silent: number | null }>(TRY_LOCK)).rows
+  if (found === undefined) throw session.lose("the server doesn't have this coordinator's heartbeat")
+  if (found.taken || found.silent === null) return found.taken
+  const end = 'select pg_terminate_backend($1, $2) as ended'
+  const { rows } = await session.query<{ ended: boolean }>(end, [found.silent, END_TIMEOUT_MS])
+  return rows[0]?.ended === true && tryTakeLock(session)
+}
+
+/** Raises the epoch that every write checks, and returns it. Call it after taking the lock. */
+export const raiseLockEpoch = async (session: Session): Promise<number> => {
+  const raise = 'update drover_lock set epoch = epoch + 1 returning epoch'
+  return (await session.query<{ epoch: number }>(raise)).rows[0]?.epoch ?? 0
+}

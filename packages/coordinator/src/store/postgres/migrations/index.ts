@@ -1,0 +1,11 @@
+import { FIRST_MIGRATION } from './0009-first.ts'
+
+/**
+ * PostgreSQL's migrations in order. A version means the same tables as in SQLite, so that a backup can be a
+ * SQLite file: each new SQLite migration needs one here. Only ever appended to.
+ */
+export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly sql: string }[] = [
+  { version: 9, sql: FIRST_MIGRATION },
+]
+
+export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -1,0 +1,1 @@
+export { hasPostgres, startPostgres, type TestPostgres } from './server.ts'
