@@ -28,6 +28,9 @@ export default defineConfig({
     // So there is no vi.mock: pass fakes in as arguments.
     isolate: false,
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    // DROVER_TEST_DATABASE=postgres runs the store and the test coordinator on a throw-away PostgreSQL.
+    globalSetup:
+      process.env['DROVER_TEST_DATABASE'] === 'postgres' ? ['test/kit/postgres/global-setup.ts'] : [],
     setupFiles: ['scripts/test/restore-globals.ts'],
     env: { NODE_COMPILE_CACHE: `${import.meta.dirname}/node_modules/.cache/node-compile` },
     testTimeout: 120_000, // generous, so that a busy machine doesn't fail tests

@@ -57,13 +57,16 @@ const ESM_BANNER =
   "import { createRequire as __createRequire } from 'node:module'; import { fileURLToPath as __toPath } from 'node:url'; " +
   "const require = __createRequire(import.meta.url); const __filename = __toPath(import.meta.url); const __dirname = __toPath(new URL('.', import.meta.url));"
 
-/**
- * Bundles the coordinator's worker thread. Its code is embedded as a string, so that the coordinator stays a
- * single file.
- */
-const specWorker = async () => {
+/** The coordinator's worker threads, by the constant that holds each one's code. */
+const WORKERS = {
+  BUNDLED_SPEC_WORKER: 'specs/spec-worker.ts',
+  BUNDLED_HEARTBEAT_WORKER: 'store/postgres/heartbeat-worker.ts',
+}
+
+/** Bundles a worker thread. Its code is embedded as a string, so that the coordinator stays a single file. */
+const bundleWorker = async ([constant, source]: readonly [string, string]) => {
   const { outputFiles, metafile } = await build({
-    entryPoints: [join(root, 'packages/coordinator/src/specs/spec-worker.ts')],
+    entryPoints: [join(root, 'packages/coordinator/src', source)],
     write: false,
     metafile: true,
     bundle: true,
@@ -75,7 +78,7 @@ const specWorker = async () => {
     logLevel: 'error',
   })
   return {
-    define: { BUNDLED_SPEC_WORKER: JSON.stringify(outputFiles[0]?.text) },
+    define: [constant, JSON.stringify(outputFiles[0]?.text)] as const,
     packages: bundledPackagesOf(metafile),
   }
 }
@@ -94,7 +97,9 @@ export const bundle = async ({
     program === 'coordinator'
       ? [esm, ESM_BANNER]
       : [commonjs, program === 'agent' ? AGENT_BANNER : COMMONJS_BANNER]
-  const worker = program === 'coordinator' ? await specWorker() : { define: {}, packages: [] }
+  const workers = await Promise.all(
+    Object.entries<string>(program === 'coordinator' ? WORKERS : {}).map(bundleWorker),
+  )
   const { metafile } = await build({
     ...shape,
     ...(stdin === undefined ? { entryPoints: [entryPointOf(program)] } : { stdin }),
@@ -117,13 +122,13 @@ export const bundle = async ({
     define: {
       ...shape.define,
       ...(program === 'agent' ? AGENT_DEFINE : {}),
-      ...worker.define,
+      ...Object.fromEntries(workers.map(({ define }) => define)),
       // These variables stop `ws` from looking for its native add-ons at startup.
       'process.env.WS_NO_BUFFER_UTIL': '"1"',
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
     },
   })
-  return [...bundledPackagesOf(metafile), ...worker.packages]
+  return [...bundledPackagesOf(metafile), ...workers.flatMap(({ packages }) => packages)]
 }
 
 /** Bundles all programs into a folder, under their release file names. */

@@ -11,18 +11,20 @@ import { buildApp } from '../../../packages/coordinator/src/api/app.ts'
 import type { Context } from '../../../packages/coordinator/src/context/context.ts'
 import { createContext } from '../../../packages/coordinator/src/startup/create-context.ts'
 import { createHostAdmission } from '../../../packages/coordinator/src/enrolment/admit-host.ts'
-import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
+import { type DataDir, dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { createMessageHandlers } from '../../../packages/coordinator/src/sessions/message-handlers.ts'
 import { createConnectionHandlers } from '../../../packages/coordinator/src/sessions/session-events.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/reconciler/reconcile-cluster.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
+import { readDatabaseUrl, writeDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
 import type { OpenDatabaseOptions } from '../../../packages/coordinator/src/store/sqlite/open.ts'
+import { createTestDatabase, dropTestDatabase, isOnPostgres } from '../postgres/test-databases.ts'
 import { createTestClock, type TestClock } from './clock.ts'
 import { createMemoryLog, type LogLine } from './memory-log.ts'
 import { createStubHub, type StubHub } from './stub-hub.ts'
 
 /**
- * A coordinator with a real SQLite file and real routes, but no sockets. The test controls sessions and the
+ * A coordinator with a real database and real routes, but no sockets. The test controls sessions and the
  * clock, and it only reconciles when `plan` is called.
  */
 export type TestCoordinator = {
@@ -86,6 +88,21 @@ const UNLIMITED: ApiLimits = {
   },
 }
 
+const initTestDataDir = async (dataDir: DataDir): Promise<void> => {
+  await initDataDir(dataDir, {
+    version: 1,
+    listen: { host: '127.0.0.1', port: 8443 },
+    advertise: ['https://10.0.0.1:8443'],
+  })
+  if (isOnPostgres()) writeDatabaseUrl(dataDir, await createTestDatabase())
+}
+
+const removeTestDataDir = async (dataDir: DataDir): Promise<void> => {
+  const url = isOnPostgres() ? readDatabaseUrl(dataDir) : undefined
+  if (url !== undefined) await dropTestDatabase(url)
+  rmSync(dataDir.root, { recursive: true, force: true })
+}
+
 /** Starts a test coordinator, by default in a new temporary directory. */
 export const startTestCoordinator = async (
   options: TestCoordinatorOptions = {},
@@ -93,12 +110,7 @@ export const startTestCoordinator = async (
   const root = options.root ?? mkdtempSync(join(tmpdir(), 'drover-coordinator-'))
   const clock = options.clock ?? createTestClock()
   const dataDir = dataDirAt(root)
-  if (options.root === undefined)
-    await initDataDir(dataDir, {
-      version: 1,
-      listen: { host: '127.0.0.1', port: 8443 },
-      advertise: ['https://10.0.0.1:8443'],
-    })
+  if (options.root === undefined) await initTestDataDir(dataDir)
   const { log, lines } = createMemoryLog()
   const { onCommit, freeBytes } = options
   const opened = await createContext({
@@ -161,6 +173,6 @@ export const startTestCoordinator = async (
       for (const name of context.state.clusters.keys())
         await context.withLock(() => reconcileCluster(context, name))
     },
-    remove: () => stop().finally(() => rmSync(root, { recursive: true, force: true })),
+    remove: () => stop().finally(() => removeTestDataDir(dataDir)),
   }
 }

@@ -2,6 +2,11 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
 import { restoreDatabase } from '../../../packages/coordinator/src/commands/restore.ts'
+import { isPostgres } from '../../../packages/coordinator/src/store/catalog.ts'
+import { copyDatabase } from '../../../packages/coordinator/src/store/copy-database.ts'
+import { readDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
+import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
+import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import type { SiteFixture } from './use-site.ts'
@@ -15,7 +20,10 @@ export const copyDatabaseManually = async ({
 }: SiteFixture): Promise<string> => {
   const file = join(root, 'older.db')
   rmSync(file, { force: true })
-  await sql`vacuum into ${file}`.execute(context.db)
+  if (isPostgres(context.db)) {
+    const copy = await openSqlite(file, { now: 0 })
+    await copyDatabase(context.db, copy.db).finally(copy.close)
+  } else await sql`vacuum into ${file}`.execute(context.db)
   return file
 }
 
@@ -44,9 +52,16 @@ export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string):
   return printed.join('')
 }
 
+const overwritePostgres = async (url: string, file: string): Promise<void> => {
+  const [from, to] = [await openSqlite(file, { now: 0 }), await connectPostgres(url)]
+  await copyDatabase(from.db, to.db, { replace: true }).finally(from.close).finally(to.close)
+}
+
 /** Overwrites the database during a restart, as when an operator copies back an older data directory. */
 export const replaceDatabaseManually = (fixture: SiteFixture, file: string): Promise<void> =>
-  restartCoordinatorWith(fixture, (root) => {
+  restartCoordinatorWith(fixture, async (root) => {
+    const url = readDatabaseUrl(dataDirAt(root))
+    if (url !== undefined) return overwritePostgres(url, file)
     for (const end of ['-wal', '-shm']) rmSync(dataDirAt(root).database + end, { force: true })
     cpSync(file, dataDirAt(root).database)
   })

@@ -17,6 +17,7 @@ import { type LocalAgent, openFirewallPort } from './recovery/local-agent.ts'
 import { readRecoveryKey, trustedKeysOf } from './recovery/read-key.ts'
 import { offerClusterRestores, reportRecovery } from './recovery/report-recovery.ts'
 import { prepareStagedData, unpackCoordinatorBackup } from './recovery/stage-coordinator.ts'
+import { databaseSettingsFileOf, databaseUrlFromEnv } from '../store/database-url.ts'
 import { lockFileOf, tryLock } from '../store/sqlite/open-lock.ts'
 import { inspectDatabaseBackup } from '../store/sqlite/restore-database.ts'
 import { readKeys, readSettings } from '../system/data-dir.ts'
@@ -141,6 +142,7 @@ const restoreData = async (recovery: Recovery): Promise<Restored | null> => {
   terminal.out(formatRecoveryPlan(plan, now))
   const runningEpoch = await checkOldCoordinator(recovery, plan)
   if (hasData(dataDir)) terminal.out(`${dataDir.root} already has data. It will be set aside and kept.\n`)
+  if (existsSync(databaseSettingsFileOf(dataDir))) terminal.out(ON_SQLITE_AFTERWARDS)
   if (!args.yes && !(await confirm(terminal, 'Restore the coordinator on this machine?'))) return null
   await copyClusterBackups(plan.clusterBackups, {
     folderOf: (manifest) => archiveFolderOf(stagingDirOf(dataDir), manifest),
@@ -178,6 +180,19 @@ const restoreDataAlone = async (recovery: Recovery): ReturnType<typeof restoreDa
   }
 }
 
+/** The variable would outlive the restore, and lead the coordinator to other data than was restored. */
+const assertNoDatabaseUrl = ({ env }: RecoveryContext): void => {
+  if (databaseUrlFromEnv(env) !== undefined)
+    refuseCommand(
+      `DROVER_DATABASE_URL is set, but a coordinator is recovered on SQLite. ${UNCHANGED}
+Unset it, also for the service, and run this again. You can move back to PostgreSQL afterwards.`,
+    )
+}
+
+const ON_SQLITE_AFTERWARDS = `The recovered coordinator runs on SQLite, and PostgreSQL is left as it is. Stop any standbys for good first.
+To roll back the data in PostgreSQL instead: sudo drover-coordinator restore FILE
+`
+
 const START_BY_HAND = `Next, start the coordinator: sudo drover-coordinator install
 Without a service: drover-coordinator serve
 Then log in, and see what is left to do:
@@ -193,6 +208,7 @@ export const restoreCoordinator = async (
   const { dataDir, terminal, release, now } = context
   const service = coordinatorServiceState(dataDir.root)
   if (service !== 'none' && process.getuid?.() !== 0) refuseCommand('this needs root: run it again with sudo')
+  if (!args.list) assertNoDatabaseUrl(context)
   const key = await readRecoveryKey(args.key, terminal)
   const backups = await findBackups(args, key, context)
   if (args.list) {

@@ -3,16 +3,18 @@ import { DroverError } from '@drover/protocol'
 import { decryptAtRest } from '@drover/protocol/node'
 import { freeDiskBytes, describeSpaceShortage } from '../system/free-space.ts'
 import { readKeyEncryptionKey } from '../system/data-dir.ts'
+import { readDatabaseUrl } from '../store/database-url.ts'
 import {
   type DatabaseBackupSummary,
   swapInDatabaseBackup,
   inspectDatabaseBackup,
 } from '../store/sqlite/restore-database.ts'
 import { refuseCommand } from './arguments.ts'
-import { runAsOwnerOf } from './as-owner.ts'
+import { runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Dialog } from './prompt.ts'
+import { assertNoOtherCoordinator, type Replaced, replacePostgresData } from './restore-postgres.ts'
 import { findProcessUsing, coordinatorServiceState, controlService } from './service.ts'
 import { fileErrorText } from '../system/file-error-text.ts'
 
@@ -33,7 +35,7 @@ export const restoreDatabase = async (
   const service = coordinatorServiceState(root)
   if (service === 'running' && process.getuid?.() !== 0)
     refuseCommand(`this needs root, to stop the service: sudo drover-coordinator restore ${file}`)
-  if (service !== 'running') assertNotInUse(database)
+  await assertAlone(target, service === 'running')
   const staged = `${database}.restoring`
   try {
     await copyTo(staged, file, root)
@@ -41,11 +43,17 @@ export const restoreDatabase = async (
     terminal.out(summary(file, contents))
     if (!yes && !(await confirm(terminal, 'Replace the current database with it? The current one is kept.')))
       return 1
-    replaceDatabase(staged, target, { terminal, service })
+    await replaceDatabase(staged, target, { terminal, service })
     return 0
   } finally {
     runAsOwnerOf(root, () => removeAll(staged))
   }
+}
+
+const assertAlone = async ({ dataDir }: DatabaseCommandContext, isServiceRunning: boolean): Promise<void> => {
+  const url = readDatabaseUrl(dataDir)
+  if (url !== undefined) await assertNoOtherCoordinator(url, isServiceRunning)
+  if (!isServiceRunning) assertNotInUse(dataDir.database)
 }
 
 const assertNotInUse = (database: string): void => {
@@ -138,26 +146,31 @@ const RESTORE_HOLD_NOTICE = `Repair, catch-up, certificate renewal and pruning a
 When the hosts have reconnected, see how they differ from the backup: drover recovery
 `
 
-const replaceDatabase = (
+const swapIn = async (staged: string, kept: string, target: DatabaseCommandContext): Promise<Replaced> => {
+  const { dataDir, nativeBinding } = target
+  const [{ database }, url] = [dataDir, readDatabaseUrl(dataDir)]
+  if (url !== undefined) return replacePostgresData(staged, { url, kept }, target)
+  const wasThere = existsSync(database)
+  return { wasThere, hasEpoch: swapInDatabaseBackup(staged, { database, kept, nativeBinding }) }
+}
+
+const replaceDatabase = async (
   staged: string,
   target: DatabaseCommandContext,
   {
     terminal,
     service,
   }: { readonly terminal: Dialog; readonly service: ReturnType<typeof coordinatorServiceState> },
-): void => {
-  const { dataDir, now, nativeBinding } = target
+): Promise<void> => {
+  const { dataDir, now } = target
   const { root, database } = dataDir
   const rollbackCopy = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
-  const wasThere = existsSync(database)
   if (service === 'running') controlService('stop')
   let unlock = (): void => undefined
   try {
     assertNotInUse(database)
     unlock = lockDataDir(target)
-    const hasEpoch = runAsOwnerOf(root, () =>
-      swapInDatabaseBackup(staged, { database, kept: rollbackCopy, nativeBinding }),
-    )
+    const { wasThere, hasEpoch } = await runAsOwnerOfAsync(root, () => swapIn(staged, rollbackCopy, target))
     terminal.out(
       `The database has been restored.\n${wasThere ? `The previous one is now ${rollbackCopy}\n` : ''}`,
     )

@@ -2,10 +2,12 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { DataDir } from '../system/data-dir.ts'
 import { dataFileError } from '../system/data-file-error.ts'
+import { isEmptyDatabase } from '../store/copy-database.ts'
 import { readDatabaseUrl } from '../store/database-url.ts'
-import type { OpenedDatabase } from '../store/db.ts'
+import type { Db, OpenedDatabase } from '../store/db.ts'
 import { POSTGRES_SCHEMA_VERSION } from '../store/postgres/migrations/index.ts'
 import { connectPostgres, openPostgres, type PostgresOptions } from '../store/postgres/open.ts'
+import { readSetting } from '../store/settings.ts'
 import { openSqlite, type OpenDatabaseOptions } from '../store/sqlite/open.ts'
 
 /** How to wait for PostgreSQL's lock, and what to do when it is lost. SQLite ignores it. */
@@ -22,33 +24,42 @@ export const openDatabase = async (
   const url = readDatabaseUrl(home)
   if (url === undefined) return openSqliteDatabase(home, options)
   const postgres = postgresOptionsOf(home, options)
-  return options.lock === undefined
+  const opened = await (options.lock === undefined
     ? connectPostgres(url, postgres)
-    : openPostgres(url, { ...postgres, ...options.lock })
+    : openPostgres(url, { ...postgres, ...options.lock }))
+  try {
+    await assertNotStartingOver(home, opened.db)
+    return opened
+  } catch (error) {
+    await opened.close()
+    throw error
+  }
 }
 
-/** Backs up the database before a migration, and refuses to start an existing installation on an empty one. */
 const postgresOptionsOf = (
-  home: DataDir,
+  { database }: DataDir,
   { now, nativeBinding, onCommit }: OpenDatabaseOptions,
 ): PostgresOptions => ({
   nativeBinding,
-  liveFile: home.database,
+  liveFile: database,
   ...(onCommit === undefined ? {} : { onCommit }),
-  beforeMigration: async (version, backup) =>
-    version === 0
-      ? assertNewInstallation(home)
-      : backup(`${home.database}.before-${String(POSTGRES_SCHEMA_VERSION)}-${String(now)}`),
+  beforeMigration: (backup) => backup(`${database}.before-${String(POSTGRES_SCHEMA_VERSION)}-${String(now)}`),
 })
 
-const assertNewInstallation = ({ root, database, backups }: DataDir): void => {
-  const source = isMissingOrEmpty(database) ? newestBackupIn(backups) : database
-  if (source === null) return
+/** Refuses an unused PostgreSQL database if the data directory shows that there was data, as after a typo. */
+const assertNotStartingOver = async ({ root, database, backups }: DataDir, db: Db): Promise<void> => {
+  if ((await readSetting(db, 'epoch')) !== null || !(await isEmptyDatabase(db))) return
+  const isOnSqlite = !isMissingOrEmpty(database)
+  const newest = newestBackupIn(backups)
+  if (!isOnSqlite && newest === null) return
+  const fill = isOnSqlite
+    ? 'sudo drover-coordinator migrate'
+    : `sudo drover-coordinator restore ${String(newest)}`
   throw dataFileError(
     root,
     "has a coordinator's data, but its PostgreSQL database is empty",
-    `Check the database URL. To fill that database: sudo drover-coordinator restore ${source}
-To start without hosts and clusters instead, move ${source === database ? `${database} and ` : ''}${backups} away.`,
+    `Check the database URL. To fill that database: ${fill}
+To start without hosts and clusters instead, move ${isOnSqlite ? `${database} and ` : ''}${backups} away.`,
   )
 }
 

@@ -1,5 +1,6 @@
 import type { ApiRole, Time } from '@drover/protocol'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import type { Schema } from './schema.ts'
 
 /**
@@ -40,7 +41,12 @@ export const readApiToken = async (db: Db, id: string): Promise<ApiTokenRow | nu
 
 /** All API tokens, newest first. */
 export const readApiTokens = (db: Db): Promise<ApiTokenRow[]> =>
-  db.selectFrom('api_token').selectAll().orderBy('created_at', 'desc').execute()
+  db
+    .selectFrom('api_token')
+    .selectAll()
+    .orderBy('created_at', 'desc')
+    .orderBy(insertionOrder('api_token'))
+    .execute()
 
 /**
  * The authenticated caller: the token's owner, its role, and the cluster that it is restricted to (null for

@@ -1,11 +1,17 @@
 import type { Artifact } from '@drover/protocol'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 
 /** All artifacts in the cache, newest first. */
 export const readArtifacts = async (db: Db): Promise<Artifact[]> =>
-  (await db.selectFrom('artifact').selectAll().orderBy('added_at', 'desc').execute()).map(
-    ({ added_at, ...row }) => ({ ...row, addedAt: added_at }),
-  )
+  (
+    await db
+      .selectFrom('artifact')
+      .selectAll()
+      .orderBy('added_at', 'desc')
+      .orderBy(insertionOrder('artifact'))
+      .execute()
+  ).map(({ added_at, ...row }) => ({ ...row, addedAt: added_at }))
 
 /** Deletes an artifact's row. Returns false if there was none. */
 export const deleteArtifact = async (db: Db, sha256: string): Promise<boolean> =>

@@ -17,11 +17,20 @@ export const readAuditHead = async (db: Db): Promise<Pick<AuditEntry, 'seq' | 'd
     .limit(1)
     .executeTakeFirst()) ?? { seq: 0, digest: '' }
 
+/** A database stores a lone surrogate as U+FFFD, and the digest must cover what is read back. */
+const wellFormed = (entry: NewAuditEntry): NewAuditEntry =>
+  Object.fromEntries(
+    Object.entries(entry).map(([key, value]) => [
+      key,
+      typeof value === 'string' ? value.toWellFormed() : value,
+    ]),
+  ) as NewAuditEntry
+
 /** Appends an audit entry in its own transaction and returns its sequence number. */
 export const appendAudit = (db: Db, newEntry: NewAuditEntry): Promise<number> =>
   transact(db, async (trx) => {
     const head = await readAuditHead(trx)
-    const entry = { ...newEntry, seq: head.seq + 1, before: head.digest }
+    const entry = { ...wellFormed(newEntry), seq: head.seq + 1, before: head.digest }
     await trx
       .insertInto('audit')
       .values({ ...entry, digest: hashAuditEntry(entry) })

@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises'
 import { PostgresAdapter, sql } from 'kysely'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
@@ -22,10 +23,11 @@ export const readTableNames = async (db: Db): Promise<(keyof Schema)[]> => {
   return rows.map(({ name }) => name)
 }
 
+type Deps = { readonly db: Db; readonly dataDir: { readonly database: string } }
+
 /** Reads about how much space the store takes, and so how large a database backup will be. */
-export const readDatabaseBytes = async (db: Db): Promise<number> => {
-  const bytes = isPostgres(db)
-    ? sql<number>`(select sum(pg_total_relation_size(oid))::bigint from ${POSTGRES_TABLES})`
-    : sql<number>`(select page_count * page_size from pragma_page_count, pragma_page_size)`
+export const readDatabaseBytes = async ({ db, dataDir }: Deps): Promise<number> => {
+  if (!isPostgres(db)) return (await stat(dataDir.database)).size
+  const bytes = sql<number>`(select sum(pg_total_relation_size(oid)) from ${POSTGRES_TABLES})`
   return (await db.selectNoFrom(bytes.as('bytes')).executeTakeFirstOrThrow()).bytes
 }

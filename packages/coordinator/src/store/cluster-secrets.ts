@@ -24,6 +24,7 @@ export const readClusterSecrets = async (db: Db, only?: string): Promise<readonl
     .selectFrom('secret')
     .select(['id', 'created_at', sql<number>`length(boxed)`.as('size')])
     .where('id', 'like', secretId(only ?? '%', 'named/%'))
+    .orderBy('id')
     .execute()
   return rows
     .map(({ id, created_at: setAt, size }) => {

@@ -1,6 +1,7 @@
 import type { ClusterSpec, ResolvedConfig, Time } from '@drover/protocol'
 import { recordClusterCreation, recordClusterDeletion } from './cluster-identities.ts'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 import { secretId, LEGACY_BACKUP_KEY_NAME } from './secrets.ts'
 
@@ -23,7 +24,7 @@ export const planBaseVersionOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'
   cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
 
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
-  (await db.selectFrom('cluster').selectAll().execute()).map((row) => {
+  (await db.selectFrom('cluster').selectAll().orderBy(insertionOrder('cluster')).execute()).map((row) => {
     const ref = { table: 'cluster', id: row.name, version: row.json_version }
     return {
       name: row.name,

@@ -5,6 +5,7 @@ import { readTableNames } from './catalog.ts'
 import type { Db } from './db.ts'
 import { insertionOrder } from './insertion-order.ts'
 import type { Schema } from './schema.ts'
+import { readSnapshot, transact } from './transact.ts'
 
 type Table = keyof Schema
 type Row = Readonly<Record<string, string | number | Buffer | null>>
@@ -115,7 +116,4 @@ const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOp
  * each back and compares it. The target gets all of it or nothing. Both must have the same schema version.
  */
 export const copyDatabase = (from: Db, to: Db, options: CopyOptions = {}): Promise<readonly CopiedTable[]> =>
-  from
-    .transaction()
-    .setAccessMode('read only')
-    .execute((source) => to.transaction().execute((target) => copyTables(source, target, options)))
+  readSnapshot(from, (source) => transact(to, (target) => copyTables(source, target, options)))

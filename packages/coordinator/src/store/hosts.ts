@@ -8,6 +8,7 @@ import type {
   Time,
 } from '@drover/protocol'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
@@ -129,7 +130,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
 
 /** Reads all hosts, including revoked ones. */
 export const readHosts = async (db: Db): Promise<HostRow[]> =>
-  (await db.selectFrom('host').selectAll().execute()).map(fromColumns)
+  (await db.selectFrom('host').selectAll().orderBy(insertionOrder('host')).execute()).map(fromColumns)
 
 /** One host by its raw public key, or null. */
 export const readHostByKey = async (db: Db, publicKey: Uint8Array): Promise<HostRow | null> => {

@@ -1,5 +1,6 @@
 import { type ApiRole, DroverError, MAX_JOIN_TOKEN_MINUTES, type Time } from '@drover/protocol'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 import { readSetting, writeSetting } from './settings.ts'
@@ -53,7 +54,14 @@ export const readJoinToken = async (db: Db, id: string): Promise<JoinTokenRow | 
 
 /** All join tokens, newest first. */
 export const readJoinTokens = async (db: Db): Promise<JoinTokenRow[]> =>
-  (await db.selectFrom('join_token').selectAll().orderBy('created_at', 'desc').execute()).map(fromRow)
+  (
+    await db
+      .selectFrom('join_token')
+      .selectAll()
+      .orderBy('created_at', 'desc')
+      .orderBy(insertionOrder('join_token'))
+      .execute()
+  ).map(fromRow)
 
 /** True for a token that lasts more than a day. Its join command is probably stored somewhere. */
 export const isLongLived = ({ createdAt, expiresAt }: JoinTokenRow): boolean =>
@@ -69,6 +77,7 @@ export const readOpenJoinTokens = async (db: Db, now: Time): Promise<JoinTokenRo
       .where('expires_at', '>', now)
       .where('revoked_at', 'is', null)
       .orderBy('expires_at')
+      .orderBy(insertionOrder('join_token'))
       .execute()
   ).map(fromRow)
 

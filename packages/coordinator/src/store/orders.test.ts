@@ -26,7 +26,7 @@ describe('orders', () => {
   it('a signed step order is stored byte for byte, and a second open order for that step is rejected', async () => {
     const { db } = fixture.opened
     await writeOrder(db, ORDER)
-    await expect(writeOrder(db, { ...ORDER, id: 'ord-b' })).rejects.toThrow('UNIQUE constraint failed')
+    await expect(writeOrder(db, { ...ORDER, id: 'ord-b' })).rejects.toThrow(/unique constraint/i)
     expect(await readOrder(db, 'ord-a')).toEqual(ORDER)
     await writeOrder(db, { ...ORDER, state: { kind: 'sent', at: 3 } })
     expect(await readOrder(db, 'ord-a')).toEqual({ ...ORDER, state: { kind: 'sent', at: 3 } })

@@ -4,6 +4,7 @@ import { type RawBuilder, sql } from 'kysely'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import { planBaseVersionOf } from './clusters.ts'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import {
   JSON_DOCUMENTS,
   JSON_VERSION,
@@ -31,7 +32,7 @@ export type PlanRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'>
 const COMPRESS_FROM_BYTES = 1_000
 
 /** Orders plans by insertion, because two may have the same timestamp and the clock may be set back. */
-const INSERTION_ORDER = sql`forecast.rowid`
+const INSERTION_ORDER = insertionOrder('forecast')
 
 /** The value of `quiet` for a plan that can be approved by its ID, but never waits for approval. */
 export const DRY_RUN = 2
@@ -114,6 +115,7 @@ export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyM
       ]
     })
     .$if(only !== undefined, (query) => query.where('name', '=', only ?? ''))
+    .orderBy('name')
     .execute()
   return new Map(
     rows.flatMap(({ name, id, approvedAt, quiet, base, ...cluster }) =>

@@ -1,6 +1,7 @@
 import type { Request, RequestId, Time } from '@drover/protocol'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import { JSON_VERSION, parseStoredJson, REQUEST_DOCUMENTS, invalidRowError } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
@@ -54,6 +55,7 @@ export const readExistingRequestIds = async (
     .where(belongsToLatestCluster('request'))
     .where('kind', '=', options.kind)
     .where('id', 'in', options.ids)
+    .orderBy('id')
     .execute()
   return rows.map(({ id }) => id as RequestId)
 }
@@ -71,12 +73,22 @@ export const readCompletedRequests = async (
     .where('kind', '=', kind)
     .where('state', '=', 'done')
     .where('asked_at', '>', since)
+    .orderBy('asked_at')
+    .orderBy(insertionOrder('request'))
     .execute()
   return rows.map(fromRow)
 }
 
 export const readOpenRequests = async (db: Db): Promise<RequestRow[]> =>
-  (await db.selectFrom('request').selectAll().where('state', '=', 'open').execute()).map(fromRow)
+  (
+    await db
+      .selectFrom('request')
+      .selectAll()
+      .where('state', '=', 'open')
+      .orderBy('cluster')
+      .orderBy(insertionOrder('request'))
+      .execute()
+  ).map(fromRow)
 
 /**
  * Clears the encrypted kubeconfigs stored for requests made before `before`. Clients fetch theirs right away

@@ -1,5 +1,5 @@
 import { AUDIT_RETENTION_DAYS } from '@drover/protocol'
-import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } from 'kysely'
+import type { ExpressionBuilder, ExpressionWrapper, SqlBool } from 'kysely'
 import { pruneAuditLog } from './audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
@@ -103,18 +103,15 @@ const pruneRunOrders: RetentionRule['forget'] = async (db, before, max) => {
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())
 }
 
-/**
- * Excludes the results of hosts' scheduled jobs, which have no signature. `scheduled-jobs.ts` prunes those by
- * count instead.
- */
-const isSigned = sql<boolean>`signature <> x''`
+/** The results of hosts' scheduled jobs have no signature. `scheduled-jobs.ts` prunes those by count instead. */
+const NO_SIGNATURE = Buffer.alloc(0)
 
 const pruneStandaloneOrders: RetentionRule['forget'] = async (db, before, max) => {
   const old = db
     .selectFrom('orders')
     .select('id')
     .where('run_id', 'is', null)
-    .where(isSigned)
+    .where('signature', '<>', NO_SIGNATURE)
     .where('ended_at', '<', before)
     .limit(max)
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())

@@ -79,7 +79,7 @@ describe('plans and runs', () => {
     await insertPlan(db, PLAN)
     await writeRun(db, RUN)
     await expect(writeRun(db, { ...RUN, id: 'run-b' })).rejects.toThrow(
-      'UNIQUE constraint failed: run.cluster',
+      /UNIQUE constraint failed: run.cluster|unique constraint "one_open_run"/,
     )
     await writeRun(db, { ...RUN, state: { kind: 'waiting' } as RunRow['state'] })
     await writeRun(db, { ...RUN, state: { kind: 'done' }, endedAt: 9 })
@@ -89,7 +89,7 @@ describe('plans and runs', () => {
     expect((await readRuns(fixture.opened.db)).map((run) => run.id)).toEqual(['run-b', 'run-a'])
     await expect(
       writeRun(fixture.opened.db, { ...RUN, id: 'run-c', cluster: 'away', forecast: 'fc-x' }),
-    ).rejects.toThrow('FOREIGN KEY')
+    ).rejects.toThrow(/foreign key/i)
   })
 
   it('pages through runs with equal start times, and filters by cluster', async () => {

@@ -1,6 +1,7 @@
 import type { Run, Time } from '@drover/protocol'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
@@ -76,11 +77,18 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
     .select(({ fn }) =>
       fn
         .agg<number>('row_number')
-        .over((by) => by.partitionBy('cluster').orderBy('ended_at', (ended) => ended.desc().nullsFirst()))
+        .over((by) =>
+          by
+            .partitionBy('cluster')
+            .orderBy('ended_at', (ended) => ended.desc().nullsFirst())
+            .orderBy(insertionOrder('run'), 'desc'),
+        )
         .as('place'),
     )
     .where((by) => by.or([by('ended_at', 'is', null), belongsToLatestCluster('run')]))
-  return (await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).execute()).map(fromRow)
+  return (
+    await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).orderBy('cluster').execute()
+  ).map(fromRow)
 }
 
 export const readRun = async (db: Db, id: string): Promise<RunRow | null> => {

@@ -22,6 +22,7 @@ export const insertScheduledJob = async (db: Db, row: OrderRow): Promise<void> =
     .where('id', '<', to)
     .orderBy('created_at', 'desc')
     .orderBy('ended_at', 'desc')
+    .orderBy('id')
     .limit(MAX_STORED_JOBS)
   await db
     .deleteFrom('orders')
@@ -41,6 +42,7 @@ export const readScheduledJobs = async (db: Db, host: HostId): Promise<Scheduled
       .where('id', '<', prefixRange(`${host}/sched-`)[1])
       .orderBy('created_at', 'desc')
       .orderBy('attempt', 'desc')
+      .orderBy('id')
       .limit(MAX_CACHED_JOBS)
       .execute()
   ).flatMap((row) => scheduledJobOf(fromOrderRow(row)) ?? [])

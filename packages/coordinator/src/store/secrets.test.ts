@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
 import { encryptSecret, hasSecret, readSecret, readSecretIds, writeSecret } from './secrets.ts'
-import { openSqlite } from './sqlite/open.ts'
 
 const fixture = useTestDatabase()
 const read = (path: string): string => readFileSync(path, 'latin1')
@@ -23,10 +22,10 @@ describe('secrets', () => {
     await expect(readSecret(db, 'cluster/home/server-token', new Uint8Array(32))).rejects.toThrow(
       "can't decrypt",
     )
-    await fixture.opened.close()
+    await fixture.opened.backup(join(fixture.folder, 'backup.db'))
+    await fixture.reopen()
     for (const name of readdirSync(fixture.folder))
       expect(read(join(fixture.folder, name))).not.toContain('very secret')
-    fixture.opened = await openSqlite(fixture.file, { now: 2 })
     await fixture.opened.db.updateTable('secret').set({ id: 'cluster/away/server-token' }).execute()
     await expect(readSecret(fixture.opened.db, 'cluster/away/server-token', kek)).rejects.toThrow(
       "can't decrypt",

@@ -53,4 +53,4 @@ export const secretId = (cluster: string, name: string): string => `cluster/${cl
 export const LEGACY_BACKUP_KEY_NAME = 'snapshot-key'
 
 export const readSecretIds = async (db: Db): Promise<string[]> =>
-  (await db.selectFrom('secret').select('id').execute()).map((row) => row.id)
+  (await db.selectFrom('secret').select('id').orderBy('id').execute()).map((row) => row.id)

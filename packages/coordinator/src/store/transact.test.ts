@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
+import type { Db } from './db.ts'
 import { readSetting, writeSetting } from './settings.ts'
-import { openSqlite } from './sqlite/open.ts'
 import { transact } from './transact.ts'
 
 const fixture = useTestDatabase()
@@ -19,6 +19,21 @@ describe('transact', () => {
       }),
     ).rejects.toThrow('no')
     expect(await readSetting(db, 'a')).toBeNull()
+  })
+
+  it('a failed statement fails the rest of its transaction and the commit, even if its error is caught', async () => {
+    const { db } = fixture.opened
+    const insertFence = (trx: Db) => trx.insertInto('fence').values({ resource: 'a', value: 1 }).execute()
+    const ignoring = transact(db, async (trx) => {
+      await insertFence(trx)
+      await expect(insertFence(trx)).rejects.toThrow(/unique constraint/i)
+      await expect(writeSetting(trx, { key: 'a', value: 1 })).rejects.toThrow(/unique constraint/i)
+    })
+    await expect(ignoring).rejects.toThrow(/^(?:UNIQUE constraint|duplicate key)/)
+    expect(await db.selectFrom('fence').selectAll().execute()).toEqual([])
+    await insertFence(db)
+    await expect(insertFence(db)).rejects.toThrow(/unique constraint/i)
+    expect(await db.selectFrom('fence').selectAll().execute()).toEqual([{ resource: 'a', value: 1 }])
   })
 
   it('rejects a query that bypasses its transaction and would deadlock', async () => {
@@ -45,8 +60,7 @@ describe('transact', () => {
 
   it('calls onCommit before and after each commit, but not for reads', async () => {
     const seen: string[] = []
-    await fixture.opened.close()
-    fixture.opened = await openSqlite(fixture.file, { now: 2, onCommit: (when) => seen.push(when) })
+    await fixture.reopen({ onCommit: (when) => seen.push(when) })
     await readSetting(fixture.opened.db, 'a')
     expect(seen).toEqual([])
     await writeSetting(fixture.opened.db, { key: 'a', value: 1 })

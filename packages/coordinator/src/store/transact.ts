@@ -10,6 +10,10 @@ const inside = new AsyncLocalStorage<true>()
 export const transact = <T>(db: Db, work: (trx: Db) => Promise<T>): Promise<T> =>
   db.transaction().execute((trx) => inside.run(true, () => work(trx)))
 
+/** Runs reads that all see the database as it was at one moment. The work may use another database too. */
+export const readSnapshot = <T>(db: Db, work: (trx: Db) => Promise<T>): Promise<T> =>
+  db.transaction().setAccessMode('read only').execute(work)
+
 /** Throws if called from inside a transaction's work. The driver calls it before handing out its connection. */
 export const assertOutsideTransaction = (): void => {
   if (inside.getStore() === true) throw new Error('a query bypasses the transaction that it runs in: use trx')

@@ -1,5 +1,6 @@
 import type { Time } from '@drover/protocol'
 import type { Db } from './db.ts'
+import { insertionOrder } from './insertion-order.ts'
 import type { Schema } from './schema.ts'
 
 export type WebSessionRow = Schema['session']
@@ -12,6 +13,7 @@ export const insertSession = async (db: Db, row: WebSessionRow): Promise<void> =
   const own = db.selectFrom('session').select('cookie').where('token_id', '=', row.token_id)
   const excess = own
     .orderBy('input_at', 'desc')
+    .orderBy(insertionOrder('session'), 'desc')
     .limit(MAX_SESSIONS_PER_TOKEN)
     .offset(MAX_SESSIONS_PER_TOKEN - 1)
   await db

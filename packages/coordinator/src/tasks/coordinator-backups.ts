@@ -7,6 +7,7 @@ import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from '../archiv
 import type { Context } from '../context/context.ts'
 import { locationsOfBackup } from '../state/archives.ts'
 import { COORDINATOR_BACKUP_TASK } from '../state/tasks.ts'
+import { readDatabaseBytes } from '../store/catalog.ts'
 import { readRecoveryMarks } from '../store/recovery-marks.ts'
 import { readStagedSigningKey, releaseStagedSigningKey } from '../system/next-signing-key.ts'
 import { backUpDatabase, isDatabaseBackupDue, type WriteDatabaseBackup } from './database-backups.ts'
@@ -44,16 +45,14 @@ type Progress = {
   readonly stagedKeys: Map<string, string>
 }
 
-const databaseBytes = ({ dataDir }: Context): number => statSync(dataDir.database).size
-
-const isDue = (context: Context, progress: Progress, revision: string): boolean => {
+const isDue = async (context: Context, progress: Progress, revision: string): Promise<boolean> => {
   const [{ saved, unsaved }, now] = [progress, context.now()]
   if (saved === null) return true
   if (saved.revision === revision) return false
   const since = unsaved?.since ?? now
   progress.unsaved = { revision, since }
   const hasSettled = unsaved?.revision === revision || now - since >= MAX_DEBOUNCE_MS
-  return hasSettled && now - saved.at >= MIN_GAP_MS + databaseBytes(context) / 1000
+  return hasSettled && now - saved.at >= MIN_GAP_MS + (await readDatabaseBytes(context)) / 1000
 }
 
 /** Lets the next start use the staged signing key, once a backup that holds it is in another location. */
@@ -80,11 +79,11 @@ export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task =
     const revision = await readRevision(context)
     const isHourly = await isDatabaseBackupDue(context)
     if (isHourly) progress.saved = null
-    if (!isDue(context, progress, revision)) return
+    if (!(await isDue(context, progress, revision))) return
     const temporary = join(context.dataDir.coordinatorBackups, 'drover.db')
     const stagedKey = readStagedSigningKey(context.dataDir)
     // Room for the copy, for the archive, and for the database to grow.
-    const shortage = await makeRoomForCoordinatorBackup(context, 3 * databaseBytes(context))
+    const shortage = await makeRoomForCoordinatorBackup(context, 3 * (await readDatabaseBytes(context)))
     // The hourly backup makes room for itself, by deleting its older files.
     if (shortage !== null && !isHourly) throw new DroverError('storage.full', shortage)
     try {

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { describeSpaceShortage } from '../system/free-space.ts'
+import { readDatabaseBytes } from '../store/catalog.ts'
 import { clearOldRequestAnswers } from '../store/requests.ts'
 
 const HOUR_MS = 3_600_000
@@ -29,7 +30,7 @@ export const backUpDatabase = async (
   for (const name of old.splice(0, old.length - (MAX_BACKUPS - 1))) await remove(name)
   // Require space for one backup and for the database to double. This scales with the database, so it also
   // works on small disks.
-  const needed = 2 * (await stat(dataDir.database)).size
+  const needed = 2 * (await readDatabaseBytes({ db, dataDir }))
   const spaceShortage = async (): Promise<string | null> =>
     describeSpaceShortage(await freeBytes(dataDir.backups), needed, 'a backup of its database')
   while (old.length > 1 && (await spaceShortage()) !== null) await remove(old.shift() ?? '')

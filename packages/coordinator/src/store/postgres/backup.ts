@@ -1,7 +1,7 @@
 import { copyDatabase } from '../copy-database.ts'
 import { type BackupOptions, writeCopiedBackup } from '../sqlite/backup.ts'
 import { postgresDb } from './dialect.ts'
-import { explainError } from './explain-error.ts'
+import { explaining } from './explain-error.ts'
 import { readSchemaVersion } from './migrate.ts'
 import type { PostgresTarget } from './parse-url.ts'
 import { openSession } from './session.ts'
@@ -15,13 +15,10 @@ export const writePostgresBackup = async (
   file: string,
   options: BackupOptions,
 ): Promise<void> => {
-  const session = await openSession(target).catch((error: unknown) => {
-    throw explainError(target, error)
-  })
+  const session = await explaining(target, openSession(target))
   try {
     const version = await readSchemaVersion(session)
-    const fill: Parameters<typeof writeCopiedBackup>[1] = (copy) => copyDatabase(postgresDb(session), copy)
-    await writeCopiedBackup(file, fill, { ...options, version })
+    await writeCopiedBackup(file, (copy) => copyDatabase(postgresDb(session), copy), { ...options, version })
   } finally {
     await session.close()
   }

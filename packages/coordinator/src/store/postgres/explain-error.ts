@@ -114,3 +114,6 @@ export const explainError = (target: PostgresTarget, error: unknown): DroverErro
     `PostgreSQL at ${target.label} isn't available (${detail}).\nCheck that it is running, and that the database URL has its host and port.`,
   )
 }
+
+export const explaining = <T>(target: PostgresTarget, work: Promise<T>): Promise<T> =>
+  work.catch((error: unknown) => Promise.reject(explainError(target, error)))

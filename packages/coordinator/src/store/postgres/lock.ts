@@ -1,5 +1,7 @@
+import { explaining } from './explain-error.ts'
 import { HEARTBEAT_LOCK_CLASS } from './heartbeat.ts'
-import type { Session } from './session.ts'
+import type { PostgresTarget } from './parse-url.ts'
+import { openSession, type Session } from './session.ts'
 
 /** The first key of the active coordinator's advisory lock, which is per database. The second is 0. */
 export const ACTIVE_LOCK_CLASS = 0x44_52_56_41
@@ -35,4 +37,14 @@ export const tryTakeLock = async (session: Session): Promise<boolean> => {
 export const raiseLockEpoch = async (session: Session): Promise<number> => {
   const raise = 'update drover_lock set epoch = epoch + 1 returning epoch'
   return (await session.query<{ epoch: number }>(raise)).rows[0]?.epoch ?? 0
+}
+
+/** Counts the coordinators that are active or standing by. */
+export const countCoordinators = async (target: PostgresTarget): Promise<number> => {
+  const session = await explaining(target, openSession(target))
+  try {
+    return (await session.query(`${LOCKS} select from alive`)).rowCount ?? 0
+  } finally {
+    await session.close()
+  }
 }

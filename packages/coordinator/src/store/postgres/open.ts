@@ -6,7 +6,7 @@ import type { BackupOptions } from '../sqlite/backup.ts'
 import { writePostgresBackup } from './backup.ts'
 import { readBackendPid, readDurabilityWarnings, ReadOnlyServerError } from './check-server.ts'
 import { postgresDb } from './dialect.ts'
-import { explainError, PostgresUnavailableError, unusableError } from './explain-error.ts'
+import { explainError, explaining, PostgresUnavailableError, unusableError } from './explain-error.ts'
 import { HEARTBEAT_TIMING, type HeartbeatTiming, startHeartbeat } from './heartbeat.ts'
 import { raiseLockEpoch, tryTakeLock } from './lock.ts'
 import { migratePostgres, readSchemaVersion } from './migrate.ts'
@@ -29,11 +29,8 @@ export type PostgresOptions = BackupOptions & {
   readonly onWarning?: (message: string) => void
   /** Ends the wait, which then throws the signal's reason. */
   readonly signal?: AbortSignal
-  /**
-   * Called with the lock held, before the schema changes. `version` is 0 if the database has no tables yet.
-   * If it throws, nothing is changed.
-   */
-  readonly beforeMigration?: (version: number, backup: OpenedDatabase['backup']) => Promise<void>
+  /** Gets the function that writes a backup, before an existing schema changes. If it throws, nothing changes. */
+  readonly beforeMigration?: (backup: OpenedDatabase['backup']) => Promise<void>
   /** For tests. */
   readonly onCommit?: OnCommit
   /** For tests. */
@@ -116,9 +113,6 @@ const backupOf =
   (file) =>
     writePostgresBackup(target, file, options)
 
-const explaining = <T>(target: PostgresTarget, work: Promise<T>): Promise<T> =>
-  work.catch((error: unknown) => Promise.reject(explainError(target, error)))
-
 /**
  * Opens the database for the active coordinator: connects, waits until it holds the advisory lock, and
  * migrates. The connection that holds the lock runs every query, so none can run without it.
@@ -130,7 +124,7 @@ export const openPostgres = async (url: string, options: PostgresOptions = {}): 
   try {
     const version = await explaining(target, readSchemaVersion(session))
     if (version < POSTGRES_SCHEMA_VERSION) {
-      await options.beforeMigration?.(version, backup)
+      if (version > 0) await options.beforeMigration?.(backup)
       await explaining(target, migratePostgres(session, version))
     }
     for (const warning of await explaining(target, readDurabilityWarnings(session.client, target)))

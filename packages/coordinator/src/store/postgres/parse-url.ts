@@ -51,7 +51,8 @@ const splitUrl = (text: string): URL => {
   if (/[\0\r\n]|%00/.test(text)) refuse('has a line break or a NUL character')
   if (/^[^/]*\/\/(?:[^/]*@)?[^/@]*,[^/@]*\/[^@]*$/.test(text))
     refuse('names several hosts', 'Use one address that always leads to the primary.')
-  const url = URL.parse(text.replace(/^([^/]*\/\/[^/]*@)\//, `$1${NO_HOST}/`))
+  // In libpq's URLs, a + isn't a space.
+  const url = URL.parse(text.replaceAll('+', '%2B').replace(/^([^/]*\/\/[^/]*@)\//, `$1${NO_HOST}/`))
   if (url === null || text.includes('#') || `${url.pathname}${url.search}`.includes('@'))
     return refuse("can't be parsed", ENCODE_HINT)
   if ([...url.searchParams.keys()].some((key) => !USED.includes(key) && !IGNORED.includes(key)))

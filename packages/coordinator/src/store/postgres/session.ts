@@ -1,4 +1,6 @@
 import type { Client, QueryConfig, QueryResult } from 'pg'
+import { DroverError } from '@drover/protocol'
+import { isDiskFault } from '../is-disk-fault.ts'
 import { checkServer } from './check-server.ts'
 import { connect, disconnect } from './connect.ts'
 import { detailOf, PostgresUnavailableError } from './explain-error.ts'
@@ -36,14 +38,24 @@ const isStatementError = (error: unknown): boolean => {
   return severity !== undefined && !['FATAL', 'PANIC'].includes(severity) && !/^(?:08|57P)/.test(code)
 }
 
+const toStoreError = (error: Error): Error => {
+  // These fields quote the row, and errors are logged.
+  const cause = Object.assign(error, { detail: undefined, where: undefined })
+  return isDiskFault(cause)
+    ? new DroverError(
+        'storage.full',
+        "the coordinator's PostgreSQL server is out of disk space or read-only",
+        { cause },
+      )
+    : cause
+}
+
 const sessionOn = (client: Client, target: PostgresTarget): Session => {
   const lost = new AbortController()
   let ended: Error | null = null
   const lose = (reason: string): Error => {
     if (ended !== null) return ended
-    ended = new PostgresUnavailableError(
-      `the connection to PostgreSQL at ${target.label} was lost (${reason})`,
-    )
+    ended = new PostgresUnavailableError(`the connection to PostgreSQL was lost (${reason})`)
     client.connection.stream.destroy()
     lost.abort(ended)
     return ended
@@ -61,8 +73,7 @@ const sessionOn = (client: Client, target: PostgresTarget): Session => {
         return await client.query<R>({ text, values, query_timeout: QUERY_TIMEOUT_MS } as QueryConfig)
       } catch (error) {
         if (!isStatementError(error)) throw lose(detailOf(error))
-        // These fields quote the row, and errors are logged.
-        throw Object.assign(error as Error, { detail: undefined, where: undefined })
+        throw toStoreError(error as Error)
       }
     },
     close: async () => {

@@ -7,7 +7,7 @@ import { readSetting, writeSetting } from '../settings.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 import { openSqlite } from './open.ts'
 
-const fixture = useTestDatabase()
+const fixture = useTestDatabase('sqlite')
 const raw = <T>(work: (database: Database.Database) => T): T => {
   const database = new Database(fixture.file)
   try {

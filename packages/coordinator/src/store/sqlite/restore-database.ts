@@ -1,8 +1,11 @@
 import { existsSync, linkSync, renameSync, rmSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { DroverError, type Time } from '@drover/protocol'
+import type { Db } from '../db.ts'
 import type { SecretRow } from '../secrets.ts'
+import { applyMigrations } from './apply-migrations.ts'
 import { nativeBindingOption, markAsBackup } from './backup.ts'
+import { sqliteDb } from './dialect.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 
 /**
@@ -78,6 +81,16 @@ const checkpointAndValidate = (raw: Database.Database): string | null => {
     if (error instanceof Database.SqliteError) return `isn't a complete database: ${error.message}`
     throw error
   }
+}
+
+/** Opens a private copy of a validated backup, and migrates it. */
+export const openStagedBackup = (
+  file: string,
+  nativeBinding: string | undefined,
+): { readonly db: Db; readonly close: () => void } => {
+  withDatabase(file, nativeBinding, applyMigrations)
+  const raw = new Database(file, nativeBindingOption(nativeBinding))
+  return { db: sqliteDb(raw), close: () => void raw.close() }
 }
 
 const EPOCH_QUERY = "select value from setting where key = 'epoch'"

@@ -1,0 +1,89 @@
+import { join } from 'node:path'
+import { createMessage } from '@drover/protocol'
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
+import { sql } from 'kysely'
+import { expect, it, onTestFinished } from 'vitest'
+import { readTableNames } from './catalog.ts'
+import { copyDatabase, isEmptyDatabase } from './copy-database.ts'
+import type { Db } from './db.ts'
+import { appendEvent } from './events.ts'
+import { insertionOrder } from './insertion-order.ts'
+import { IS_BACKUP_SETTING, readSetting } from './settings.ts'
+import { openSqlite } from './sqlite/open.ts'
+
+const fixture = useTestDatabase()
+const EVENT = { at: 1, said: createMessage('host.online', { host: 'a' }) }
+
+const openFile = async (name: string): Promise<Db> => {
+  const { db, close } = await openSqlite(join(fixture.folder, name), { now: 1 })
+  onTestFinished(close)
+  return db
+}
+
+const dump = async (db: Db): Promise<Record<string, unknown>> => {
+  const tables: Record<string, unknown> = {}
+  for (const table of await readTableNames(db))
+    tables[table] = await db.selectFrom(table).selectAll().orderBy(insertionOrder(table)).execute()
+  return tables
+}
+
+/** Gives every table a row, whose values fit all references and checks. */
+const fillEveryTable = async (db: Db): Promise<void> => {
+  const byName: Record<string, unknown> = { word: 'asked', hostname: 'a\0\x01é', cluster_uid: null }
+  const byType: Record<string, unknown> = { TEXT: '"a"', INTEGER: 2 ** 40, BLOB: Buffer.from([0, 255]) }
+  const columns = new Map((await db.introspection.getTables()).map((table) => [table.name, table.columns]))
+  for (const table of await readTableNames(db)) {
+    const values = (columns.get(table) ?? []).map(({ name, dataType }) => [
+      name,
+      name in byName ? byName[name] : byType[dataType],
+    ])
+    const row = { ...Object.fromEntries(values), ...(table === 'host' && { state: 'active' }) } as never
+    await db.insertInto(table).values(row).execute()
+  }
+}
+
+it('copies every table there and back unchanged, in more than one batch', async () => {
+  const [{ db }, source, back] = [fixture.opened, await openFile('source.db'), await openFile('back.db')]
+  await fillEveryTable(source)
+  await source.updateTable('forecast').set({ cluster_uid: null }).execute()
+  const fences = Array.from({ length: 250 }, (_, value) => ({ resource: String(999 - value), value }))
+  await source.insertInto('fence').values(fences).execute()
+  expect(await copyDatabase(source, db)).toContainEqual({ table: 'fence', rows: 251 })
+  await copyDatabase(db, back)
+  expect(await dump(db)).toEqual(await dump(source))
+  expect(await dump(back)).toEqual(await dump(source))
+  expect((await appendEvent(db, EVENT)).seq).toBe(2 ** 40 + 1)
+})
+
+it('refuses a target with data unless told to replace it, and keeps event numbers that have expired', async () => {
+  const [{ db }, source] = [fixture.opened, await openFile('source.db')]
+  await source
+    .insertInto('cluster_identity')
+    .values({ uid: 'home.2', name: 'home', first_event: 70 })
+    .execute()
+  await appendEvent(db, EVENT)
+  await expect(copyDatabase(source, db)).rejects.toThrow("already has a coordinator's data")
+  await copyDatabase(source, db, { replace: true })
+  expect(await dump(db)).toEqual(await dump(source))
+  expect((await appendEvent(db, EVENT)).seq).toBe(70)
+})
+
+it('stores nothing if a copied row reads back differently', async () => {
+  const [{ db }, target] = [fixture.opened, await openFile('target.db')]
+  await db.insertInto('fence').values({ resource: 'a', value: 1 }).execute()
+  await sql`create trigger spoil after insert on fence begin update fence set value = 2; end`.execute(target)
+  await expect(copyDatabase(db, target)).rejects.toThrow('the copy of table fence differs')
+  expect(await isEmptyDatabase(target)).toBe(true)
+})
+
+it('a backup is a SQLite file with the same rows, and is marked as a backup', async () => {
+  const { db, backup } = fixture.opened
+  await appendEvent(db, EVENT)
+  await backup(join(fixture.folder, 'backup.db'))
+  const copy = await openFile('backup.db')
+  expect({ ...(await dump(copy)), setting: [] }).toEqual({ ...(await dump(db)), setting: [] })
+  expect([await readSetting(copy, IS_BACKUP_SETTING), await readSetting(db, IS_BACKUP_SETTING)]).toEqual([
+    true,
+    null,
+  ])
+})

@@ -1,0 +1,33 @@
+// While the variable below holds a test server's URL, `useTestDatabase` and the test coordinator use PostgreSQL.
+import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
+import { createDatabaseBeside, queryAsAdmin, startPostgres, type TestPostgres } from './server.ts'
+
+const TEMPLATE_VARIABLE = 'DROVER_TEST_POSTGRES_TEMPLATE'
+
+const templateUrl = (): string => process.env[TEMPLATE_VARIABLE] ?? ''
+const nameOf = (url: string): string => url.slice(url.lastIndexOf('/') + 1)
+
+export const isOnPostgres = (): boolean => templateUrl() !== ''
+
+/** Starts a server, and switches the tests of this process and its children to it until it is stopped. */
+export const switchTestsToPostgres = async (): Promise<TestPostgres> => {
+  const [server, before] = [await startPostgres(), templateUrl()]
+  const template = await server.createDatabase()
+  await (await connectPostgres(template)).close()
+  process.env[TEMPLATE_VARIABLE] = template
+  const stop = async (): Promise<void> => {
+    process.env[TEMPLATE_VARIABLE] = before
+    await server.stop()
+  }
+  return { ...server, stop }
+}
+
+/** Creates a database with Drover's tables, and returns its URL. */
+export const createTestDatabase = (): Promise<string> =>
+  createDatabaseBeside(templateUrl(), `template ${nameOf(templateUrl())}`)
+
+export const dropTestDatabase = async (url: string): Promise<void> =>
+  void (await queryAsAdmin(
+    url.replace(/\w+$/, 'postgres'),
+    `drop database if exists ${nameOf(url)} with (force)`,
+  ))
