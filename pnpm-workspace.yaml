@@ -29,6 +29,7 @@ catalog:
   '@types/better-sqlite3': 9.6.0
   '@types/js-yaml': 4.0.9
   '@types/node': 24.19.2
+  '@types/pg': 8.23.1
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
   age-encryption: 0.3.1
@@ -54,6 +55,7 @@ catalog:
   oxlint: 1.94.0
   oxlint-plugin-eslint: 1.86.0
   oxlint-tsgolint: 7.0.2007
+  pg: 8.23.1
   pino: 10.4.0
   preact: 11.3.0
   prom-client: 15.1.3

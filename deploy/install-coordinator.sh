@@ -230,7 +230,8 @@ own_commands() { [ -n "$PACKAGE" ] || printf '%s, ' "$BIN/drover" "$BIN/drover-c
 # Before the new release is switched to: by the release that wrote the database or, where that one does not run, by the new one.
 back_up() {
   BACKUP=''
-  if [ ! -f "$DATA/drover.db" ] || [ "$OLD_RELEASE" = "releases/$RELEASE" ]; then return; fi
+  if [ ! -f "$DATA/drover.db" ] && [ ! -f "$DATA/database.json" ]; then return; fi
+  if [ "$OLD_RELEASE" = "releases/$RELEASE" ]; then return; fi
   BACKUP=$DATA/backups/before-$RELEASE-$(date -u +%Y%m%dT%H%M%SZ).db
   copy_by "$CURRENT" || copy_by "$RELEASES/$RELEASE" || die 1 'the backup before the upgrade failed, so nothing was upgraded'
   say "Database backed up to $BACKUP"

@@ -2,8 +2,8 @@
 // micromamba, it also installs S3 servers for the tests. It prints what it installs.
 // Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { findS3Tool, rcloneServesS3, S3_TOOLS_CACHE } from '../test/kit/s3/s3-tools.ts'
 
 const PACKAGES = {
@@ -12,6 +12,7 @@ const PACKAGES = {
   verify: 'shellcheck',
   lab: 'systemd-container debootstrap dbus iproute2 nftables procps',
   tests: 'age openssl strace',
+  postgres: 'postgresql',
   page: 'chromium fonts-dejavu-core',
   arm64:
     'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross',
@@ -33,17 +34,28 @@ const wanted = (subset ?? Object.values(PACKAGES)).flatMap((names) => names.spli
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')
 const missing = isDebian ? wanted.filter((name) => !isInstalled(name)) : []
 
+/**
+ * Installing PostgreSQL would create and start a system cluster on port 5432. This setting prevents that
+ * while the packages are installed. The tests start their own servers.
+ */
+const NO_CLUSTER = '/etc/postgresql-common/createcluster.d/drover-set-up.conf'
+
 if (missing.length > 0 && process.getuid?.() === 0 && process.env['DROVER_SET_UP'] !== 'no') {
   console.log(`set-up: installing Debian packages: ${missing.join(' ')}`)
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
   const apt = (args: readonly string[]): number =>
     spawnSync('apt-get', [...args], { stdio: ['ignore', 'ignore', 'inherit'], env }).status ?? 1
+  if (missing.includes('postgresql')) {
+    mkdirSync(dirname(NO_CLUSTER), { recursive: true })
+    writeFileSync(NO_CLUSTER, 'create_main_cluster = false\n')
+  }
   if (
     apt(['update', '-qq']) !== 0 ||
     apt(['install', '-y', '-qq', '--no-install-recommends', ...missing]) !== 0
   ) {
     console.error('set-up: the packages cannot be installed; what needs them is skipped or says so')
   }
+  rmSync(NO_CLUSTER, { force: true })
 } else if (missing.length > 0) {
   console.log(
     `set-up: these Debian packages are missing: ${missing.join(' ')}; as root they are installed here`,
