@@ -322,7 +322,7 @@ coordinator_wrapper() {
 #!/bin/sh
 umask 077
 export DROVER_HOME=$DATA
-case \${1:-} in install | restore | export) ROOT=stays ;; *) ROOT=no ;; esac
+case \${1:-} in install | restore | export | migrate | standby) ROOT=stays ;; *) ROOT=no ;; esac
 if [ "\$(id -u)" -eq 0 ] && [ \$ROOT = no ]; then exec runuser -u drover -- $CURRENT/node $CURRENT/coordinator.mjs "\$@"; fi
 exec $CURRENT/node $CURRENT/coordinator.mjs "\$@"
 END
@@ -426,6 +426,7 @@ tell_next() {
   addresses=$(ip -4 -o address show scope global 2>/dev/null | awk '{ split($4, part, "/"); print part[1] }' || true)
   for address in ${addresses:-ADDRESS}; do say "  sudo $command init --advertise https://$address:8443"; done
   say "To replace a lost coordinator instead, run: sudo $command-coordinator restore"
+  say "To add a standby to one on PostgreSQL: sudo $command-coordinator standby --advertise https://ADDRESS:8443"
 }
 
 uninstall() {

@@ -4,7 +4,7 @@ import { createClient } from './client/client.ts'
 import { decodeText, dial } from '@drover/protocol/node'
 import { promptSecret } from './input/prompt-secret.ts'
 import type { Io } from './io.ts'
-import { readPinnedProfile, writeProfile } from './client/profile.ts'
+import { type Profile, readPinnedProfile, writeProfile } from './client/profile.ts'
 import { runCli } from './program.ts'
 
 const MAX_STDIN_BYTES = 1_048_576
@@ -34,6 +34,15 @@ const readStandardInput = async (): Promise<Buffer> => {
   return Buffer.concat(chunks)
 }
 
+/** A read-only profile still works: each command then learns the URLs again. */
+const saveUrls = (profile: Profile): void => {
+  try {
+    writeProfile(profile)
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error
+  }
+}
+
 const io: Io = {
   out: (text) => void process.stdout.write(text),
   err: (text) => void process.stderr.write(text),
@@ -51,6 +60,7 @@ const io: Io = {
       err: io.err,
       sleep: io.sleep,
       onPinChange: (profile) => writeProfile(profile),
+      onUrlsChange: saveUrls,
     }),
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
   readInput: async () => decodeText(await readStandardInput()),

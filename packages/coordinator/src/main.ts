@@ -5,52 +5,84 @@ import { PROCESS_TERMINAL } from './commands/prompt.ts'
 import type { DatabaseCommandContext } from './commands/init.ts'
 import { startSystemdWatchdog } from './system/systemd-watchdog.ts'
 import { runWithClockChangeRestart } from './startup/restart-on-clock-change.ts'
-import { createLog } from './system/log.ts'
+import { createLog, type Log } from './system/log.ts'
 import { readSettings } from './system/data-dir.ts'
 import { containerHostAddresses, localAddresses } from './system/local-addresses.ts'
 import { runProgram } from './program.ts'
+import { startAfterStandby } from './standby/start-after-standby.ts'
 import { start } from './start.ts'
+import type { StartOptions } from './startup/create-context.ts'
+import { readDatabaseUrl } from './store/database-url.ts'
 
 const here = dirname(fileURLToPath(import.meta.url))
 /** The version of this build, put in by the bundler. */
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
-const serve = async (
-  { dataDir, nativeBinding }: DatabaseCommandContext,
-  unlock: () => void,
-): Promise<void> => {
+const startOptionsOf = ({ dataDir, nativeBinding }: DatabaseCommandContext, log: Log): StartOptions => ({
+  dataDir,
+  assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
+  version,
+  log,
+  addresses:
+    process.env['DROVER_CONTAINER'] === '1'
+      ? containerHostAddresses(readSettings(dataDir).advertise)
+      : localAddresses(),
+  proxies: proxySettingsFromEnv(process.env),
+  ...(nativeBinding === undefined ? {} : { nativeBinding }),
+})
+
+/**
+ * Replaces this process with a new one that has the same process id. Nothing that was under way goes on, and
+ * no supervisor is needed or sees a failure.
+ */
+const restartProcess = (): never => {
+  process.execve?.(
+    process.execPath,
+    [process.execPath, ...process.execArgv, ...process.argv.slice(1)],
+    process.env,
+  )
+  process.exit(1)
+}
+
+const serve = async (target: DatabaseCommandContext, unlock: () => void): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
-  const begin = () =>
-    start({
-      dataDir,
-      assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
-      version,
-      log,
-      addresses:
-        process.env['DROVER_CONTAINER'] === '1'
-          ? containerHostAddresses(readSettings(dataDir).advertise)
-          : localAddresses(),
-      proxies: proxySettingsFromEnv(process.env),
-      ...(nativeBinding === undefined ? {} : { nativeBinding }),
-    })
+  const url = readDatabaseUrl(target.dataDir)
+  const now = { isServing: false, isStopping: false }
+  const onLost = ({ message }: Error): void => {
+    log.error({}, `${message}: ${now.isStopping ? 'stopping' : 'restarting as a standby'}`)
+    if (now.isStopping) process.exit(0)
+    restartProcess()
+  }
+  const begin = async () => {
+    now.isServing = false
+    const options = startOptionsOf(target, log)
+    const started = await (url === undefined
+      ? start(options)
+      : startAfterStandby({ ...options, url, onLost }))
+    now.isServing = true
+    return started
+  }
   const failed = (error: unknown): void => {
     log.error({ error }, 'restart failed')
     process.exit(1)
   }
-  const running = await runWithClockChangeRestart({ begin, failed })
+  const starting = runWithClockChangeRestart({ begin, failed })
+  // A standby may wait for months, so it is supervised and can be stopped from the beginning.
+  if (url === undefined) await starting
   const stopWatchdog = startSystemdWatchdog(process.env)
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-    process.once(signal, () => {
-      stopWatchdog()
-      running
-        .stop()
-        .finally(unlock)
-        .then(
-          () => process.exit(0),
-          () => process.exit(1),
-        )
-    })
+  const stop = async (): Promise<void> => {
+    now.isStopping = true
+    stopWatchdog()
+    if (now.isServing) await (await starting).stop().finally(unlock)
   }
+  for (const signal of ['SIGTERM', 'SIGINT'] as const)
+    process.once(signal, () => {
+      stop().then(
+        () => process.exit(0),
+        () => process.exit(1),
+      )
+    })
+  await starting
 }
 
 process.exitCode = await runProgram(process.argv.slice(2), {
@@ -62,3 +94,5 @@ process.exitCode = await runProgram(process.argv.slice(2), {
   err: (text) => void process.stderr.write(text),
   ...PROCESS_TERMINAL,
 })
+// After a failed start, an open connection would keep the process and its lock alive.
+if (process.exitCode !== 0 && process.argv[2] === 'serve') process.exit()

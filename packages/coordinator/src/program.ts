@@ -12,6 +12,9 @@ import {
   runRecoverCommand,
 } from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
+import { runMigrateCommand } from './commands/postgres/migrate.ts'
+import { readDatabaseUrlFile } from './commands/postgres/read-secrets.ts'
+import { runStandbyCommand } from './commands/postgres/standby.ts'
 import { prepareServe } from './commands/prepare-serve.ts'
 import { runPromoteCommand } from './commands/promote.ts'
 import type { Terminal } from './commands/prompt.ts'
@@ -29,9 +32,10 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator install               install or upgrade it as a service on this machine; needs root
                           [--uninstall [--purge]]
   drover-coordinator serve                 listen for hosts and the drover command (what the service runs)
-  drover-coordinator health                exit with 0 if the running coordinator is healthy
+  drover-coordinator health                exit with 0 if the running coordinator is healthy, or a standby
   drover-coordinator init --advertise URL  create keys and settings, and print login details as JSON
                           [--listen 0.0.0.0:8443] [--owner NAME] [--recovery-key-file FILE | --no-recovery-key]
+                          [--database-url-file FILE|-]
   drover-coordinator recover               print a new API token, as JSON
                           [--owner NAME] [--role admin|operator|auditor|viewer]
   drover-coordinator backup FILE           write a verified backup of the database
@@ -47,6 +51,10 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator rotate signing        replace the key that signs orders, once a backup of it has left the machine
                           [--without HOST] [--now]
   drover-coordinator promote               after restoring an older database: make hosts accept this coordinator's orders
+  drover-coordinator migrate               move this stopped coordinator from SQLite to an empty PostgreSQL database
+                          [--database-url-file FILE|-]
+  drover-coordinator standby --advertise URL   make this machine a standby of the coordinator on a PostgreSQL database
+                          [--kek-file FILE|-] [--database-url-file FILE|-] [--listen 0.0.0.0:8443]
   drover-coordinator web-tls               serve your own certificate to browsers; without options, check it
                           [--url https://NAME:9443 --cert FILE --key FILE [--listen 0.0.0.0:9443] | --off]
   drover-coordinator --version
@@ -107,9 +115,18 @@ const commandsOf = ({
     },
     install: async (args) => installService(here, args),
     init: async (args) => {
-      print(JSON.stringify(await runInitCommand(args, target, (text) => err(`${text}\n`))))
+      const { urlFile } = ARGUMENT_PARSERS.init(args)
+      const databaseUrl =
+        urlFile === undefined ? undefined : await readDatabaseUrlFile(urlFile, { ...terminal, env })
+      print(
+        JSON.stringify(await runInitCommand(args, { ...target, databaseUrl }, (text) => err(`${text}\n`))),
+      )
       err(INIT_NEXT_STEPS)
     },
+    migrate: async (args) =>
+      runMigrateCommand(ARGUMENT_PARSERS.migrate(args), { ...target, ...terminal, env }),
+    standby: async (args) =>
+      runStandbyCommand(ARGUMENT_PARSERS.standby(args), { ...target, ...terminal, env }),
     recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),
     backup: async (args) => print(await runBackupCommand(ARGUMENT_PARSERS.backup(args), target)),
     export: async (args) => runExportCommand(ARGUMENT_PARSERS.export(args), { ...target, version, out }),

@@ -17,6 +17,7 @@ import { createHub, type Hub, type HubLimits } from './hub/index.ts'
 import { createMessageHandlers } from './sessions/message-handlers.ts'
 import { createConnectionHandlers } from './sessions/session-events.ts'
 import { flushHostReports } from './context/host-reports.ts'
+import { createSharingTasks, syncKeys } from './standby/tasks.ts'
 import { endpointsFor } from './takeover/addresses.ts'
 import { createBackgroundTasks } from './tasks/index.ts'
 import { createWebTlsTask } from './tasks/reload-web-tls.ts'
@@ -38,13 +39,17 @@ export type RunningCoordinator = {
  */
 type Limits = { readonly policy?: Partial<HubLimits>; readonly limits?: ApiLimits }
 
+/** `beforeListen` frees the port on which a standby has been answering. */
+type Hooks = { readonly beforeListen?: () => void }
+
 /** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
 export const start = async ({
   policy = {},
   limits = API_LIMITS,
+  beforeListen,
   ...options
-}: StartOptions & Limits): Promise<RunningCoordinator> => {
-  const { context, loop, opened, setHub } = await createContext(options)
+}: StartOptions & Limits & Hooks): Promise<RunningCoordinator> => {
+  const { context, loop, opened, sharing, setHub } = await createContext(options)
   const { settings, log } = context
   if (removePartialUploads(context.dataDir.artifacts) > 0)
     log.warn({}, 'removed incomplete imports: the coordinator was stopped while they were running')
@@ -54,6 +59,7 @@ export const start = async ({
   setHub(hub)
   const app = await buildApp(context, limits)
   hub.attach(app.server)
+  beforeListen?.()
   await app.listen({ host: settings.listen.host, port: settings.listen.port })
   const web = createWebListener(context, {
     api: app.server,
@@ -61,6 +67,7 @@ export const start = async ({
   })
   const stopTasks = startTasks(context, [
     ...createBackgroundTasks(context, opened.backup),
+    ...(sharing === null ? [] : createSharingTasks(context, sharing)),
     createWebTlsTask(web),
   ])
   loop.wake(null)
@@ -77,6 +84,8 @@ export const start = async ({
       log.error({ error }, "host reports can't be stored"),
     )
     await app.close()
+    if (sharing !== null)
+      await syncKeys(context).catch((error: unknown) => log.error({ error }, "the keys can't be shared"))
     await opened.close()
   }
   return {

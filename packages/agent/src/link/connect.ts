@@ -1,6 +1,5 @@
 import { presentEpochStatement } from '@drover/protocol/node'
 import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
-import { BACKOFF, backoffMs, refusalBackoffMs } from '../core/backoff.ts'
 import { attemptConnection } from './connection-attempt.ts'
 import { type CoordinatorSearch, createCoordinatorSearch } from './coordinator-search.ts'
 import { createServerClock, type ServerClock } from './server-clock.ts'
@@ -9,11 +8,11 @@ import type { HandshakeResult } from './handshake.ts'
 import {
   LinkClosed,
   type Link,
-  type DisconnectCause,
   type LinkMessageSchemas,
   type LinkOptions,
   type LinkTimeouts,
 } from './types.ts'
+import { type AttemptOutcome, createUrlRotation } from './url-rotation.ts'
 
 /** The default timeouts and intervals, as defined by the protocol. */
 export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
@@ -70,16 +69,15 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
 
 const keepConnected = async <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): Promise<void> => {
   const { options, times, search } = running
-  for (let failures = 0, urlIndex = 0; !isStopped(running); failures += 1) {
+  const rotation = createUrlRotation(times.stable)
+  while (!isStopped(running)) {
     const urls = await knownUrls(options)
     if (isStopped(running)) return
-    const url = search.takeFound() ?? urls[urlIndex % urls.length] ?? ''
+    const url = search.takeFound() ?? rotation.pick(urls)
     options.onState({ kind: 'connecting', url })
     const outcome = await tryOnce(running, url)
     if (isStopped(running)) return
-    if (outcome.openMs >= times.stable) failures = 0
-    urlIndex = outcome.openMs === 0 ? urlIndex + 1 : 0
-    const defaultDelayMs = delayAfter(outcome, failures)
+    const defaultDelayMs = rotation.delayAfter(outcome, { url, count: urls.length })
     const retryInMs = times.retry === null ? defaultDelayMs : times.retry(defaultDelayMs)
     search.noteFailure(url, outcome.cause, retryInMs)
     options.onState({ kind: 'waiting', cause: outcome.cause, retryInMs })
@@ -96,8 +94,6 @@ const knownUrls = async <M extends LinkMessageSchemas>(options: LinkOptions<M>):
   const others = [...(await options.store.endpoints()), ...options.coordinator.urls]
   return [...new Set(last === undefined ? others : [last, ...others])]
 }
-
-type AttemptOutcome = { cause: DisconnectCause; retryAfterMs: number; openMs: number }
 
 const tryOnce = async <M extends LinkMessageSchemas>(
   running: ConnectionLoop<M>,
@@ -151,8 +147,10 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
   running.session = runSession(options, result, times)
   options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs })
   const close = await running.session.ended
+  const hasTimedOut = running.session.hasTimedOut()
   running.session = null
   return {
+    hasTimedOut,
     cause: { code: 'ended', close, detail: 'session ended' },
     retryAfterMs: 0,
     openMs: performance.now() - result.acceptedAt,
@@ -170,16 +168,6 @@ const persistOrDisconnect = async (
     result.socket.terminate()
     throw error
   }
-}
-
-const delayAfter = (outcome: AttemptOutcome, failures: number): number => {
-  const { cause, retryAfterMs } = outcome
-  if (cause.code !== 'refused') return backoffMs(failures, Math.random())
-  return refusalBackoffMs(
-    { code: cause.refuse, retryAfterMs: Math.min(retryAfterMs, BACKOFF.hourMs) },
-    failures,
-    Math.random(),
-  )
 }
 
 const sleep = async (ms: number, signal: AbortSignal): Promise<void> => {

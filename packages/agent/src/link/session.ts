@@ -24,6 +24,8 @@ export type AgentSession = {
   send: (t: string, body: unknown, options?: SendOptions) => Promise<void>
   bye: () => Promise<void>
   ended: Promise<number>
+  /** Whether it ended because nothing arrived any more, as from a frozen coordinator. */
+  hasTimedOut: () => boolean
 }
 
 type Pending = { resolve: () => void; reject: (error: Error) => void }
@@ -58,7 +60,11 @@ export const runSession = <M extends LinkMessageSchemas>(
     unacknowledged: new Map(),
     inbox: Promise.resolve(),
   }
-  const idleTimer = setTimeout(() => socket.terminate(), times.dead)
+  let hasTimedOut = false
+  const idleTimer = setTimeout(() => {
+    hasTimedOut = true
+    socket.terminate()
+  }, times.dead)
   const sendHeartbeat = (): void => {
     const { t, body } = reports.heartbeat()
     send(running, { t, body, options: {} }).catch(() => undefined)
@@ -94,6 +100,7 @@ export const runSession = <M extends LinkMessageSchemas>(
       await bye(running)
     },
     ended,
+    hasTimedOut: () => hasTimedOut,
   }
 }
 

@@ -1,7 +1,5 @@
-import type { X509Certificate } from 'node:crypto'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
-import type { Socket } from 'node:net'
-import { connect, type TLSSocket } from 'node:tls'
+import type { TLSSocket } from 'node:tls'
 import type { Readable } from 'node:stream'
 import {
   API_LEVEL,
@@ -10,17 +8,16 @@ import {
   type FileUploadRoute,
   type JsonRoute,
   ProblemSchema,
-  proxySettingsFromEnv,
   type RouteResponse,
   type RouteInput,
   type RouteName,
   ROUTES,
   routeUrl,
 } from '@drover/protocol'
-import { tunnelIfProxied, certificatePin } from '@drover/protocol/node'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError, errorMessageOf } from '../cli-error.ts'
-import { verifyNewPin } from './verify-new-pin.ts'
+import { CliError } from '../cli-error.ts'
+import { unreachableError } from './connect.ts'
+import { createFailover, type Exchange, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
 import { tryParseJson } from './parse-pasted-json.ts'
@@ -54,43 +51,34 @@ export type Client = {
   ) => Promise<IncomingMessage>
 }
 
-/**
- * Client callbacks: `sleep` waits before a retry, `err` prints a notice about the wait, and `onPinChange`
- * saves the profile after the coordinator's TLS key has changed.
- */
-export type ClientHooks = {
-  readonly err: (text: string) => void
-  readonly sleep: (ms: number) => Promise<void>
-  readonly onPinChange?: (profile: Profile) => void
-}
+export type ClientHooks = FailoverHooks
 
 /**
  * Creates a client that sends nothing until the server's key matches the pin in the profile. If it is rate
  * limited with a Retry-After of up to a minute, it waits and retries, except for file uploads.
  */
 export const createClient = (given: Profile, hooks: ClientHooks): Client => {
-  let profile = given
-  const send = async (outgoing: OutgoingRequest): Promise<IncomingMessage> => {
-    const { socket, currentProfile } = await connectPinned(profile)
-    if (currentProfile !== profile) hooks.onPinChange?.(currentProfile)
-    profile = currentProfile
-    return sendOn(socket, profile, outgoing)
-  }
+  const coordinators = createFailover(given, hooks)
+  const exchange = <T>(outgoing: OutgoingRequest, read: Exchange<T>['read']): Promise<T> =>
+    coordinators.exchange({
+      repeats: outgoing.method === 'GET' ? 'always' : outgoing.file === undefined ? 'if-unread' : 'never',
+      send: (socket, profile) => sendOn(socket, profile, outgoing),
+      read,
+    })
   return {
     call: async (name, ...ask) => {
       const outgoing = buildRequest(name, ask)
-      return parseResponse(
-        name,
-        await withRateLimitRetry(hooks, async () => readResponse(profile, await send(outgoing))),
-      )
+      return parseResponse(name, await withRateLimitRetry(hooks, () => exchange(outgoing, readResponse)))
     },
-    upload: async (name, ask, file) =>
-      parseResponse(name, await readResponse(profile, await send({ ...buildRequest(name, [ask]), file }))),
-    open: async (name, ...ask) => {
-      const response = await send(buildRequest(name, ask))
-      if (response.statusCode !== 200) throw toCliError(await readResponse(profile, response))
-      return response
+    upload: async (name, ask, file) => {
+      // The file can be read only once, so the active coordinator is found first.
+      if (coordinators.hasStandbys()) await exchange(buildRequest('health.read', []), readResponse)
+      return parseResponse(name, await exchange({ ...buildRequest(name, [ask]), file }, readResponse))
     },
+    open: (name, ...ask) =>
+      exchange(buildRequest(name, ask), async (profile, response) =>
+        response.statusCode === 200 ? response : toCliError(await readResponse(profile, response)),
+      ).then((opened) => (opened instanceof CliError ? Promise.reject(opened) : opened)),
   }
 }
 
@@ -171,68 +159,6 @@ const sendOn = (socket: TLSSocket, profile: Profile, outgoing: OutgoingRequest):
     }
   })
 }
-
-/** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
-const openProxyTunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
-  try {
-    return await tunnelIfProxied(url, proxySettingsFromEnv(process.env), AbortSignal.timeout(TIMEOUT_MS))
-  } catch (error) {
-    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
-      remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
-    })
-  }
-}
-
-/** A verified connection to the coordinator, and the profile to use from now on (its pin may have changed). */
-type PinnedConnection = { readonly socket: TLSSocket; readonly currentProfile: Profile }
-
-const connectPinned = async (profile: Profile): Promise<PinnedConnection> => {
-  const socket = await connectTls(profile)
-  const found = pinOf(socket.getPeerX509Certificate())
-  const currentProfile = found === profile.pin ? profile : await verifyNewPin(profile, found)
-  if (currentProfile !== null) return { socket, currentProfile }
-  socket.destroy()
-  throw new CliError(
-    1,
-    `the server at ${profile.url} isn't the coordinator in your profile: its key has pin ${found}`,
-    {
-      remedy:
-        'Either something else is answering at this address, or the coordinator was set up again: compare the pin, then log in again with `drover login`.',
-    },
-  )
-}
-
-/** Opens a TLS connection without verifying the peer or sending any data. */
-const connectTls = async (profile: Profile): Promise<TLSSocket> => {
-  const url = new URL(profile.url)
-  const through = await openProxyTunnel(profile, url)
-  return new Promise((resolve, reject) => {
-    const host = url.hostname.replaceAll(/[[\]]/g, '')
-    const socket = connect({
-      ...(through === null
-        ? { host, port: Number(url.port === '' ? '443' : url.port) }
-        : { socket: through }),
-      rejectUnauthorized: false,
-      minVersion: 'TLSv1.3',
-      timeout: TIMEOUT_MS,
-    })
-    socket.once('secureConnect', () => {
-      socket.setTimeout(0)
-      resolve(socket)
-    })
-    socket.once('timeout', () => socket.destroy(new Error('no response within 30 s')))
-    socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
-  })
-}
-
-const pinOf = (certificate: X509Certificate | undefined): string =>
-  certificate === undefined ? '' : certificatePin(certificate)
-
-const unreachableError = (profile: Profile, error: Error): CliError =>
-  new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
-    remedy:
-      'Check that drover-coordinator.service is running there and that this machine can reach its port.',
-  })
 
 const readBody = async (profile: Profile, response: IncomingMessage): Promise<string> => {
   const chunks: Buffer[] = []

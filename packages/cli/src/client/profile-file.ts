@@ -21,7 +21,8 @@ export const ProfileSchema = z.strictObject({
    */
   epoch: z.int().min(0).exactOptional(),
 })
-export type Profile = z.infer<typeof ProfileSchema>
+/** `urls` are those of all coordinators on PostgreSQL, the one that answered last first. */
+export type Profile = z.infer<typeof ProfileSchema> & { readonly urls?: readonly string[] }
 
 const faultOf = (json: unknown, { issues: [issue] }: z.ZodError): string =>
   json === null ? "it isn't valid JSON" : [...(issue?.path ?? []).map(String), issue?.message].join(': ')
@@ -48,21 +49,26 @@ export const readProfileFile = (path: string): Profile => {
 }
 
 /**
- * The coordinator's start counter (epoch) is stored in its own file next to the profile, because the first
- * released CLI rejects a profile with an `epoch` field.
+ * The coordinator's start counter (epoch) and the standbys' URLs are stored in their own file next to the
+ * profile, because released CLIs reject a profile with more fields.
  */
 export const epochPath = (profile: string): string => `${profile}.epoch`
 
-const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
+const EpochSchema = z.object({
+  key: z.string(),
+  epoch: z.int().min(0).exactOptional(),
+  urls: z.array(ProfileSchema.shape.url.refine((url) => URL.canParse(url))).exactOptional(),
+})
 
 /**
  * Reads the saved start counter (epoch) of the coordinator. Ignores one saved for a different coordinator
  * key, because an older CLI may have logged in to another coordinator without updating the epoch file.
  */
-const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
+const readEpoch = (path: string, key: string): Pick<Profile, 'epoch' | 'urls'> => {
   if (!existsSync(epochPath(path))) return {}
   const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
-  return data?.key === key ? { epoch: data.epoch } : {}
+  const { key: savedKey, ...saved } = data ?? { key: null }
+  return savedKey === key ? saved : {}
 }
 
 export const writePrivate = (path: string, content: string | Uint8Array): void => {
@@ -75,9 +81,10 @@ export const writePrivate = (path: string, content: string | Uint8Array): void =
 const toJson = (value: object): string => `${JSON.stringify(value, null, 2)}\n`
 
 /** Writes a profile atomically, readable only by its owner. */
-export const writeProfileFile = ({ epoch, ...profile }: Profile, path: string): void => {
+export const writeProfileFile = ({ epoch, urls, ...profile }: Profile, path: string): void => {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  if (epoch !== undefined) writePrivate(epochPath(path), toJson({ key: profile.key, epoch }))
+  if (epoch !== undefined || urls !== undefined)
+    writePrivate(epochPath(path), toJson({ key: profile.key, epoch, urls }))
   writePrivate(path, toJson(profile))
 }
 

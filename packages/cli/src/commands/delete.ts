@@ -1,4 +1,5 @@
 import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { forgetCoordinator } from '../actions/forget-coordinator.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -22,25 +23,28 @@ type Options = {
 
 const HELP = `
 What happens to each:
-  cluster   k3s is uninstalled from all its hosts, and its data is deleted
-  host      Drover forgets it; it must not be in a cluster
-  token     it is revoked
-  secret    its value is deleted; the cluster's spec must not use it
-  artifact  it is removed from the coordinator's cache
+  cluster      k3s is uninstalled from all its hosts, and its data is deleted
+  host         Drover forgets it; it must not be in a cluster
+  token        it is revoked
+  secret       its value is deleted; the cluster's spec must not use it
+  artifact     it is removed from the coordinator's cache
+  coordinator  Drover forgets a standby; it must be offline
 
 Example: drover delete host node-4
          drover delete cluster home --confirm home`
 
-/** `drover delete cluster|host|token|secret|artifact NAME` */
+/** `drover delete cluster|host|token|secret|artifact|coordinator NAME` */
 export const deleteResource: CliCommand = (program, io) => {
   program
     .command('delete')
     .alias('remove')
-    .description('delete a cluster, a host, a token, a secret or a cached file')
-    .addArgument(nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact', 'secret']))
+    .description('delete a cluster, a host, a token, a secret, a cached file or a standby')
+    .addArgument(
+      nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact', 'secret', 'coordinator']),
+    )
     .argument(
       '<name>',
-      'name of the cluster, host or secret, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
+      'name of the cluster, host, secret or coordinator, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
     )
     .option('--confirm <name>', 'the name again, instead of typing it when asked')
     .option('-y, --yes', 'delete a host without asking; a cluster needs --confirm')
@@ -57,6 +61,7 @@ export const deleteResource: CliCommand = (program, io) => {
         throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
       if (what === 'secret') return deleteSecret(io, argument, options)
       if (what === 'artifact') return removeArtifact(io, argument)
+      if (what === 'coordinator') return forgetCoordinator(io, argument)
       const name = nameArgument(argument)
       return what === 'token' ? revokeToken(io, parseTokenId(name)) : removeHost(io, name, options)
     })

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { type ApiTokenResponse, completeHttpsUrl, hasPermission } from '@drover/protocol'
 import { BIN_FOLDERS } from '@drover/protocol/systems'
 import * as z from 'zod'
 import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, fileErrorText } from '../cli-error.ts'
 import { type Client, createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -32,6 +32,7 @@ type InitOptions = {
   readonly advertise: readonly string[]
   readonly listen?: string
   readonly recoveryKeyFile?: string
+  readonly databaseUrlFile?: string
 }
 
 const collect = (text: string, before: readonly string[]): readonly string[] => {
@@ -67,6 +68,10 @@ export const init: CliCommand = (program, io) => {
       '--listen <address>',
       'address and port to listen on (default 0.0.0.0:8443; [::]:8443 where --advertise has an IPv6 address)',
     )
+    .option(
+      '--database-url-file <file>',
+      'use PostgreSQL instead of SQLite: a file with its postgres:// URL, or - for standard input',
+    )
     .option(...RECOVERY_KEY_FILE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: sudo drover init --advertise 10.0.0.11')
@@ -89,13 +94,19 @@ export const init: CliCommand = (program, io) => {
         throw new CliError(1, 'this command needs root', {
           remedy: `Run it with sudo: sudo drover init --advertise ${options.advertise[0] ?? 'https://ADDRESS:8443'}`,
         })
-      const output = run(binary, [
-        'init',
-        // The key is created below, because the coordinator's user may not be able to write the user's file.
-        '--no-recovery-key',
-        ...options.advertise.flatMap((url) => ['--advertise', url]),
-        ...(options.listen === undefined ? [] : ['--listen', options.listen]),
-      ])
+      const databaseUrl = await readDatabaseUrl(io, options.databaseUrlFile)
+      const output = run(
+        binary,
+        [
+          'init',
+          // The key is created below, because the coordinator's user may not be able to write the user's file.
+          '--no-recovery-key',
+          ...options.advertise.flatMap((url) => ['--advertise', url]),
+          ...(options.listen === undefined ? [] : ['--listen', options.listen]),
+          ...(databaseUrl === undefined ? [] : ['--database-url-file', '-']),
+        ],
+        databaseUrl,
+      )
       run('systemctl', ['restart', 'drover-coordinator'])
       const credentials = CredentialsSchema.parse(JSON.parse(output))
       await saveProfile(io, credentials, async (client) => {
@@ -161,8 +172,8 @@ const saveProfile = async (
     key: credentials.key,
     token: credentials.token,
   }
-  const profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
-  const client = createClient(profile, io)
+  let profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
+  const client = createClient(profile, { ...io, onUrlsChange: (next) => void (profile = next) })
   const access = await fetchCurrentTokenInfo(client)
   writeProfile(profile)
   io.out(
@@ -200,8 +211,25 @@ const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
   }
 }
 
-const run = (command: string, args: readonly string[]): string => {
-  const done = spawnSync(command, [...args], { encoding: 'utf8' })
+/** The coordinator gets it on standard input, because its user may not be able to read the file. */
+const readDatabaseUrl = async (io: Io, file: string | undefined): Promise<string | Buffer | undefined> => {
+  if (file === undefined) return undefined
+  if (file.includes('://'))
+    throw new CliError(
+      2,
+      '--database-url-file takes a file, because other users can see a URL in the list of processes',
+    )
+  try {
+    return file === '-' ? await io.readInput() : readFileSync(file)
+  } catch (error) {
+    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`, {
+      remedy: 'Check the path, then run this again.',
+    })
+  }
+}
+
+const run = (command: string, args: readonly string[], input: string | Buffer = ''): string => {
+  const done = spawnSync(command, [...args], { encoding: 'utf8', input })
   if (done.status === 0) return done.stdout
   throw new CliError(1, `${command} ${args[0] ?? ''} failed: ${done.error?.message ?? done.stderr.trim()}`)
 }

@@ -2,7 +2,7 @@ import { Argument } from 'commander'
 import type { CoordinatorRecovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { createClient } from '../client/client.ts'
-import { ProfileSchema, profilePath, writeProfile } from '../client/profile.ts'
+import { type Profile, ProfileSchema, profilePath, writeProfile } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
@@ -31,8 +31,10 @@ const connect = async (io: Io, args: readonly string[]): Promise<void> => {
   const url = args[0]?.replace(/\/$/, '') ?? ''
   if (args.length !== 1 || !ProfileSchema.shape.url.safeParse(url).success)
     throw new CliError(2, 'name the new address: drover recovery connect https://ADDRESS:8443')
-  let profile = { ...io.profile(), url }
-  const client = createClient(profile, { ...io, onPinChange: (next) => void (profile = next) })
+  const { urls: _outdated, ...saved } = io.profile()
+  let profile: Profile = { ...saved, url }
+  const update = (next: Profile): void => void (profile = next)
+  const client = createClient(profile, { ...io, onPinChange: update, onUrlsChange: update })
   await client.call('access.own')
   writeProfile(profile)
   printResult(io, { url, profile: profilePath() }, `${profilePath()} now uses the coordinator at ${url}.\n`)

@@ -6,6 +6,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchClusters } from '../queries/clusters.ts'
 import { listConditions } from '../queries/conditions.ts'
+import { renderCoordinatorsLine } from '../render/resources/coordinators.ts'
 import { isWaitingPlan } from '../render/resources/plans.ts'
 import { warnIfTokenExpiresSoon } from '../queries/current-token.ts'
 import { healthSummaryOf, fetchOverview, summariesOf } from '../queries/overview.ts'
@@ -73,13 +74,19 @@ const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
 const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
   findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
 
+const buildCoordinatorsLine = async (io: Io, name: string | undefined): Promise<string> =>
+  name === undefined
+    ? renderCoordinatorsLine((await io.client().call('coordinator.list').catch(nullOnCliError)) ?? [])
+    : ''
+
 const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
   if (io.json !== undefined) {
     printResult(io, await fetchClustersWithSummary(io, name))
     return warnIfTokenExpiresSoon(io)
   }
   const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
-  io.out(`${await buildStatusText(io, name)}${renderCoordinatorFindings(findings, io.columns)}`)
+  const [clusters, coordinators] = [await buildStatusText(io, name), await buildCoordinatorsLine(io, name)]
+  io.out(`${clusters}${coordinators}${renderCoordinatorFindings(findings, io.columns)}`)
   await warnIfTokenExpiresSoon(
     io,
     findings.map(({ said: message }) => message.args['id']),

@@ -4,6 +4,7 @@ import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fas
 import { useSlowReaderTimeout } from './middleware/slow-reader-timeout.ts'
 import { useBodyTimeout } from './middleware/body-timeout.ts'
 import { limitConnections } from './middleware/connection-limits.ts'
+import { useCoordinatorsHeader } from './middleware/coordinators-header.ts'
 import { useErrorHandler } from './middleware/error-handler.ts'
 import { useOriginCheck } from './middleware/origin-check.ts'
 import { useIdempotency } from './middleware/idempotency.ts'
@@ -51,6 +52,7 @@ export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS)
   limitConnections(app.server, limits.connections)
   useBodyTimeout(app)
   useSlowReaderTimeout(app)
+  useCoordinatorsHeader(app, context)
   useApiLevel(app, context)
   useOriginCheck(app, context)
   useAuthorization(app, context, limits)

@@ -107,9 +107,12 @@ export const writeArchive = async (
   })
 }
 
+export const manifestPathOf = (archive: string): string =>
+  archive.slice(0, -ARCHIVE_SUFFIX.length) + MANIFEST_SUFFIX
+
 /** Deletes a backup's files, the manifest first. */
 export const removeArchive = async ({ path }: Pick<LocalArchive, 'path'>): Promise<void> => {
-  await rm(path.slice(0, -ARCHIVE_SUFFIX.length) + MANIFEST_SUFFIX, { force: true })
+  await rm(manifestPathOf(path), { force: true })
   await rm(path, { force: true })
 }
 

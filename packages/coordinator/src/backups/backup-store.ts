@@ -29,6 +29,8 @@ export type BackupStore = {
   readonly append: (snapshot: BackupRef, from: number, body: AsyncIterable<Uint8Array>) => Promise<number>
   readonly readUpload: (snapshot: BackupRef) => Promise<EncryptedBackup>
   readonly removeUpload: (snapshot: BackupRef) => Promise<void>
+  /** Resolves once a standby that takes over would find this archive. */
+  readonly share: (archive: NonNullable<BackupFile['archive']>) => Promise<void>
   /** Deletes a backup's files, if they exist. */
   readonly remove: (files: Pick<BackupFile, 'archive' | 'legacyPath'>) => Promise<void>
   /**

@@ -1,7 +1,7 @@
 import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
-import { removeArchive, streamFile } from '../archives/archive-files.ts'
+import { manifestPathOf, removeArchive, streamFile } from '../archives/archive-files.ts'
 import { type ArchiveListDeps, removeUnfinishedArchives } from '../archives/list-archives.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../releases/partial-uploads.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../system/free-space.ts'
@@ -25,13 +25,18 @@ const PARTIAL_UPLOAD_TTL_MS = 7 * 86_400_000
 const uploadFileIn = (folder: string, { name, sha256 }: Snapshot): string =>
   join(folder, `${SnapshotNameSchema.parse(name)}.${sha256.slice(0, 12)}${PARTIAL_UPLOAD_SUFFIX}`)
 
+const filesOf = ({ path }: { readonly path: string }): readonly string[] => [path, manifestPathOf(path)]
+
 const remove: BackupStore['remove'] = async ({ archive, legacyPath }) => {
   if (legacyPath !== undefined) await rm(legacyPath, { force: true })
   if (archive !== undefined) await removeArchive(archive)
 }
 
 /** `freeBytes` returns the free disk space at a path. */
-type Deps = ArchiveListDeps & { readonly freeBytes: (path: string) => Promise<number> }
+type Deps = ArchiveListDeps & {
+  readonly freeBytes: (path: string) => Promise<number>
+  readonly shareFiles?: (paths: readonly string[]) => Promise<void>
+}
 
 /** Creates the store, with one folder per cluster under `root`. */
 export const createFolderBackupStore = (root: string, deps: Deps): BackupStore => {
@@ -69,7 +74,15 @@ export const createFolderBackupStore = (root: string, deps: Deps): BackupStore =
       return { bytes: (await stat(path)).size, data: streamFile(path) }
     },
     removeUpload: async (backup) => rm(await uploadPathOf(backup), { force: true }),
-    remove,
+    share: async (archive) => deps.shareFiles?.([`${dirname(archive.path)}.owner`, ...filesOf(archive)]),
+    remove: async (files) => {
+      await remove(files)
+      const { archive, legacyPath } = files
+      await deps.shareFiles?.([
+        ...(archive === undefined ? [] : filesOf(archive).toReversed()),
+        ...(legacyPath === undefined ? [] : [legacyPath]),
+      ])
+    },
     removeStaleUploads: (now) =>
       withStorageErrorHints(root, async () => {
         const folders = await listFolders()

@@ -48,6 +48,7 @@ export const installBackup = async (
   if (archive.manifest.cluster === null) throw new Error(`${archive.path} isn't a cluster's backup`)
   const { uid, snapshot } = archive.manifest.cluster
   const { cluster } = snapshot
+  await context.backups.share(archive)
   await context.uploads.withBackupLock(snapshot, async () => {
     const unused = await context.withLock(async () => {
       const current = backupOfClusterUid(context.state, uid, snapshot)

@@ -105,13 +105,34 @@ export const ARGUMENT_PARSERS = {
       advertise: { type: 'string', multiple: true },
       listen: { type: 'string' },
       owner: OWNER_OPTION,
+      'database-url-file': STRING,
       'recovery-key-file': { type: 'string' },
       'no-recovery-key': { type: 'boolean', default: false },
     })
     const { advertise, listen, owner, 'recovery-key-file': file, 'no-recovery-key': isSkipped } = values
     if (isSkipped && file !== undefined) refuseCommand('--recovery-key-file contradicts --no-recovery-key')
     const recoveryKey = isSkipped ? null : { file }
-    return { advertise: advertise ?? refuseCommand(ADVERTISE_HINT), listen, owner, recoveryKey }
+    return {
+      advertise: advertise ?? refuseCommand(ADVERTISE_HINT),
+      listen,
+      owner,
+      recoveryKey,
+      urlFile: values['database-url-file'],
+    }
+  },
+  migrate: (args: Args): string | undefined =>
+    parseCommandArguments(args, { 'database-url-file': STRING }).values['database-url-file'],
+  standby: (args: Args) => {
+    const { values } = parseCommandArguments(args, {
+      advertise: { type: 'string', multiple: true },
+      listen: STRING,
+      'database-url-file': STRING,
+      'kek-file': STRING,
+    })
+    const { advertise, listen, 'database-url-file': urlFile, 'kek-file': kekFile } = values
+    if (urlFile === '-' && kekFile === '-')
+      refuseCommand('only one of --kek-file and --database-url-file can be standard input')
+    return { advertise: advertise ?? refuseCommand(ADVERTISE_HINT), listen, urlFile, kekFile }
   },
   recover: (args: Args) => {
     const { owner, role } = parseCommandArguments(args, {

@@ -7,7 +7,12 @@ import { type DataDir, readSettings } from '../system/data-dir.ts'
 import { refuseCommand } from './arguments.ts'
 
 const TIMEOUT_MS = 10_000
-const HealthSchema = z.object({ status: z.string(), version: z.string() })
+const HealthSchema = z.object({
+  status: z.string(),
+  version: z.string(),
+  database: z.string().optional(),
+  message: z.string().optional(),
+})
 const LOOPBACK_OF = new Map([
   ['0.0.0.0', '127.0.0.1'],
   ['', '127.0.0.1'],
@@ -23,7 +28,10 @@ const fetchHealth = async (host: string, port: number): Promise<Uint8Array> => {
   )
 }
 
-/** `health`: asks the running coordinator of this data directory, and throws unless it is healthy. */
+/**
+ * `health`: asks the running coordinator of this data directory, and throws unless it is healthy or a
+ * standby.
+ */
 export const runHealthCommand = async (dataDir: DataDir): Promise<string> => {
   const { host, port } = readSettings(dataDir).listen
   const body = await fetchHealth(LOOPBACK_OF.get(host) ?? host, port).catch((error: Error) =>
@@ -32,9 +40,14 @@ export const runHealthCommand = async (dataDir: DataDir): Promise<string> => {
   const health = parseJsonBytesAs(HealthSchema, body)
   if (!health.ok)
     return refuseCommand(`the answer on port ${String(port)} isn't a coordinator's health report.`)
-  if (health.value.status !== 'ok')
+  const { status, version, database, message = '' } = health.value
+  if (status === 'standby')
+    return database === 'ok'
+      ? `coordinator ${version} is healthy: ${message}`
+      : refuseCommand(`${message}. See its log.`)
+  if (status !== 'ok')
     refuseCommand(
       `the coordinator can't use its database. See its log, and check the free space in ${dataDir.root}.`,
     )
-  return `coordinator ${health.value.version} is healthy`
+  return `coordinator ${version} is healthy`
 }

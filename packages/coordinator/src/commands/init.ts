@@ -13,20 +13,14 @@ import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { generateToken, formatToken } from '@drover/protocol/node'
 import { tokenDigest } from '../api/middleware/authenticate.ts'
 import { generateRecoveryKey } from '../archives/recovery-key.ts'
-import {
-  type DataDir,
-  initDataDir,
-  readKeys,
-  readSettings,
-  type Settings,
-  SettingsSchema,
-} from '../system/data-dir.ts'
+import { type DataDir, readKeys, readSettings, type Settings, SettingsSchema } from '../system/data-dir.ts'
 import { openDatabase } from '../startup/open-database.ts'
 import { loginDetailsOf } from '../system/login-details.ts'
 import { insertApiToken } from '../store/api-tokens.ts'
 import { readRecoveryKeys, recoveryKeysSetting } from '../store/recovery-keys.ts'
 import { writeSetting } from '../store/settings.ts'
 import { ADVERTISE_HINT, ARGUMENT_PARSERS, parseListenAddress, refuseCommand } from './arguments.ts'
+import { initOnDatabase } from './postgres/init-on-postgres.ts'
 import { fileErrorText } from '../system/file-error-text.ts'
 
 const DAY_MS = 86_400_000
@@ -54,12 +48,12 @@ export type DatabaseCommandContext = {
  */
 export const runInitCommand = async (
   argv: readonly string[],
-  target: DatabaseCommandContext,
+  target: DatabaseCommandContext & { readonly databaseUrl?: string | undefined },
   show: (text: string) => void = () => undefined,
 ): Promise<InitOutput> => {
   const { advertise, listen, owner, recoveryKey } = ARGUMENT_PARSERS.init(argv)
   const settings = settingsFrom(advertise, listen)
-  await initDataDir(target.dataDir, settings)
+  await initOnDatabase(target, settings, target.databaseUrl)
   try {
     if (recoveryKey !== null) await ensureRecoveryKey(target, { ...recoveryKey, owner, show })
     return await newApiToken(target, { owner, role: 'admin' })

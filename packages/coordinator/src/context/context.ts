@@ -24,6 +24,7 @@ export type Context = {
   readonly removals: Revocations
   readonly keys: CoordinatorKeys
   readonly dataDir: DataDir
+  /** `advertise` includes the URLs of the standbys. */
   readonly settings: Settings
   readonly epoch: number
   readonly startedAt: Time
@@ -32,6 +33,11 @@ export type Context = {
   readonly questions: PendingQueries
   /** Storage for etcd snapshot backups. */
   readonly backups: BackupStore
+  /**
+   * On PostgreSQL, stores artifacts or backups for the standbys now, or their deletion. It never throws,
+   * because a task tries again and reports the failure.
+   */
+  readonly shareFiles: (paths: readonly string[]) => Promise<void>
   readonly uploads: BackupUploadTracker
   /** Returns the free bytes on the file system that contains the path. */
   readonly freeBytes: (path: string) => Promise<number>

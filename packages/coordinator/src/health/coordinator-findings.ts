@@ -10,6 +10,7 @@ import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS, POLICY_TASKS } from '
 import type { FleetState } from '../state/fleet-state.ts'
 import { findWebCertificateProblems } from './web-certificate.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
+import { findStandbyProblems } from './standbys.ts'
 import { findJoinTokenProblems } from './join-tokens.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
@@ -87,6 +88,7 @@ const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
 export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
   ...findSuperseded(context.state),
   ...findUnconfirmedDbRestore(context.state),
+  ...findStandbyProblems(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),
   ...(await findJoinTokenProblems(context)),

@@ -32,6 +32,7 @@ import {
   type NotificationChannelRow,
   updateNotificationChannel,
 } from '../store/notification-channels.ts'
+import { findStandbyProblems } from '../health/standbys.ts'
 import { supersededAlertCauses } from '../takeover/supersede.ts'
 import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
 import { coordinatorAlertsOf } from './coordinator-alerts.ts'
@@ -68,20 +69,20 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
 type Problems = {
   readonly overview: Overview
   readonly backups: readonly Finding[]
-  readonly joinTokens: readonly Summary[]
+  readonly others: readonly Summary[]
 }
 
 /** A channel for one cluster hears nothing about the coordinator. */
 const causesFor = (
   { now: clock, startedAt, state }: Context,
   { shown: { cluster }, notices }: NotificationChannelRow,
-  { overview, backups, joinTokens }: Problems,
+  { overview, backups, others }: Problems,
 ): readonly Summary[] => {
   const now = clock()
   const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
   const summaries = buildSummaries(overview, options, now)
   return [
-    ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...joinTokens] : summaries),
+    ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...others] : summaries),
     ...rolloutAlertsOf(state, cluster),
     ...alertsAwaitingGrace(notices, { startedAt, now }),
   ]
@@ -134,5 +135,10 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
     await findJoinTokenProblems(context),
     ({ args }) => `join token ${String(args['id'])}`,
   )
-  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, joinTokens })))
+  const standbys = coordinatorAlertsOf(
+    findStandbyProblems(context.state),
+    ({ args }) => `standby ${String(args['url'])}`,
+  )
+  const others = [...joinTokens, ...standbys]
+  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, others })))
 }

@@ -11,7 +11,7 @@ import { loadCoordinatorBackups } from '../archives/coordinator-backups.ts'
 import { createFolderBackupStore } from '../backups/folder-store.ts'
 import { createUploadTracker } from '../backups/uploads.ts'
 import { freeDiskBytes } from '../system/free-space.ts'
-import { type DataDir, readKeys, readSettings } from '../system/data-dir.ts'
+import { type DataDir, readKeyEncryptionKey, readKeys, readSettings } from '../system/data-dir.ts'
 import { asRemovedHost } from '../enrolment/remove-host.ts'
 import type { Hub } from '../hub/index.ts'
 import type { Log } from '../system/log.ts'
@@ -20,11 +20,17 @@ import { channelServerUrlOf, createReleaseChannels } from '../releases/release-c
 import { createReleaseChecksums } from '../releases/release-checksums.ts'
 import { loadDatabaseRestoreState } from '../operations/database-restore-hold.ts'
 import { createSpecThread } from '../specs/spec-thread.ts'
-import { openDatabase } from './open-database.ts'
+import { type LockOptions, openDatabase } from './open-database.ts'
+import type { Publisher } from '../shared-files/publisher.ts'
+import { loadCoordinators, withStandbys } from '../standby/known-coordinators.ts'
+import { openSharing } from '../standby/open-sharing.ts'
+import type { Machine } from '../standby/own-record.ts'
+import { readDatabaseUrl } from '../store/database-url.ts'
+import type { OpenedDatabase } from '../store/db.ts'
 import { openRevocations, type Revocations } from '../context/revocations.ts'
 import { readRevokedIds, reapplyRevocations } from '../store/revocations.ts'
 import { incrementEpoch, readSetting } from '../store/settings.ts'
-import type { OpenedDatabase, OpenDatabaseOptions } from '../store/sqlite/open.ts'
+import type { OpenDatabaseOptions } from '../store/sqlite/open.ts'
 import { activateNextSigningKey } from '../system/next-signing-key.ts'
 import { createLock } from '../system/lock.ts'
 import { loadFleetState } from '../state/load.ts'
@@ -47,6 +53,10 @@ export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
   readonly proxies?: ProxySettings
   /** How long a plan request waits for hosts to respond or become idle. Defaults to 8 s. */
   readonly hostWaitTimeoutMs?: number
+  /** On PostgreSQL: how to wait for the lock. Without it, the start fails if another coordinator is active. */
+  readonly lock?: LockOptions
+  /** Called once this coordinator has the lock, before it changes its data directory. */
+  readonly onLocked?: () => Promise<void>
 }
 
 /** A context with the handles that its owner needs to set the hub once and to shut everything down. */
@@ -55,35 +65,54 @@ export type OpenedContext = {
   readonly loop: ReconcileLoop
   readonly opened: OpenedDatabase
   readonly setHub: (hub: Hub) => void
+  /** Null on SQLite. */
+  readonly sharing: { readonly machine: Machine; readonly publisher: Publisher } | null
 }
 
 /**
- * Opens the database, loads the state and increments the coordinator's start counter (epoch). It doesn't
+ * Opens the database, increments the coordinator's start counter (epoch) and loads the state. It doesn't
  * start listening or planning.
  */
 export const createContext = async (options: StartOptions): Promise<OpenedContext> => {
-  const {
-    dataDir,
-    log,
-    version,
-    wallTime = options.now ?? Date.now,
-    now = createMonotonicClock({ wallTime }),
-    hostWaitTimeoutMs = 8_000,
-    proxies,
-    addresses = [],
-    freeBytes = freeDiskBytes,
-  } = options
-  const settings = readSettings(dataDir)
-  const { opened, keys } = await openDataDir({ ...options, now: now() })
-  const { db } = opened
-  const backups = createFolderBackupStore(dataDir.snapshots, { keys, log, freeBytes })
+  const { dataDir, log, wallTime = options.now ?? Date.now } = options
+  const isShared = readDatabaseUrl(dataDir) !== undefined
+  // Damaged settings and keys must be reported before a migration changes the database.
+  readSettings(dataDir)
+  if (isShared) readKeyEncryptionKey(dataDir)
+  else await readKeys(dataDir)
+  const opened = await openDatabase(dataDir, { lock: {}, ...options, now: (options.now ?? wallTime)() })
+  try {
+    await options.onLocked?.()
+    const publisher = isShared ? await openSharing(opened.db, dataDir, log) : null
+    return await loadContext({ ...options, wallTime }, { opened, publisher })
+  } catch (error) {
+    await opened.close()
+    throw error
+  }
+}
+
+const loadContext = async (
+  options: StartOptions & Pick<Context, 'wallTime'>,
+  { opened, publisher }: { readonly opened: OpenedDatabase; readonly publisher: Publisher | null },
+): Promise<OpenedContext> => {
+  const { dataDir, log, version, wallTime, proxies, addresses = [], freeBytes = freeDiskBytes } = options
+  const { now = createMonotonicClock({ wallTime }), hostWaitTimeoutMs = 8_000 } = options
+  const [{ db }, settings] = [opened, readSettings(dataDir)]
+  const machine: Machine = { settings, version, addresses }
+  if (publisher === null)
+    await activateNextSigningKey(dataDir, ((await readSetting<number>(db, 'epoch')) ?? 0) + 1)
+  const keys = await readKeys(dataDir)
+  const epoch = await incrementEpoch(db)
+  const shareFiles: Context['shareFiles'] = async (paths) =>
+    publisher?.publish(paths).catch((error: unknown) => log.warn({ error }, "a file can't be shared yet"))
+  const backups = createFolderBackupStore(dataDir.snapshots, { keys, log, freeBytes, shareFiles })
   const removals = await syncRevocations(opened, { dataDir, now: now() })
   await assignBackupOwners({ db, keys, log, backups })
   const state = await loadFleetState(db, now(), backups)
   await loadCoordinatorBackups({ state, dataDir, keys, log })
-  const epoch = await incrementEpoch(db)
   const events = createEventBus()
   await loadDatabaseRestoreState({ db, state, removals, now, log, ...events })
+  if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
   const hubRef: { hub: Hub | null } = { hub: null }
   // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.
   const loop = createReconcileLoop(() => context)
@@ -92,18 +121,18 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     dataDir,
     log,
     version,
-    settings,
+    ...withStandbys(machine, state),
     keys,
     now,
     wallTime,
     hostWaitTimeoutMs,
     dial,
-    location: { addresses, port: settings.listen.port },
     ...events,
     emitEvent: (event) => commit(context, { events: [event] }),
     state,
     removals,
     backups: withDefaultClusterUid(backups, state),
+    shareFiles,
     freeBytes,
     epoch,
     startedAt: now(),
@@ -121,19 +150,8 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
       return hubRef.hub
     },
   }
-  return { context, loop, opened, setHub: (hub) => void (hubRef.hub = hub) }
-}
-
-/** Opens the database and reads the keys, after activating a new signing key that is ready. */
-const openDataDir = async (
-  options: OpenDatabaseOptions & { readonly dataDir: DataDir },
-): Promise<Pick<Context, 'keys'> & { readonly opened: OpenedDatabase }> => {
-  const { dataDir } = options
-  // Damaged keys must be reported before a migration changes the database.
-  await readKeys(dataDir)
-  const opened = await openDatabase(dataDir, options)
-  await activateNextSigningKey(dataDir, ((await readSetting<number>(opened.db, 'epoch')) ?? 0) + 1)
-  return { opened, keys: await readKeys(dataDir) }
+  const sharing = publisher && { machine, publisher }
+  return { context, loop, opened, sharing, setHub: (hub) => void (hubRef.hub = hub) }
 }
 
 /**

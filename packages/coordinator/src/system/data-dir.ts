@@ -55,6 +55,7 @@ export const dataDirAt = (root: string) => ({
   settings: join(root, 'config.json'),
   database: join(root, 'drover.db'),
   removed: join(root, 'removed'),
+  sharedRevisions: join(root, 'shared-revisions.json'),
   backups: join(root, 'backups'),
   artifacts: join(root, 'artifacts'),
   snapshots: join(root, 'snapshots'),
@@ -94,6 +95,9 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
       'internal',
       `${home.kek} is missing, but there is a database: restore the key file from a backup`,
     )
+  // A key that is created here mustn't replace the one that other coordinators share.
+  if (existsSync(home.sharedRevisions) && ![home.signing, home.tlsKey].every((file) => existsSync(file)))
+    writeFileDurably(home.sharedRevisions, '{}\n')
   if (!existsSync(home.signing))
     writeFileDurably(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
   if (!existsSync(home.kek)) writeFileDurably(home.kek, randomBytes(32).toString('hex'))
@@ -105,7 +109,9 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
  * Returns the hand-edited settings (mirrors and metrics networks), which survive a repeated `init` unless the
  * file is damaged.
  */
-const preservedSettings = (home: DataDir): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
+export const preservedSettings = (
+  home: DataDir,
+): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
   const read = SettingsSchema.safeParse(existsSync(home.settings) ? readSettingsJson(home) : null)
   const { releaseBase, channelBase, metricsFrom } = read.success ? read.data : {}
   return {
@@ -136,7 +142,10 @@ const parseJsonOrNull = (text: string): unknown => {
 }
 
 /** Creates a TLS certificate for the advertised addresses, with a new key unless one is given. */
-export const createTlsCertificate = ({ advertise }: Settings, keyPem?: string): Promise<Certificate> => {
+export const createTlsCertificate = (
+  { advertise }: Pick<Settings, 'advertise'>,
+  keyPem?: string,
+): Promise<Certificate> => {
   const hosts = advertise.map((url) => new URL(url).hostname.replaceAll(/[[\]]/g, ''))
   const names = [...new Set([...hosts, 'localhost', '127.0.0.1'])]
   return makeCertificate({ names, ...(keyPem === undefined ? {} : { keyPem }) })

@@ -7,6 +7,7 @@ import { coordinatorUrlSchema, type HelloBody, type SignedEpochStatement } from 
 import { commit } from '../context/commit.ts'
 import type { ChangeDeps, Context } from '../context/context.ts'
 import type { HubSession } from '../hub/index.ts'
+import { urlsOf } from '../state/coordinators.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { isSuperseded, TAKEOVER_SETTING_KEYS } from '../state/recovery.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
@@ -37,7 +38,8 @@ const keepsTakeoverInfo = ({ takes }: HelloBody): boolean => takes?.includes('ta
 export const sendTakeoverInfo = (context: Deps, session: HubSession): void => {
   if (!keepsTakeoverInfo(session.hello)) return
   const holders = session.state === 'pending' ? [] : context.state.recovery.holderUrls
-  const fallbacks = [...holders, urlAt(context, '127.0.0.1')]
+  const standbys = urlsOf(context.state.coordinators.values().drop(1))
+  const fallbacks = [...[...standbys, ...holders].slice(0, MAX_ENDPOINTS - 1), urlAt(context, '127.0.0.1')]
   session.send('takeover.keep', { fallbacks, signed: epochStatementOf(context) }).catch(() => undefined)
 }
 

@@ -5,6 +5,7 @@ import { filterRequestedSnapshots } from '../backups/provenance.ts'
 import type { ChangeDeps, Context } from '../context/context.ts'
 import { type CopyVerdict, judgeCopies } from '../core/backups/copy-retention.ts'
 import { RECENT_DAYS } from '../core/backups/retention.ts'
+import { confirmActive } from '../standby/confirm-active.ts'
 import type { BackupLocation } from '../state/archives.ts'
 import { fetchKeyOf, isFetchOpen } from '../state/backup-fetches.ts'
 import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
@@ -109,6 +110,7 @@ export const pruneTarget = async (
   await before.refresh?.(signal)
   await supersedeOnNewerBackup(context)
   for (const copy of (await due(current())).toReversed()) {
+    await confirmActive(context)
     signal.throwIfAborted()
     assertMayPrune(context)
     // The target was removed, or its settings were changed.

@@ -1,6 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../context/context.ts'
+import { confirmActive } from '../standby/confirm-active.ts'
 import { type LocalArchive, localArchives } from '../state/archives.ts'
 import type { OwnBackups } from './own-backups.ts'
 import { createRetrySchedule } from './retry-schedule.ts'
@@ -8,7 +9,7 @@ import { selectUploads } from './select-uploads.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { isDamage } from './target-store.ts'
 
-export type WorkerDeps = Pick<Context, 'state' | 'now' | 'log' | 'epoch'>
+export type WorkerDeps = Pick<Context, 'db' | 'state' | 'now' | 'log' | 'epoch'>
 
 /** Lists one target and uploads to it, in the background. */
 export type TargetWorker = {
@@ -70,6 +71,7 @@ export const createTargetWorker = (
   const list = async (signal: AbortSignal): Promise<void> => {
     await location.refresh(signal)
     listedAt = now()
+    await confirmActive(context)
     if (!isSuperseded()) await backups.discardPartial(localArchives(state), signal)
   }
   const upload = (archive: LocalArchive) => async (signal: AbortSignal) => {

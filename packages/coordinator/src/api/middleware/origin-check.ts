@@ -15,6 +15,8 @@ const ANY_ADDRESS_ROUTES: readonly (RouteName | undefined)[] = [
   'recovery.announce',
 ]
 
+const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]']
+
 const isRouteForHosts = ({ routeOptions: { config } }: FastifyRequest): boolean =>
   config.route?.right === 'ticket' || ANY_ADDRESS_ROUTES.includes(config.name)
 
@@ -23,17 +25,13 @@ const isRouteForHosts = ({ routeOptions: { config } }: FastifyRequest): boolean 
  * cross-site requests other than links to the web page, and those with both a cookie and a bearer token.
  */
 export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'state'>): void => {
-  const allowed = new Set([
-    'localhost',
-    '127.0.0.1',
-    '[::1]',
-    ...context.settings.advertise.map((url) => new URL(url).hostname),
-  ])
-  const origins = new Set(context.settings.advertise.map((url) => new URL(url).origin))
+  // The list grows when a standby is added.
+  const advertised = (): readonly URL[] => context.settings.advertise.map((url) => new URL(url))
   const isOwnName = (host: string): boolean => {
     const name = host.replace(/:\d{1,5}$/, '').toLowerCase()
     const { served } = context.state.webTls
-    return allowed.has(name) || (served !== null && new URL(served.url).hostname === name)
+    const isAllowed = LOOPBACK_NAMES.includes(name) || advertised().some(({ hostname }) => hostname === name)
+    return isAllowed || (served !== null && new URL(served.url).hostname === name)
   }
   app.addHook('onRequest', async (request) => {
     const { host = '' } = request.headers
@@ -41,7 +39,7 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'st
       throw new DroverError('request.host', "this coordinator doesn't advertise that name")
     if (request.raw.url?.startsWith('/') !== true)
       throw new DroverError('request.invalid', 'the request target must be a path')
-    if (!isPageNavigation(request)) rejectCrossSite(request, origins)
+    if (!isPageNavigation(request)) rejectCrossSite(request, advertised)
   })
 }
 
@@ -49,11 +47,17 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'st
  * Rejects a request from another site. Besides the advertised origins it accepts the one that matches the
  * Host header, because a user may open the web page through a tunnel.
  */
-const rejectCrossSite = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
+const rejectCrossSite = (
+  { headers, routeOptions }: FastifyRequest,
+  advertised: () => readonly URL[],
+): void => {
   const { host = '', origin = `https://${host}`, cookie, 'sec-fetch-site': site } = headers
   const takesCookie = routeOptions.config.route?.right === 'public' || isWebPageRequest(headers)
   if (cookie !== undefined && !takesCookie)
     throw new DroverError('request.invalid', 'this API only accepts cookies from its own web page')
-  if ((origin !== `https://${host}` && !origins.has(origin)) || site === 'cross-site')
+  if (
+    (origin !== `https://${host}` && advertised().every((url) => url.origin !== origin)) ||
+    site === 'cross-site'
+  )
     throw new DroverError('auth.forbidden', 'the request comes from a page on another site')
 }

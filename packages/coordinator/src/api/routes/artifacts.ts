@@ -36,7 +36,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     (await readArtifacts(db)).map((one) => (isInCache(dataDir, one) ? one : { ...one, missing: true })),
 
   'artifact.import': async (
-    { db, dataDir, now, wake, freeBytes },
+    { db, dataDir, now, wake, freeBytes, shareFiles },
     { params: { sha256 }, query, body, headers },
   ) => {
     const message = describeSpaceShortage(
@@ -46,6 +46,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     )
     if (message !== null) throw new DroverError('storage.full', message)
     const size = await receiveUpload(body, { path: join(dataDir.artifacts, sha256), sha256 })
+    await shareFiles([join(dataDir.artifacts, sha256)])
     const artifact = { ...query, sha256, size, addedAt: now() }
     await writeArtifact(db, artifact)
     wake(null)
@@ -63,6 +64,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     // Delete the file first. If this is interrupted, the artifact is still listed and the removal can be
     // repeated.
     await rm(join(context.dataDir.artifacts, sha256), { force: true })
+    await context.shareFiles([join(context.dataDir.artifacts, sha256)])
     if (!(await context.withLock(() => deleteArtifact(context.db, sha256))))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     context.wake(null)

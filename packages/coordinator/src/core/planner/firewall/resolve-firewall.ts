@@ -29,11 +29,14 @@ const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean 
     return cidr !== null && addresses.some((ip) => cidrContains(cidr, ip))
   })
 
-/** Returns the coordinator's port if one of its machine's addresses belongs to this host, otherwise null. */
+/**
+ * Returns the port of the coordinator or a standby if one of its addresses belongs to this host, otherwise
+ * null.
+ */
 const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
-  coordinator !== undefined && addressesOf(host).some((ip) => coordinator.addresses.includes(ip))
-    ? coordinator.port
-    : null
+  (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find(({ addresses }) =>
+    addressesOf(host).some((ip) => addresses.includes(ip)),
+  )?.port ?? null
 
 type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node' | 'external'>

@@ -1,7 +1,9 @@
 import type { ClusterSpec, HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 
 /** The addresses of the coordinator's machine, and the port that hosts connect to. */
-export type CoordinatorAddress = { readonly addresses: readonly string[]; readonly port: number }
+type MachineAddress = { readonly addresses: readonly string[]; readonly port: number }
+
+export type CoordinatorAddress = MachineAddress & { readonly standbys?: readonly MachineAddress[] }
 
 /** A host's latest connection to the coordinator: its source address, and whether it is still online. */
 export type HostConnection = {

@@ -1,0 +1,72 @@
+import type { X509Certificate } from 'node:crypto'
+import type { Socket } from 'node:net'
+import { connect, type TLSSocket } from 'node:tls'
+import { proxySettingsFromEnv } from '@drover/protocol'
+import { certificatePin, tunnelIfProxied } from '@drover/protocol/node'
+import { CliError, errorMessageOf } from '../cli-error.ts'
+import type { Profile } from './profile.ts'
+import { verifyNewPin } from './verify-new-pin.ts'
+
+/** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
+const openProxyTunnel = async (profile: Profile, url: URL, timeoutMs: number): Promise<Socket | null> => {
+  try {
+    return await tunnelIfProxied(url, proxySettingsFromEnv(process.env), AbortSignal.timeout(timeoutMs))
+  } catch (error) {
+    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
+      remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
+    })
+  }
+}
+
+/** A verified connection to the coordinator, and the profile to use from now on (its pin may have changed). */
+type PinnedConnection = { readonly socket: TLSSocket; readonly currentProfile: Profile }
+
+export const connectPinned = async (profile: Profile, timeoutMs: number): Promise<PinnedConnection> => {
+  const socket = await connectTls(profile, timeoutMs)
+  const found = pinOf(socket.getPeerX509Certificate())
+  const currentProfile = found === profile.pin ? profile : await verifyNewPin(profile, found)
+  if (currentProfile !== null) return { socket, currentProfile }
+  socket.destroy()
+  throw new CliError(
+    1,
+    `the server at ${profile.url} isn't the coordinator in your profile: its key has pin ${found}`,
+    {
+      remedy:
+        'Either something else is answering at this address, or the coordinator was set up again: compare the pin, then log in again with `drover login`.',
+    },
+  )
+}
+
+/** Opens a TLS connection without verifying the peer or sending any data. */
+export const connectTls = async (profile: Profile, timeoutMs: number): Promise<TLSSocket> => {
+  const url = new URL(profile.url)
+  const through = await openProxyTunnel(profile, url, timeoutMs)
+  return new Promise((resolve, reject) => {
+    const host = url.hostname.replaceAll(/[[\]]/g, '')
+    const socket = connect({
+      ...(through === null
+        ? { host, port: Number(url.port === '' ? '443' : url.port) }
+        : { socket: through }),
+      rejectUnauthorized: false,
+      minVersion: 'TLSv1.3',
+    })
+    socket.setTimeout(timeoutMs)
+    socket.once('secureConnect', () => {
+      socket.setTimeout(0)
+      resolve(socket)
+    })
+    socket.once('timeout', () =>
+      socket.destroy(new Error(`no response within ${String(timeoutMs / 1000)} s`)),
+    )
+    socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
+  })
+}
+
+const pinOf = (certificate: X509Certificate | undefined): string =>
+  certificate === undefined ? '' : certificatePin(certificate)
+
+export const unreachableError = (profile: Profile, error: Error): CliError =>
+  new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
+    remedy:
+      'Check that drover-coordinator.service is running there and that this machine can reach its port.',
+  })

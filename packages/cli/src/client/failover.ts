@@ -1,0 +1,170 @@
+import type { IncomingMessage } from 'node:http'
+import type { TLSSocket } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
+import { COORDINATORS_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
+import { CliError } from '../cli-error.ts'
+import { connectPinned, connectTls } from './connect.ts'
+import { type Profile, ProfileSchema } from './profile.ts'
+
+/**
+ * `sleep` waits before a retry, and `err` prints a notice about the wait. The others save the profile after
+ * the coordinator's TLS key or the coordinators' URLs have changed.
+ */
+export type FailoverHooks = {
+  readonly err: (text: string) => void
+  readonly sleep: (ms: number) => Promise<void>
+  readonly onPinChange?: (profile: Profile) => void
+  readonly onUrlsChange?: (profile: Profile) => void
+}
+
+/** One request. `if-unread` repeats it only if no active coordinator can have received it. */
+export type Exchange<T> = {
+  readonly repeats: 'always' | 'if-unread' | 'never'
+  readonly send: (socket: TLSSocket, profile: Profile) => Promise<IncomingMessage>
+  readonly read: (profile: Profile, response: IncomingMessage) => Promise<T>
+}
+
+export type Failover = {
+  readonly hasStandbys: () => boolean
+  readonly exchange: <T>(exchange: Exchange<T>) => Promise<T>
+}
+
+type Session = { profile: Profile; readonly hooks: FailoverHooks }
+type Miss = { readonly error: CliError; readonly isStandby: boolean }
+type Outcome<T> = { readonly value: T } | Miss
+
+const MAX_URLS = 17
+const PAUSE_MS = 250
+/** With other addresses to try, a frozen coordinator mustn't hold a command up for long. */
+const CONNECT_TIMEOUT_MS = { alone: 30_000, first: 3_000, later: 8_000 } as const
+/** How long to wait for a takeover: if a standby has answered, and if nothing has. */
+const PATIENCE_MS = { standby: 45_000, unreachable: 5_000 } as const
+const NOTICE_AFTER_MS = 2_000
+const PROBE_INTERVAL_MS = 5_000
+
+const urlsOf = ({ url, urls = [] }: Profile): readonly string[] => [...new Set([...urls, url])]
+
+const listedUrls = ({ headers }: IncomingMessage): readonly string[] =>
+  String(headers[COORDINATORS_HEADER] ?? '')
+    .split(' ')
+    .filter((url) => ProfileSchema.shape.url.safeParse(url).success && URL.canParse(url))
+
+/** Remembers the coordinators that the active one lists, after the URL at which it has answered. */
+const rememberUrls = (session: Session, url: string, response: IncomingMessage): void => {
+  const [{ urls: before, ...rest }, listed] = [session.profile, listedUrls(response)]
+  const urls = listed.length === 0 ? undefined : [...new Set([url, ...listed])].slice(0, MAX_URLS)
+  if (isDeepStrictEqual(urls, before)) return
+  session.profile = urls === undefined ? { ...rest, url } : { ...rest, urls }
+  session.hooks.onUrlsChange?.(session.profile)
+}
+
+/** Ends a connection whose coordinator has frozen. A response may take long, but a TLS handshake never does. */
+const closeIfFrozen = (socket: TLSSocket, target: Profile): void => {
+  const probe = (): void =>
+    void connectTls(target, PROBE_INTERVAL_MS).then(
+      (other) => other.destroy(),
+      () => socket.destroy(new Error('it has stopped responding')),
+    )
+  const timer = setInterval(probe, PROBE_INTERVAL_MS).unref()
+  socket.once('close', () => clearInterval(timer))
+}
+
+const connectTo = async (session: Session, url: string, timeoutMs: number): Promise<TLSSocket> => {
+  const target = { ...session.profile, url }
+  const { socket, currentProfile } = await connectPinned(target, timeoutMs)
+  if (currentProfile !== target) {
+    session.profile = { ...currentProfile, url: session.profile.url }
+    session.hooks.onPinChange?.(session.profile)
+  }
+  if (session.profile.urls !== undefined) closeIfFrozen(socket, target)
+  return socket
+}
+
+const standbyMiss = (session: Session, url: string, response: IncomingMessage): Miss => {
+  response.destroy()
+  const urls = [...new Set([...urlsOf(session.profile), ...listedUrls(response)])].slice(0, 2 * MAX_URLS)
+  session.profile = { ...session.profile, urls }
+  const reason =
+    response.headers[STANDBY_HEADER] === 'no-database' ? "can't reach PostgreSQL" : 'is a standby'
+  const remedy = 'Run the command again.'
+  return { error: new CliError(1, `the coordinator at ${url} ${reason}`, { remedy }), isStandby: true }
+}
+
+const interrupted = ({ message }: CliError): CliError =>
+  new CliError(1, message, {
+    remedy:
+      'It may have received the request. A standby takes over within seconds: check with drover status, and run the command again if needed.',
+  })
+
+const tryUrl = async <T>(
+  session: Session,
+  { url, timeoutMs }: { readonly url: string; readonly timeoutMs: number },
+  { repeats, send, read }: Exchange<T>,
+): Promise<Outcome<T>> => {
+  let isSent = false
+  try {
+    const socket = await connectTo(session, url, timeoutMs)
+    isSent = true
+    const response = await send(socket, { ...session.profile, url })
+    if (response.headers[STANDBY_HEADER] !== undefined) return standbyMiss(session, url, response)
+    // An error may come from a load balancer, which lists no coordinators.
+    if ((response.statusCode ?? 500) < 300) rememberUrls(session, url, response)
+    return { value: await read({ ...session.profile, url }, response) }
+  } catch (error) {
+    if (!(error instanceof CliError) || session.profile.urls === undefined) throw error
+    if (isSent && repeats !== 'always') throw interrupted(error)
+    return { error, isStandby: false }
+  }
+}
+
+/** Tries each URL once, including those that a standby names meanwhile. */
+const tryAll = async <T>(
+  session: Session,
+  exchange: Exchange<T>,
+  timeoutMs: number,
+): Promise<{ readonly value: T } | { readonly misses: readonly Miss[] }> => {
+  const misses = new Map<string, Miss>()
+  for (;;) {
+    const url = urlsOf(session.profile).find((one) => !misses.has(one))
+    if (url === undefined) return { misses: [...misses.values()] }
+    const limit = session.profile.urls === undefined ? CONNECT_TIMEOUT_MS.alone : timeoutMs
+    const outcome = await tryUrl(session, { url, timeoutMs: limit }, exchange)
+    if ('value' in outcome) return outcome
+    if (outcome.isStandby && exchange.repeats === 'never') throw outcome.error
+    misses.set(url, outcome)
+  }
+}
+
+const exchangeWithActive = async <T>(session: Session, exchange: Exchange<T>): Promise<T> => {
+  let hasNoticed = false
+  for (let spentMs = 0; ; spentMs += PAUSE_MS) {
+    const began = performance.now()
+    const outcome = await tryAll(session, exchange, CONNECT_TIMEOUT_MS[spentMs === 0 ? 'first' : 'later'])
+    if ('value' in outcome) return outcome.value
+    spentMs += performance.now() - began
+    const { misses } = outcome
+    if (spentMs > PATIENCE_MS[misses.some(({ isStandby }) => isStandby) ? 'standby' : 'unreachable'])
+      throw new CliError(
+        1,
+        `no coordinator is active: ${misses.map(({ error }) => error.message).join('; ')}`,
+        {
+          remedy:
+            "Check that PostgreSQL is up, and see the coordinators' logs: journalctl -u drover-coordinator",
+        },
+      )
+    if (!hasNoticed && spentMs > NOTICE_AFTER_MS) {
+      session.hooks.err('waiting for a coordinator to take over\n')
+      hasNoticed = true
+    }
+    await session.hooks.sleep(PAUSE_MS)
+  }
+}
+
+/** Sends requests to the active coordinator. Until a response lists others, there is one attempt at one URL. */
+export const createFailover = (profile: Profile, hooks: FailoverHooks): Failover => {
+  const session: Session = { profile, hooks }
+  return {
+    hasStandbys: () => session.profile.urls !== undefined,
+    exchange: (exchange) => exchangeWithActive(session, exchange),
+  }
+}

@@ -1,0 +1,14 @@
+import { COORDINATORS_HEADER } from '@drover/protocol/wire'
+import type { Context } from '../../context/context.ts'
+import type { Api } from '../types.ts'
+
+/** On PostgreSQL, tells clients where to look after a failover. */
+export const useCoordinatorsHeader = (
+  app: Api,
+  { state, settings }: Pick<Context, 'state' | 'settings'>,
+): void => {
+  if (state.coordinators.size === 0) return
+  app.addHook('onRequest', async (_request, reply) => {
+    reply.raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
+  })
+}
