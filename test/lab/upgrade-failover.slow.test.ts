@@ -122,7 +122,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
       'the backup',
       async () =>
         (await listResources(site, 'snapshots', SnapshotResponseSchema)).find(
-          ({ name, copy }) => name === snapshot && copy,
+          ({ name, copied }) => name === snapshot && copied !== null,
         ) ?? null,
     )
     const since = Date.now()
@@ -136,7 +136,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     await awaitStates(/8444 active, 8443 standby/)
     rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
     const since = Date.now()
-    await site.must(['restore', 'home', snapshot, '--confirm', 'home', '--no-wait'], SLOW)
+    await site.must(['restore', 'home', '--snapshot', snapshot, '--confirm', 'home'], SLOW)
     second.kill('SIGSTOP')
     await awaitStates(/8443 active/)
     await until(

@@ -131,7 +131,7 @@ const buildPrograms = async (folder: string): Promise<void> => {
 const writeAgentFiles = (folder: string, profile: string, token: string): void => {
   const { url, key, pin } = JSON.parse(readFileSync(profile, 'utf8')) as Record<string, string>
   mkdirSync(join(folder, 'keys'), { mode: 0o700 })
-  writeFileSync(join(folder, 'agent.json'), JSON.stringify({ version: 1, urls: [url], key, pin }))
+  writeFileSync(join(folder, 'agent.json'), JSON.stringify({ urls: [url], key, pin }))
   writeFileSync(join(folder, 'join-token'), token, { mode: 0o600 })
 }
 

@@ -117,7 +117,7 @@ export const createFollower = (db: Db, root: string): Follower => {
     },
     status: () => ({
       pendingFiles: pending.size,
-      problem: pending.values().find(({ failure }) => failure !== undefined)?.failure?.text ?? null,
+      problem: [...pending.values()].find(({ failure }) => failure !== undefined)?.failure?.text ?? null,
     }),
     held: () => held.values(),
   }

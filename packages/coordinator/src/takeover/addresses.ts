@@ -38,7 +38,7 @@ const keepsTakeoverInfo = ({ takes }: HelloBody): boolean => takes?.includes('ta
 export const sendTakeoverInfo = (context: Deps, session: HubSession): void => {
   if (!keepsTakeoverInfo(session.hello)) return
   const holders = session.state === 'pending' ? [] : context.state.recovery.holderUrls
-  const standbys = urlsOf(context.state.coordinators.values().drop(1))
+  const standbys = urlsOf([...context.state.coordinators.values()].slice(1))
   const fallbacks = [...[...standbys, ...holders].slice(0, MAX_ENDPOINTS - 1), urlAt(context, '127.0.0.1')]
   session.send('takeover.keep', { fallbacks, signed: epochStatementOf(context) }).catch(() => undefined)
 }

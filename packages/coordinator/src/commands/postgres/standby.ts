@@ -53,12 +53,10 @@ const checkDatabase = async (
 
 const setUp = async (home: DataDir, standby: Standby): Promise<void> => {
   const { url, kek, settings } = standby
-  const beforeMigration = async (version: number): Promise<void> =>
-    version === 0
-      ? refuseEmpty(url)
-      : refuseCommand(
-          'the installation has an older version of Drover. Nothing was changed. Install that version here, or upgrade it first.',
-        )
+  const beforeMigration = async (): Promise<void> =>
+    refuseCommand(
+      'the installation has an older version of Drover. Nothing was changed. Install that version here, or upgrade it first.',
+    )
   const { db, close } = await connectPostgres(url, { beforeMigration })
   try {
     await checkDatabase(db, home, standby)

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { askDatabaseUrl, askKek, type SecretSources } from './read-secrets.ts'
+
+const URL = 'postgres://drover:s3cret@127.0.0.1/drover?sslmode=require'
+
+const piped = (input: string | Buffer): SecretSources => ({
+  env: {},
+  askSecret: async () => null,
+  readInput: async () => Buffer.from(input),
+})
+
+it.each([
+  `${URL}\r\n`,
+  Buffer.from(`\uFEFF${URL}\r\n`, 'utf16le'),
+  `# production\nexport DROVER_DATABASE_URL="${URL}"\n`,
+  `{\n  "url": "${URL}"\n}\n`,
+])('reads the database URL from %j', async (input) => {
+  expect(await askDatabaseUrl('-', piped(input))).toBe(URL)
+})
+
+it('refuses a secret as an argument without repeating it, and says what is missing', async () => {
+  await expect(askDatabaseUrl(URL, piped(''))).rejects.toThrow(
+    /^--database-url-file takes a file(?!.*s3cret)/,
+  )
+  await expect(askDatabaseUrl(undefined, piped(''))).rejects.toThrow('--database-url-file FILE')
+  await expect(askKek(undefined, piped(''))).rejects.toThrow('--kek-file FILE')
+  await expect(askKek('-', piped('AGE-SECRET-KEY-1'))).rejects.toThrow('64 hexadecimal digits')
+})
