@@ -8,6 +8,7 @@ import { measureAgentWithFirewall } from './agent-with-firewall.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureConfigurations } from './configs.ts'
 import { measureDownloadSize } from './download-size.ts'
+import { measureFailover } from './failover.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
 import { measureFirewallFlush } from './firewall-flush.ts'
@@ -38,6 +39,7 @@ const BENCHES = [
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },
+  { name: 'failover', takes: '2 min', measure: measureFailover },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
   { name: 'flushed', takes: '2 min', measure: measureFirewallFlush },

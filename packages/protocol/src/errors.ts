@@ -7,6 +7,7 @@ import { SYSTEM_ERRORS } from './errors/systems.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
 import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
+import { STANDBY_ERRORS } from './errors/standbys.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 import { TARGET_ERRORS } from './errors/targets.ts'
 
@@ -21,6 +22,7 @@ export const ERRORS = {
   ...STEP_ERRORS,
   ...SNAPSHOT_ERRORS,
   ...TARGET_ERRORS,
+  ...STANDBY_ERRORS,
   ...DRILL_ERRORS,
   ...SYSTEM_ERRORS,
   ...ACCESS_ERRORS,

@@ -8,6 +8,7 @@ import { AUDIT_LISTING } from '../render/resources/audit.ts'
 import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
 import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
 import { renderConditionList } from '../render/resources/conditions.ts'
+import { coordinatorListing } from '../render/resources/coordinators.ts'
 import { renderEtcdMembers } from '../render/resources/etcd.ts'
 import { scheduledJobListing } from '../render/resources/scheduled-jobs.ts'
 import {
@@ -241,6 +242,11 @@ export const LISTS = {
     hasUniqueNames: true,
     fetch: (io) => io.client().call('receiver.list'),
     listing: notificationChannelListing,
+  }),
+  coordinators: itemList({
+    noun: 'coordinator',
+    fetch: (io) => io.client().call('coordinator.list'),
+    listing: coordinatorListing,
   }),
   tasks: itemList({
     noun: 'task',

@@ -28,6 +28,7 @@ import { runHandlers } from './routes/runs.ts'
 import { secretHandlers } from './routes/secrets.ts'
 import { webSessionHandlers } from './routes/web-sessions.ts'
 import { snapshotHandlers } from './routes/snapshots.ts'
+import { standbyHandlers } from './routes/standbys.ts'
 import { tokenHandlers } from './routes/tokens.ts'
 import { specHandlers } from './routes/specs.ts'
 import { usageHandlers } from './routes/usage.ts'
@@ -36,6 +37,7 @@ import type { Handlers } from './types.ts'
 /** The handler of every route in the route table. A missing handler is a compile error. */
 export const HANDLERS: Handlers<string> = {
   ...coordinatorHandlers,
+  ...standbyHandlers,
   ...hostHandlers,
   ...hostLabelHandlers,
   ...clusterHandlers,

@@ -75,6 +75,12 @@ export const openSqliteDatabase = async (
   const { database, backups } = home
   const newest = newestBackupIn(backups)
   const restoreHint = `Restore a backup: sudo drover-coordinator restore ${newest ?? `${backups}/FILE`}`
+  if (existsSync(home.sharedRevisions) && isMissingOrEmpty(database))
+    throw dataFileError(
+      home.root,
+      'belongs to an installation on PostgreSQL, but the database URL is missing',
+      `Set DROVER_DATABASE_URL again, or put {"url": "postgres://…"} into ${home.root}/database.json, with mode 0600.`,
+    )
   if (newest !== null && isMissingOrEmpty(database) && isMissingOrEmpty(`${database}-wal`))
     throw dataFileError(
       database,

@@ -37,6 +37,7 @@ import type { KubeconfigRecord } from './kubeconfigs.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
 import type { CacheEntry } from './cache-entry.ts'
+import type { KnownCoordinator } from './coordinators.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { WebTlsState } from './web-tls.ts'
@@ -140,6 +141,8 @@ export type FleetState = {
   readonly unflushedHosts: Set<HostId>
   readonly drills: DrillState
   readonly recovery: RecoveryState
+  /** By ID, the active one first. Empty on SQLite. */
+  readonly coordinators: Map<string, KnownCoordinator>
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
   readonly webTls: WebTlsState
@@ -225,6 +228,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   tasks: new Map(),
   unflushedHosts: new Set(),
   recovery: emptyRecoveryState(),
+  coordinators: new Map(),
   drills: emptyDrillState(),
   disk: { isFull: false },
   webTls: { served: null, problem: null },

@@ -47,6 +47,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'run.resume': 'resume #',
   'run.retry': 'retry #',
   'run.dialled': 'report ports that were reached for #',
+  'coordinator.delete': 'forget the coordinator #',
   'recovery-key.list': null,
   'recovery-key.create': 'create a recovery key',
   'recovery-key.add': 'add the recovery key #',

@@ -21,6 +21,7 @@ import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
 import { ROLLOUT_FIXES } from './catalog/rollout-messages.ts'
+import { STANDBY_FIXES } from './catalog/standby-messages.ts'
 import { SYSTEM_FIXES } from './catalog/system-messages.ts'
 import { WEB_TLS_FIXES } from './catalog/web-tls-messages.ts'
 
@@ -53,6 +54,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...ROLE_CHANGE_FIXES,
   ...ROLLOUT_FIXES,
   ...SYSTEM_FIXES,
+  ...STANDBY_FIXES,
   ...WEB_TLS_FIXES,
   ...INFORMATIONAL_REMEDIES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover join-command',

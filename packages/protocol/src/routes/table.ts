@@ -19,11 +19,13 @@ import { ROLLOUT_ROUTES } from './rollout-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SECRET_ROUTES } from './secret-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
+import { STANDBY_ROUTES } from './standby-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
 import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
 
 const TABLE = {
   ...COORDINATOR_ROUTES,
+  ...STANDBY_ROUTES,
   ...HOST_ROUTES,
   ...HOST_LABEL_ROUTES,
   ...CLUSTER_ROUTES,

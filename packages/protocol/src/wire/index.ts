@@ -35,3 +35,4 @@ export {
 } from './takeover.ts'
 export { type SignedOrderText } from './signed-bytes.ts'
 export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'
+export { COORDINATORS_HEADER, STANDBY_HEADER } from './standby.ts'

@@ -23,6 +23,7 @@ import { OPTION_MESSAGES } from './option-messages.ts'
 import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
+import { STANDBY_MESSAGES } from './standby-messages.ts'
 import { RECOVERY_KEY_MESSAGES } from './recovery-key-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
 import { RESTORE_ONTO_MESSAGES } from './restore-onto-messages.ts'
@@ -64,6 +65,7 @@ export const MESSAGES = {
   ...PORT_MESSAGES,
   ...HOST_CHECK_MESSAGES,
   ...RECOVERY_KEY_MESSAGES,
+  ...STANDBY_MESSAGES,
   ...RECOVERY_MESSAGES,
   ...ROLLOUT_MESSAGES,
   ...RUN_MESSAGES,

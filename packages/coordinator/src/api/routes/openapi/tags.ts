@@ -52,6 +52,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   api: COORDINATOR,
   level: COORDINATOR,
   health: COORDINATOR,
+  coordinator: COORDINATOR,
   event: COORDINATOR,
   task: { name: 'Background tasks', description: "The coordinator's periodic tasks and their results" },
   finding: COORDINATOR,
