@@ -4,13 +4,13 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Drains a Node before its host leaves the cluster or is upgraded. The step runs on a working server, and
- * `node.uncordon` follows after an upgrade.
+ * Drains a Node before its host leaves the cluster, is upgraded or reboots. The step runs on a working
+ * server, and `node.uncordon` follows if the host stays.
  */
 export const nodeDrainStep = defineStep({
   kind: 'node.drain',
   summary:
-    'Cordons the Node of a host that is leaving or being upgraded and evicts its pods, within their disruption budgets; DaemonSet pods stay, and emptyDir data is lost.',
+    'Cordons the Node of a host that is leaving, being upgraded or rebooted, and evicts its pods, within their disruption budgets; DaemonSet pods stay, and emptyDir data is lost.',
   params: () =>
     z.strictObject({
       cluster: ClusterNameSchema,
@@ -38,11 +38,12 @@ export const nodeDrainStep = defineStep({
   describe: ({ node, force }) =>
     createMessage(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
-  effect: (_view, _host, params) => ({
-    hosts: {
-      [params.member]: { node: 'cordoned', ...(params.returns === undefined ? {} : { drained: true }) },
-    },
-  }),
+  // A Node that was cordoned before gets no label, and so stays cordoned.
+  effect: (view, _host, { member, returns }) => {
+    const { node, drained = false } = view.hosts[member]?.external ?? {}
+    const labelled = returns === undefined ? {} : { drained: drained || node !== 'cordoned', evicted: true }
+    return { hosts: { [member]: { node: 'cordoned', ...labelled } } }
+  },
   secrets: () => [],
   timeout: 420_000,
   undo: 'undoes',

@@ -3,21 +3,23 @@ import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 
-/** Uncordons a Node that Drover drained. A Node that was cordoned by anything else stays cordoned. */
+/** Uncordons a Node that Drover drained. Any other cordon stays, unless `always` is set. */
 export const nodeUncordonStep = defineStep({
   kind: 'node.uncordon',
   summary:
-    'Uncordons a Node that Drover has drained for an upgrade, and removes the label that says so. A Node that someone else has cordoned stays cordoned.',
+    'Uncordons a Node that Drover has drained for an upgrade or reboot, and removes the label that says so. Any other Node is uncordoned only for `drover uncordon`.',
   params: () =>
     z.strictObject({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(1),
       member: HostIdSchema.describe('the host that accepts pods again'),
       node: NodeNameSchema.describe('its Node'),
+      always: z.literal(true).exactOptional().describe('also if someone else has cordoned it'),
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
   consent: 'allow',
+  approvalIdentity: (params, host) => (params.always === true ? [params] : [host, params]),
   describe: (params) => createMessage('step.node.uncordon', { host: params.node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'ready', drained: false } } }),

@@ -21,9 +21,19 @@ export const addDrainLabel = async (host: HostWriter, node: string): Promise<voi
   )
 }
 
+const removeDrainLabel = async (host: HostWriter, node: string): Promise<void> => {
+  if ((await host.kube.node(node))?.isDrained === false) return
+  await kubectl(host, ['label', 'node', node, `${DRAINED_LABEL}-`], `Node ${node} still has its label`)
+}
+
+/** Cordons a Node and then removes Drover's drain label, if it has one. */
+export const cordonAndUnlabel = async (host: HostWriter, node: string): Promise<void> => {
+  await kubectl(host, ['cordon', node], `Node ${node} still accepts pods`)
+  await removeDrainLabel(host, node)
+}
+
 /** Uncordons a Node and then removes Drover's drain label, if it has one. */
 export const uncordonAndUnlabel = async (host: HostWriter, node: string): Promise<void> => {
   await kubectl(host, ['uncordon', node], `Node ${node} is still cordoned`)
-  if ((await host.kube.node(node))?.isDrained === false) return
-  await kubectl(host, ['label', 'node', node, `${DRAINED_LABEL}-`], `Node ${node} still has its label`)
+  await removeDrainLabel(host, node)
 }

@@ -1,0 +1,50 @@
+import { DroverError } from '@drover/protocol'
+import type { HostReader, HostWriter } from '../host/host.ts'
+import { poll } from '../host/poll.ts'
+import { readCurrentBoot } from '../host/read/current-boot.ts'
+import { whyNotAtBoot } from '../host/read/starts-at-boot.ts'
+import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
+import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+
+type Context = StepContext<'host.reboot'>
+
+/** systemd stops this process early in a shutdown, so a host that still runs it by then isn't rebooting. */
+const SHUTDOWN_POLLS = 480
+
+const hasRebooted = async (host: HostReader, { params }: Context): Promise<boolean> =>
+  (await readCurrentBoot(host)) !== params.boot
+
+const isShuttingDown = async ({ tools }: HostReader): Promise<boolean> =>
+  (await tools.read('systemctl', ['is-system-running'])).stdout.trim() === 'stopping'
+
+const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
+  if (await hasRebooted(host, context)) return { is: 'satisfied', said: 'the host has rebooted' }
+  const disabled = await whyNotAtBoot(host, 'drover-agent')
+  if (disabled !== null) return blocked('reboot.no-return', disabled)
+  return (await checkQuorumForRestart(host)) ?? { is: 'needed', said: "the host hasn't rebooted yet" }
+}
+
+const apply = async (host: HostWriter, context: Context): Promise<null> => {
+  const { code, stderr } = await host.tools.change('systemctl', ['reboot'])
+  // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
+  if (code !== 0 && code !== null && !(await isShuttingDown(host)))
+    throw new DroverError('reboot.failed', `systemctl reboot failed: ${stderr.trim().slice(0, 500)}`, {
+      evidence: stderr,
+    })
+  context.reportProgress('shutting down')
+  await poll(host, { intervalMs: 1000, retries: SHUTDOWN_POLLS }, () => hasRebooted(host, context))
+  return null
+}
+
+/** Reboots the host. The order names the boot to end, so repeating it can't cause a second reboot. */
+export const hostRebootStep: StepModule<'host.reboot'> = {
+  kind: 'host.reboot',
+  check,
+  note: () => Promise.resolve(null),
+  apply,
+  verify: async (host, context) => {
+    if (await hasRebooted(host, context)) return {}
+    throw new DroverError('reboot.failed', "systemd accepted the reboot, but the host hasn't shut down")
+  },
+  undo: 'irreversible',
+}

@@ -1,0 +1,51 @@
+import { DroverError, type HostId } from '@drover/protocol'
+import type { Context } from '../../context/context.ts'
+import { requireHost } from '../../context/require-host.ts'
+import { planDrain, planReboot, planUncordon } from '../../operations/maintenance/plan-maintenance.ts'
+import { readHostReboot, rebootFreeHost } from '../../operations/maintenance/reboot-free-host.ts'
+import { memberHostsOf } from '../../state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { Handlers } from '../types.ts'
+import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
+
+/** A host of another cluster gets the same answer as one that doesn't exist. */
+const requireMembers = (
+  { state }: Pick<Context, 'state'>,
+  cluster: ClusterRow,
+  names: readonly string[] | undefined,
+): readonly HostId[] | undefined => {
+  const members = new Map(memberHostsOf(state, cluster.settled.roles).map(({ name, id }) => [name, id]))
+  return names?.map((name) => {
+    const id = members.get(name)
+    if (id === undefined)
+      throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
+    return id
+  })
+}
+
+/** Handlers for drains and reboots. */
+export const maintenanceHandlers: Handlers<'maintenance'> = {
+  'maintenance.drain': async (context, { params, body, principal: { name: by } }) => {
+    const cluster = requireCluster(context, params.name)
+    const hosts = requireMembers(context, cluster, body.hosts)
+    return newPlanResponse(context, await planDrain(context, cluster, { ...body, hosts, by }))
+  },
+
+  'maintenance.uncordon': async (context, { params, body, principal: { name: by } }) => {
+    const cluster = requireCluster(context, params.name)
+    const hosts = requireMembers(context, cluster, body.hosts)
+    return newPlanResponse(context, await planUncordon(context, cluster, { ...body, hosts, by }))
+  },
+
+  'maintenance.reboot': async (context, { params, body, principal: { name: by } }) => {
+    const cluster = requireCluster(context, params.name)
+    const hosts = requireMembers(context, cluster, body.hosts)
+    return newPlanResponse(context, await planReboot(context, cluster, { ...body, hosts, by }))
+  },
+
+  'maintenance.reboot-host': (context, { params, body, principal }) =>
+    rebootFreeHost(context, params.name, { ...body, by: principal.name }),
+
+  'maintenance.read-reboot': async (context, { params }) =>
+    readHostReboot(context, requireHost(context.state, params.name), params.id),
+}

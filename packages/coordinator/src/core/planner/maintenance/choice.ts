@@ -1,0 +1,33 @@
+import {
+  compareNames,
+  createMessage,
+  type Finding,
+  type HostId,
+  type MessageCode,
+  type PlannerInput,
+} from '@drover/protocol'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { finding } from '../finding.ts'
+
+/** The params of a new request, and what its plan has to say about them. */
+export type Choice<P> = { readonly params: P; readonly findings: readonly Finding[] }
+
+/** Returns the given members, or all, by name. */
+export const chosenMembers = (input: PlannerInput, hosts: readonly HostId[] | undefined): readonly Member[] =>
+  membersOf(input)
+    .filter(({ id }) => hosts?.includes(id) ?? true)
+    .toSorted((a, b) => compareNames(a.name, b.name))
+
+export const votersOf = (input: PlannerInput): HostId[] =>
+  membersOf(input, 'server').flatMap(({ id, membership }) => (membership === 'voter' ? [id] : []))
+
+/** True if the host's kubelet can stop pods. A Node stays Ready for a while after its k3s has stopped. */
+export const isNodeWorking = ({ online, own, external: { node, healthy } }: Member): boolean =>
+  (!online.value || own.k3s?.state === 'active') &&
+  (node === 'ready' || (node === 'cordoned' && healthy === true))
+
+export const hostFinding = (
+  { spec: { cluster } }: PlannerInput,
+  [level, code]: readonly [Finding['level'], MessageCode],
+  { id, name }: Member,
+): Finding => finding(level, createMessage(code, { cluster, host: name }), [id])

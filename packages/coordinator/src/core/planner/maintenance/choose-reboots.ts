@@ -1,0 +1,137 @@
+import {
+  Capability,
+  createMessage,
+  type Finding,
+  formatNameList,
+  type HostId,
+  type MessageCode,
+  type PlannerInput,
+  quorumOf,
+  type RequestParams,
+} from '@drover/protocol'
+import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type RebootOptions } from '@drover/protocol/maintenance'
+import { agentTooOldFinding } from '../agent-too-old.ts'
+import { isApiUp } from '../cluster-state/api-up.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { quorumMembersOf } from '../cluster-state/tolerance.ts'
+import { finding } from '../finding.ts'
+import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
+import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
+
+/** Which hosts to reboot, and how. Without `hosts`, all members. */
+export type RebootWish = RebootOptions & {
+  readonly hosts?: readonly HostId[] | undefined
+  /** The members on which the coordinator runs. */
+  readonly coordinatorHosts: readonly HostId[]
+}
+
+/** A Node that isn't Ready counts if its own reboot, which comes first, is expected to repair it. */
+const hasOtherNode = (input: PlannerInput, member: Member, targets: readonly Member[]): boolean =>
+  membersOf(input).some(
+    (other) =>
+      other.id !== member.id &&
+      (other.external.node === 'ready' ||
+        (other.external.node === 'notReady' && other.role === member.role && targets.includes(other))),
+  )
+
+/** Returns why a host's drain would be pointless, or null. */
+const whyNotDrained = (
+  input: PlannerInput,
+  member: Member,
+  targets: readonly Member[],
+): MessageCode | null => {
+  if (!isApiUp(input) || !isNodeWorking(member)) return 'finding.reboot.not-ready'
+  return hasOtherNode(input, member, targets) ? null : 'finding.reboot.only-node'
+}
+
+const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const { own, external, name: host } = member
+  const versions = { runs: own.k3s?.runs ?? '', installed: own.binary?.version ?? '' }
+  const upgrade = createMessage('finding.reboot.upgrade', { host, cluster: input.spec.cluster, ...versions })
+  return [
+    ...(own.k3s?.state === 'active' && hasPendingVersionChange(member)
+      ? [finding('fatal', upgrade, [member.id])]
+      : []),
+    ...(own.k3s?.disabled === true
+      ? [hostFinding(input, ['fatal', 'finding.reboot.k3s-disabled'], member)]
+      : []),
+    ...(external.node === 'cordoned' && external.drained !== true
+      ? [hostFinding(input, ['note', 'finding.reboot.stays-cordoned'], member)]
+      : []),
+  ]
+}
+
+/**
+ * Refuses to reboot a voter that the quorum needs. Failing servers among the targets go first, and count as
+ * voters afterwards. With one or two servers, any reboot interrupts the API, which is only a warning.
+ */
+const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly Finding[] => {
+  const [{ cluster }, servers] = [input.spec, quorumMembersOf(input)]
+  const voters = targets.filter(({ membership }) => membership === 'voter')
+  const [first] = voters
+  if (first === undefined) return []
+  if (servers.length < 3) {
+    const code = servers.length === 1 ? 'finding.reboot.outage.one' : 'finding.reboot.outage.two'
+    return [finding('asks', createMessage(code, { cluster, hosts: first.name }))]
+  }
+  const down = servers.filter((server) => server.membership !== 'voter' && !targets.includes(server))
+  const [left, quorum] = [servers.length - down.length - 1, quorumOf(servers.length)]
+  const others = formatNameList(down.map(({ name }) => name))
+  const args = { cluster, host: first.name, left, voters: servers.length, quorum, others }
+  return left >= quorum ? [] : [finding('fatal', createMessage('finding.reboot.quorum', args), [first.id])]
+}
+
+/** A host that the user named must be reachable. Of a whole cluster, it is left out. */
+const checkUnreachable = (input: PlannerInput, { hosts }: RebootWish, member: Member): Finding =>
+  hostFinding(
+    input,
+    hosts === undefined ? ['asks', 'finding.reboot.skipped'] : ['fatal', 'finding.reboot.offline'],
+    member,
+  )
+
+const checkWish = (
+  input: PlannerInput,
+  wish: RebootWish,
+  reachable: readonly Member[],
+): readonly Finding[] => [
+  ...(wish.inWindow === true && input.spec.upgrade?.window === undefined
+    ? [finding('fatal', createMessage('finding.reboot.no-window', { cluster: input.spec.cluster }))]
+    : []),
+  ...reachable
+    .filter(({ capability }) => capability < Capability.reboot)
+    .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.reboot'))),
+]
+
+/** Decides which hosts a reboot concerns and which of them are drained, and explains what that means. */
+export const chooseReboots = (input: PlannerInput, wish: RebootWish): Choice<RequestParams<'reboot'>> => {
+  const chosen = chosenMembers(input, wish.hosts)
+  const reachable = chosen.filter((member) => isReachable(input, member))
+  const targets = reachable.filter(({ own }) => wish.ifNeeded !== true || own.rebootPending !== undefined)
+  const undrained = new Map(targets.map((member) => [member, whyNotDrained(input, member, targets)]))
+  const drains = wish.drain !== false
+  return {
+    params: {
+      hosts: targets.map((member) => ({
+        id: member.id,
+        boot: member.external.boot ?? '',
+        evicts: drains && undrained.get(member) === null,
+      })),
+      voters: votersOf(input),
+      timeoutMinutes: wish.timeoutMinutes ?? DEFAULT_REBOOT_TIMEOUT_MINUTES,
+      ...(wish.inWindow === true ? { inWindow: true } : {}),
+    },
+    findings: [
+      ...checkWish(input, wish, reachable),
+      ...chosen.filter((one) => !isReachable(input, one)).map((one) => checkUnreachable(input, wish, one)),
+      ...checkServers(input, targets),
+      ...targets.flatMap((member) => checkHost(input, member)),
+      ...[...undrained].flatMap(([member, why]) =>
+        drains && why !== null ? [hostFinding(input, ['note', why], member)] : [],
+      ),
+      ...targets
+        .filter(({ id }) => wish.coordinatorHosts.includes(id))
+        .map((member) => hostFinding(input, ['note', 'finding.reboot.coordinator'], member)),
+    ],
+  }
+}

@@ -1,0 +1,85 @@
+/** Messages about drains and reboots. */
+export const MAINTENANCE_MESSAGES = {
+  'step.host.reboot': 'reboot',
+  'step.host.reboot.irreversible': "a reboot can't be undone",
+  'step.node.cordon': 'keep {host} cordoned until you run drover uncordon',
+  'step.node.cordon.irreversible': 'a Node stays cordoned until someone uncordons it',
+  'why.reboot': 'a reboot of {host} was requested',
+  'why.drain.reboot': '{host} is about to reboot',
+  'why.drain.requested': 'a drain of {host} was requested',
+  'why.uncordon.rebooted': '{host} is back from its reboot',
+  'why.uncordon.requested': 'uncordoning {host} was requested',
+  'agent-too-old.reboot': 'a reboot',
+  'outline.reboot': 'reboots {count|host}',
+  'outline.drain': 'drains {count|host}',
+  'outline.uncordon': 'uncordons {count|host}',
+  'host.rebooting': '{who} is rebooting {host}',
+  'wait.reboot': 'it is rebooting',
+  'wait.reboot.ends': 'its Drover agent reconnects after the reboot',
+  'wait.rebooted': 'it has rebooted, and {what}',
+  'wait.rebooted.ends': 'k3s is running and its Node is Ready',
+  'wait.window.reboot': 'the reboot waits for the upgrade window, {window} ({timeZone})',
+  'rebooted.agent': 'its Drover agent has yet to report',
+  'rebooted.k3s': "k3s isn't up yet",
+  'rebooted.etcd': "its etcd member isn't voting yet",
+  'rebooted.api': "the API isn't up yet",
+  'rebooted.node': "its Node isn't Ready yet",
+  'finding.reboot.overdue':
+    "{host} hasn't returned from its reboot after {seconds/duration}, so no further host is rebooted",
+  'finding.reboot.unhealthy':
+    "{host} isn't healthy {seconds/duration} after its reboot ({what}), so no further host is rebooted",
+  'finding.reboot.quorum':
+    'rebooting {host} would leave {left} of {voters} etcd voters, and quorum needs {quorum}; not voting: {others}',
+  'finding.reboot.offline': "{host} can't be rebooted, because its Drover agent is unreachable",
+  'finding.reboot.skipped': "{host} isn't rebooted, because its Drover agent is unreachable",
+  'finding.reboot.outage.one':
+    '{cluster} has one server, so its API is unavailable while {hosts} reboots; pods on other hosts keep running',
+  'finding.reboot.outage.two':
+    '{cluster} has two servers, and etcd needs both, so its API is unavailable while either reboots; pods on other hosts keep running',
+  'finding.reboot.only-node':
+    "{host} isn't drained, because no other Node can take its pods; they stop during the reboot",
+  'finding.reboot.not-ready': "{host} isn't drained, because its Node isn't Ready or the API is down",
+  'finding.reboot.stays-cordoned': '{host} is cordoned, and stays cordoned after its reboot',
+  'finding.reboot.coordinator':
+    'the coordinator runs on {host}, so Drover is unavailable while it reboots; the run continues afterwards',
+  'finding.reboot.upgrade':
+    '{host} runs k3s {runs} and has {installed} installed, so a reboot would change its version out of order',
+  'finding.reboot.k3s-disabled': "k3s on {host} wouldn't start after a reboot, because its unit is disabled",
+  'finding.reboot.no-window': 'the spec of {cluster} has no upgrade.window to wait for',
+  'finding.drain.last-node': 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
+  'finding.drain.not-ready': "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
+  'finding.maintenance.no-node': '{host} has no Node',
+  'finding.maintenance.api-down': "the API of {cluster} isn't responding",
+  'finding.maintenance.replaces-run': "this replaces run {run}, which hasn't finished",
+  'finding.maintenance.replaces-waiting': 'this replaces run {run}, which is waiting for the upgrade window',
+} as const
+
+/** The suggested fixes for those findings. */
+export const MAINTENANCE_FIXES = {
+  'finding.reboot.overdue':
+    "check its console and power, and once it is back, run drover retry {run}; if it's permanently lost, run drover replace host {host}",
+  'finding.reboot.unhealthy':
+    'find the cause with drover doctor {cluster}, fix it, then run drover retry {run}',
+  'finding.reboot.quorum':
+    'bring back {others} first; drover doctor {cluster} shows how, and a server that is failing can itself be rebooted',
+  'finding.reboot.offline': 'check its power and network, and run systemctl status drover-agent there',
+  'finding.reboot.skipped': 'when it is back, run drover reboot {host}',
+  'finding.reboot.outage.one': 'approve when you can do without the API for a few minutes',
+  'finding.reboot.outage.two': 'approve when you can do without the API for a few minutes',
+  'finding.reboot.only-node': 'approve when you can do without these pods for a few minutes',
+  'finding.reboot.not-ready': 'nothing to do; pods that still run there stop during the reboot',
+  'finding.reboot.stays-cordoned': 'to let it accept pods again, run drover uncordon {host}',
+  'finding.reboot.coordinator': 'if this command is interrupted, follow the run with drover status {cluster}',
+  'finding.reboot.upgrade': 'finish the upgrade first; drover status {cluster} shows what it waits for',
+  'finding.reboot.k3s-disabled': 'enable it again with drover apply {cluster}',
+  'finding.reboot.no-window': 'set upgrade.window in the spec and apply it, or reboot without --in-window',
+  'finding.drain.last-node':
+    'approve only if all workloads may stop; drover uncordon {cluster} starts them again',
+  'finding.drain.not-ready': 'nothing to do; Kubernetes starts its pods elsewhere after 5 min',
+  'finding.maintenance.no-node': 'see why with drover doctor {cluster}',
+  'finding.maintenance.api-down': 'see why with drover doctor {cluster}',
+  'finding.maintenance.replaces-run':
+    'to finish that run first, run drover retry {run}; otherwise repeat the command that started it afterwards',
+  'finding.maintenance.replaces-waiting':
+    'afterwards, repeat the command that started it, such as drover apply {cluster}',
+} as const

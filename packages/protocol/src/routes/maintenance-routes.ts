@@ -1,0 +1,68 @@
+import { ClusterNameSchema, NameSchema, OrderIdSchema } from '../ids.ts'
+import {
+  HostRebootBodySchema,
+  HostRebootSchema,
+  NodeMaintenanceBodySchema,
+  RebootBodySchema,
+} from '../maintenance/bodies.ts'
+import { PlanSchema } from '../resources/plan.ts'
+import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+
+const PLANS_FOR_CLUSTER = {
+  method: 'POST',
+  right: 'operate',
+  about: 'cluster',
+  status: 201,
+  rate: 'plan',
+  allowsWebSession: true,
+  params: { name: ClusterNameSchema },
+  response: PlanSchema,
+  returns: NEW_PLAN_DESCRIPTION,
+  errors: ['resource.conflict'],
+} as const
+
+export const MAINTENANCE_ROUTES = {
+  'maintenance.drain': {
+    ...PLANS_FOR_CLUSTER,
+    path: '/api/v1/clusters/:name/drain',
+    summary: 'Plan to cordon Nodes and evict their pods; the plan must be approved',
+    body: NodeMaintenanceBodySchema,
+  },
+  'maintenance.uncordon': {
+    ...PLANS_FOR_CLUSTER,
+    path: '/api/v1/clusters/:name/uncordon',
+    summary: 'Plan to let Nodes accept pods again; the plan must be approved',
+    body: NodeMaintenanceBodySchema,
+  },
+  'maintenance.reboot': {
+    ...PLANS_FOR_CLUSTER,
+    path: '/api/v1/clusters/:name/reboot',
+    summary: "Plan a rolling reboot of a cluster's hosts; the plan must be approved",
+    body: RebootBodySchema,
+  },
+  'maintenance.reboot-host': {
+    method: 'POST',
+    path: '/api/v1/hosts/:name/reboot',
+    right: 'operate',
+    about: 'host',
+    summary: 'Reboot a host that is in no cluster, at once',
+    status: 202,
+    allowsWebSession: true,
+    params: { name: NameSchema },
+    body: HostRebootBodySchema,
+    response: HostRebootSchema,
+    returns: 'The reboot; poll it by its `id` until it is done',
+    errors: ['reboot.in-cluster', 'host.offline', 'resource.conflict'],
+  },
+  'maintenance.read-reboot': {
+    method: 'GET',
+    path: '/api/v1/hosts/:name/reboots/:id',
+    right: 'read',
+    about: 'host',
+    summary: 'Get the state of a reboot of one host',
+    allowsWebSession: true,
+    params: { name: NameSchema, id: OrderIdSchema },
+    response: HostRebootSchema,
+    returns: 'The reboot',
+  },
+} as const satisfies Routes

@@ -1,0 +1,25 @@
+import * as z from 'zod'
+import { createMessage } from '../messages/format-message.ts'
+import { defineStep } from '../step.ts'
+
+/** The step stays open during the reboot. The Drover agent resumes it afterwards, and finds another boot. */
+export const hostRebootStep = defineStep({
+  kind: 'host.reboot',
+  summary:
+    'Reboots the host through systemd, unless it has booted since the reboot was planned, or etcd needs its vote for quorum.',
+  params: () =>
+    z.strictObject({
+      boot: z.string().min(1).max(100).describe("the boot to end: the kernel's boot ID and the boot count"),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'disrupt',
+  consent: 'allow',
+  anyHost: true,
+  describe: () => createMessage('step.host.reboot'),
+  touches: () => [{ what: 'unit', name: 'reboot.target', how: 'changed' }],
+  effect: (_view, host, { boot }) => ({ hosts: { [host]: { boot: `after ${boot}`, healthy: false } } }),
+  secrets: () => [],
+  timeout: 600_000,
+  undo: { irreversible: createMessage('step.host.reboot.irreversible') },
+  example: { boot: '0f8b1c52-6a3e-4d7b-9c41-2e5f7a90b3d6 3' },
+})

@@ -1,0 +1,34 @@
+import * as z from 'zod'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
+import { createMessage } from '../messages/format-message.ts'
+import { defineStep } from '../step.ts'
+
+/** The last step of `drover drain`. Afterwards the Node looks as if a user had cordoned it with kubectl. */
+export const nodeCordonStep = defineStep({
+  kind: 'node.cordon',
+  summary:
+    'Cordons a Node until a user uncordons it, and removes the label by which Drover would uncordon it after a run.',
+  params: () =>
+    z.strictObject({
+      cluster: ClusterNameSchema,
+      incarnation: z.int().min(1),
+      member: HostIdSchema.describe('the host that accepts no pods'),
+      node: NodeNameSchema.describe('its Node'),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  consent: 'allow',
+  approvalIdentity: (params) => [params],
+  describe: ({ node }) => createMessage('step.node.cordon', { host: node }),
+  touches: ({ node }) => [{ what: 'node', name: node, how: 'changed' }],
+  effect: (_view, _host, { member }) => ({ hosts: { [member]: { node: 'cordoned', drained: false } } }),
+  secrets: () => [],
+  timeout: 60_000,
+  undo: { irreversible: createMessage('step.node.cordon.irreversible') },
+  example: {
+    cluster: ClusterNameSchema.parse('home'),
+    incarnation: 1,
+    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
+    node: NodeNameSchema.parse('two'),
+  },
+})
