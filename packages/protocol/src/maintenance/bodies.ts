@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { NameSchema, OrderIdSchema, TimeSchema } from '../ids.ts'
+import { MAX_ROLLOUT_ITEMS, StrategyRequestSchema } from '../rollouts/strategy.ts'
 import { MAX_REBOOT_TIMEOUT_MINUTES } from './reboot-timeout.ts'
 
 const hosts = z
@@ -29,6 +30,14 @@ export type RebootOptions = z.infer<typeof RebootOptionsSchema>
 
 /** Body of POST /clusters/NAME/reboot. */
 export const RebootBodySchema = z.strictObject({ hosts, ...RebootOptionsSchema.shape, dryRun })
+
+/** Body of POST /reboots. */
+export const RebootRolloutBodySchema = z.strictObject({
+  clusters: z.array(z.strictObject({ name: NameSchema, hosts })).max(MAX_ROLLOUT_ITEMS),
+  freeHosts: z.array(NameSchema).max(MAX_ROLLOUT_ITEMS).describe('names of hosts that are in no cluster'),
+  ...RebootOptionsSchema.shape,
+  strategy: StrategyRequestSchema.optional(),
+})
 
 /** Body of POST /hosts/NAME/reboot. */
 export const HostRebootBodySchema = z.strictObject({

@@ -4,8 +4,10 @@ import {
   HostRebootSchema,
   NodeMaintenanceBodySchema,
   RebootBodySchema,
+  RebootRolloutBodySchema,
 } from '../maintenance/bodies.ts'
 import { PlanSchema } from '../resources/plan.ts'
+import { RolloutSchema } from '../rollouts/rollout.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 const PLANS_FOR_CLUSTER = {
@@ -39,6 +41,20 @@ export const MAINTENANCE_ROUTES = {
     path: '/api/v1/clusters/:name/reboot',
     summary: "Plan a rolling reboot of a cluster's hosts; the plan must be approved",
     body: RebootBodySchema,
+  },
+  'maintenance.reboot-many': {
+    method: 'POST',
+    path: '/api/v1/reboots',
+    right: 'operate',
+    about: 'site',
+    summary: 'Start a rollout that reboots several clusters, or hosts that are in no cluster',
+    status: 201,
+    rate: 'apply',
+    bodyLimit: 1_048_576,
+    body: RebootRolloutBodySchema,
+    response: RolloutSchema,
+    returns: "The rollout, which has started; it plans each cluster's reboot when its turn comes",
+    errors: ['resource.unknown', 'reboot.in-cluster'],
   },
   'maintenance.reboot-host': {
     method: 'POST',

@@ -3,8 +3,10 @@ import type { Context } from '../../context/context.ts'
 import { requireHost } from '../../context/require-host.ts'
 import { planDrain, planReboot, planUncordon } from '../../operations/maintenance/plan-maintenance.ts'
 import { readHostReboot, rebootFreeHost } from '../../operations/maintenance/reboot-free-host.ts'
+import { startRebootRollout } from '../../operations/maintenance/start-reboot-rollout.ts'
 import { memberHostsOf } from '../../state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { rolloutView } from '../../views/rollout.ts'
 import type { Handlers } from '../types.ts'
 import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
 
@@ -41,6 +43,21 @@ export const maintenanceHandlers: Handlers<'maintenance'> = {
     const cluster = requireCluster(context, params.name)
     const hosts = requireMembers(context, cluster, body.hosts)
     return newPlanResponse(context, await planReboot(context, cluster, { ...body, hosts, by }))
+  },
+
+  'maintenance.reboot-many': async (context, { body, principal }) => {
+    const { clusters, freeHosts, strategy, ...options } = body
+    const rollout = await startRebootRollout(context, {
+      clusters: clusters.map(({ name, hosts }) => ({
+        cluster: name,
+        hosts: requireMembers(context, requireCluster(context, name), hosts) ?? [],
+      })),
+      freeHosts: freeHosts.map((name) => requireHost(context.state, name)),
+      options,
+      strategy,
+      by: principal.name,
+    })
+    return rolloutView(rollout)
   },
 
   'maintenance.reboot-host': (context, { params, body, principal }) =>

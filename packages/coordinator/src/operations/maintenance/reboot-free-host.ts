@@ -31,7 +31,7 @@ const outcomeOf = ({ state, endedAt }: OrderRow): Pick<HostReboot, 'state' | 'me
     : { state: 'failed', message: 'the reboot was withdrawn', remedy: null }
 }
 
-const rebootOf = ({ name }: HostRow, order: OrderRow): HostReboot => ({
+export const rebootOf = ({ name }: HostRow, order: OrderRow): HostReboot => ({
   id: order.id as HostReboot['id'],
   host: name,
   ...outcomeOf(order),
@@ -39,12 +39,16 @@ const rebootOf = ({ name }: HostRow, order: OrderRow): HostReboot => ({
   endedAt: order.endedAt,
 })
 
-/** Returns the boot that a reboot would end. Throws if the host can't be rebooted without a plan. */
-const requireRebootable = (state: FleetState, host: HostRow): string => {
-  const { id, name } = host
+export const assertInNoCluster = (state: FleetState, { id, name }: HostRow): void => {
   const cluster = clusterOfHost(state, id)
   if (cluster !== null)
     throw new DroverError('reboot.in-cluster', `${name} belongs to cluster ${cluster.name}`)
+}
+
+/** Returns the boot that a reboot would end. Throws if the host can't be rebooted without a plan. */
+const requireRebootable = (state: FleetState, host: HostRow): string => {
+  const { id, name } = host
+  assertInNoCluster(state, host)
   if (host.state !== 'active' || isCloned(host))
     throw new DroverError(
       'resource.conflict',
@@ -70,6 +74,11 @@ const isNeeded = ({ facts }: HostRow, boot: string, options: FreeHostRebootOptio
   (options.boot ?? boot) === boot &&
   (options.ifNeeded !== true || facts?.value.facts.rebootPending !== undefined)
 
+export const openRebootOf = ({ orders }: FleetState, { id }: HostRow): OrderRow | undefined =>
+  [...orders.values()].find(
+    ({ host, kind, endedAt }) => host === id && kind === 'host.reboot' && endedAt === null,
+  )
+
 /** Reboots a host that is in no cluster. If it is rebooting already, returns that reboot. */
 export const rebootFreeHost = (
   context: Deps,
@@ -79,11 +88,10 @@ export const rebootFreeHost = (
   context.withLock(async () => {
     const { state } = context
     const host = requireHost(state, name)
-    const begun = [...state.orders.values()].find(
-      (order) => order.host === host.id && order.kind === 'host.reboot' && order.endedAt === null,
-    )
+    const begun = openRebootOf(state, host)
     if (begun?.run === null && begun.state.kind !== 'abandoned') return rebootOf(host, begun)
     const boot = requireRebootable(state, host)
+    if (begun !== undefined) return rebootOf(host, begun)
     if (!isNeeded(host, boot, options)) return withoutOrder(host, 'not-needed')
     if (options.dryRun === true) return withoutOrder(host, 'planned')
     const action = makeAction(

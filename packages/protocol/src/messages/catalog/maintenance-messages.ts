@@ -14,6 +14,11 @@ export const MAINTENANCE_MESSAGES = {
   'outline.drain': 'drains {count|host}',
   'outline.uncordon': 'uncordons {count|host}',
   'host.rebooting': '{who} is rebooting {host}',
+  'rollout.item.unfinished-run': "its run {run} hasn't finished",
+  'rollout.item.no-reboot': 'it needs no reboot',
+  'rollout.item.not-free': 'it has joined a cluster or was removed',
+  'rollout.item.reboot-overdue':
+    "it hasn't returned from its reboot after {seconds/duration}; check its console and power",
   'wait.reboot': 'it is rebooting',
   'wait.reboot.ends': 'its Drover agent reconnects after the reboot',
   'wait.rebooted': 'it has rebooted, and {what}',
@@ -42,8 +47,6 @@ export const MAINTENANCE_MESSAGES = {
   'finding.reboot.stays-cordoned': '{host} is cordoned, and stays cordoned after its reboot',
   'finding.reboot.coordinator':
     'the coordinator runs on {host}, so Drover is unavailable while it reboots; the run continues afterwards',
-  'finding.reboot.upgrade':
-    '{host} runs k3s {runs} and has {installed} installed, so a reboot would change its version out of order',
   'finding.reboot.k3s-disabled': "k3s on {host} wouldn't start after a reboot, because its unit is disabled",
   'finding.reboot.no-window': 'the spec of {cluster} has no upgrade.window to wait for',
   'finding.drain.last-node': 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
@@ -70,7 +73,6 @@ export const MAINTENANCE_FIXES = {
   'finding.reboot.not-ready': 'nothing to do; pods that still run there stop during the reboot',
   'finding.reboot.stays-cordoned': 'to let it accept pods again, run drover uncordon {host}',
   'finding.reboot.coordinator': 'if this command is interrupted, follow the run with drover status {cluster}',
-  'finding.reboot.upgrade': 'finish the upgrade first; drover status {cluster} shows what it waits for',
   'finding.reboot.k3s-disabled': 'enable it again with drover apply {cluster}',
   'finding.reboot.no-window': 'set upgrade.window in the spec and apply it, or reboot without --in-window',
   'finding.drain.last-node':

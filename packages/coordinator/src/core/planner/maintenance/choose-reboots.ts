@@ -16,7 +16,6 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { finding } from '../finding.ts'
-import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
@@ -45,22 +44,14 @@ const whyNotDrained = (
   return hasOtherNode(input, member, targets) ? null : 'finding.reboot.only-node'
 }
 
-const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => {
-  const { own, external, name: host } = member
-  const versions = { runs: own.k3s?.runs ?? '', installed: own.binary?.version ?? '' }
-  const upgrade = createMessage('finding.reboot.upgrade', { host, cluster: input.spec.cluster, ...versions })
-  return [
-    ...(own.k3s?.state === 'active' && hasPendingVersionChange(member)
-      ? [finding('fatal', upgrade, [member.id])]
-      : []),
-    ...(own.k3s?.disabled === true
-      ? [hostFinding(input, ['fatal', 'finding.reboot.k3s-disabled'], member)]
-      : []),
-    ...(external.node === 'cordoned' && external.drained !== true
-      ? [hostFinding(input, ['note', 'finding.reboot.stays-cordoned'], member)]
-      : []),
-  ]
-}
+const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => [
+  ...(member.own.k3s?.disabled === true
+    ? [hostFinding(input, ['fatal', 'finding.reboot.k3s-disabled'], member)]
+    : []),
+  ...(member.external.node === 'cordoned' && member.external.drained !== true
+    ? [hostFinding(input, ['note', 'finding.reboot.stays-cordoned'], member)]
+    : []),
+]
 
 /**
  * Refuses to reboot a voter that the quorum needs. Failing servers among the targets go first, and count as

@@ -1,0 +1,53 @@
+import { rmSync, writeFileSync } from 'node:fs'
+import type { HostWriter } from '@drover/agent'
+import type { TypedOrder } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
+import { readHostState, updateHostState } from '../../kit/fake-host/host-state.ts'
+import { executeStepOnFakeHost } from './execute-order.ts'
+import { createPreparedHostFactory } from './prepared-hosts.ts'
+import { fakeHostAt, orderForCase } from './step-case.ts'
+
+const fresh = createPreparedHostFactory()
+const order = orderForCase('host.reboot')
+
+it.each([
+  ['has another boot ID', (root: string) => writeFileSync(`${root}/proc/sys/kernel/random/boot_id`, 'abc\n')],
+  ['is a container that has restarted', (root: string) => rmSync(`${root}/run/drover/agent-state.json.boot`)],
+])("a host that %s, and whose boot isn't counted yet, doesn't reboot again", async (_how, restart) => {
+  const root = await fresh('host.reboot')
+  restart(root)
+  expect(await executeStepOnFakeHost({ root, order })).toMatchObject({ type: 'DONE' })
+  expect(readK3sEventLog(root)).toEqual([])
+})
+
+it("a host whose Drover agent is disabled isn't rebooted", async () => {
+  const root = await fresh('host.reboot')
+  writeFileSync(`${root}/etc/systemd/system/drover-agent.service`, '[Service]\n')
+  expect(await executeStepOnFakeHost({ root, order })).toMatchObject({ code: 'reboot.no-return' })
+  expect(readK3sEventLog(root)).toEqual([])
+})
+
+it('a reboot that systemd refuses fails with its reason', async () => {
+  const root = await fresh('host.reboot')
+  const real = fakeHostAt(root)
+  const refusal = { code: 1, stdout: '', stderr: 'Operation inhibited by "backup"\n', timedOut: false }
+  const host: HostWriter = { ...real, tools: { ...real.tools, change: async () => refusal } }
+  expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({
+    code: 'reboot.failed',
+    message: 'systemctl reboot failed: Operation inhibited by "backup"',
+  })
+})
+
+it("node.uncordon lifts a user's cordon only with `always`", async () => {
+  const root = await fresh('node.uncordon')
+  updateHostState(root, (state) => void (state.marked = []))
+  await executeStepOnFakeHost({ root, order: orderForCase('node.uncordon') })
+  expect(readHostState(root).nodes['two']).toBe(true)
+  const again = orderForCase('node.uncordon', 1)
+  await executeStepOnFakeHost({
+    root,
+    order: { ...again, params: { ...again.params, always: true } } as TypedOrder,
+  })
+  expect(readHostState(root).nodes['two']).toBe(false)
+})
