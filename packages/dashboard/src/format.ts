@@ -70,6 +70,12 @@ export const nodeStatus = ({ cluster, others: { node } }: HostOverview): string 
   return node === null ? 'unknown' : capitalize(node)
 }
 
+/** Lists what is worth knowing about a host without being a fault. */
+export const maintenanceMarks = ({ cordoned, rebootPending }: HostOverview): readonly string[] => [
+  ...(cordoned ? ['cordoned'] : []),
+  ...(rebootPending ? ['reboot pending'] : []),
+]
+
 /** Formats how many of a cluster's Nodes are Ready, as `4/5 Ready`. */
 export const formatReadyCount = (hosts: readonly HostOverview[]): string => {
   const nodes = hosts.map(({ others }) => others.node)

@@ -1,35 +1,106 @@
 import { ADDON_OS_PACKAGES, type PackageManager, type AddonWithPackages } from '@drover/protocol'
+import type { OsUpdateScope } from '@drover/protocol/maintenance'
+
+/** One call of a package manager. It never asks a question, and fails at once if the manager is locked. */
+export type PackageCommand = {
+  /** What it does, for progress reports. */
+  readonly title: string
+  readonly command: readonly string[]
+  /** Set only for a command that installs nothing, and so may be stopped. */
+  readonly limitSeconds?: number
+}
+
+/** The package managers with which Drover installs OS updates. */
+export type UpdatingManager = Exclude<PackageManager, 'zypper'>
 
 /**
- * Commands that install OS packages non-interactively. Failures of the `before` commands are ignored, because
- * a single unreachable repository is enough to fail them.
+ * Turns off the questions of debconf, ucf and apt's hooks, and needrestart, which would restart k3s and the
+ * Drover agent. Messages are in English because they are parsed.
  */
-export type PackageCommands = { readonly before: readonly string[]; readonly install: readonly string[] }
+export const NONINTERACTIVE_ENV = [
+  'DEBIAN_FRONTEND=noninteractive',
+  'UCF_FORCE_CONFFOLD=1',
+  'APT_LISTCHANGES_FRONTEND=none',
+  'APT_LISTBUGS_FRONTEND=none',
+  'NEEDRESTART_SUSPEND=1',
+  'NEEDRESTART_MODE=l',
+  'LC_MESSAGES=C',
+] as const
 
-const COMMANDS: Readonly<Record<PackageManager, PackageCommands>> = {
-  'apt-get': {
-    // `dpkg --configure -a` finishes an install interrupted by a power cut. The lock timeout waits for
-    // unattended-upgrades.
-    before: ['/usr/bin/dpkg --configure -a', '/usr/bin/apt-get update'],
-    install: [
-      'install',
-      '-y',
-      '--no-install-recommends',
-      '--no-upgrade',
-      '--no-remove',
-      '-o',
-      'DPkg::Lock::Timeout=300',
-    ],
-  },
-  dnf: { before: [], install: ['install', '-y'] },
-  zypper: { before: [], install: ['--non-interactive', 'install'] },
+/** Drover's own package restarts the coordinator, so only the operator updates it. */
+const OWN_PACKAGE = 'drover'
+const REFRESH = { title: 'reading the package sources', limitSeconds: 600 } as const
+const KEEP_CONFIG = ['--force-confdef', '--force-confold'] as const
+const APT_GET = '/usr/bin/apt-get'
+const APT_INSTALL = [
+  APT_GET,
+  'install',
+  '-y',
+  '--no-remove',
+  // Without a terminal, a maintainer script that reads an answer gets end of file instead of waiting.
+  ...['Dpkg::Use-Pty=0', 'DPkg::Lock::Timeout=0'].flatMap((option) => ['-o', option]),
+  ...KEEP_CONFIG.flatMap((option) => ['-o', `Dpkg::Options::=${option}`]),
+] as const
+const DNF = ['/usr/bin/dnf', '-y', '--setopt=exit_on_lock=True'] as const
+
+/** Finishes what a power cut interrupted. apt refuses to work until then. */
+export const CONFIGURE_PENDING: PackageCommand = {
+  title: 'finishing interrupted installations',
+  command: ['/usr/bin/dpkg', ...KEEP_CONFIG, '--configure', '-a'],
+}
+
+/** Installs the rest of an interrupted upgrade, whose dependencies dpkg alone can't satisfy. */
+export const FIX_DEPENDENCIES: PackageCommand = {
+  title: CONFIGURE_PENDING.title,
+  command: [...APT_INSTALL, '--fix-broken'],
+}
+
+/** These fail if a source is unreachable, because old lists would report that there is nothing to update. */
+export const REFRESH_SOURCES: Readonly<Record<UpdatingManager, PackageCommand>> = {
+  'apt-get': { ...REFRESH, command: [APT_GET, 'update', '-o', 'APT::Update::Error-Mode=any'] },
+  dnf: { ...REFRESH, command: [...DNF, '--setopt=skip_if_unavailable=False', 'makecache', '--refresh'] },
+}
+
+/** Commands that print one line for each installed package, with its version. */
+export const LIST_INSTALLED: Readonly<Record<UpdatingManager, readonly string[]>> = {
+  'apt-get': ['/usr/bin/dpkg-query', '--show'],
+  dnf: ['/usr/bin/rpm', '--query', '--all'],
+}
+
+/** Lists the updates that apt would install. It respects holds and pins, and never removes a package. */
+export const SIMULATE_APT_UPGRADE = [APT_GET, '--simulate', '--with-new-pkgs', 'upgrade'] as const
+export const APT_POLICY = ['/usr/bin/apt-cache', 'policy'] as const
+
+/** Upgrades these packages. Null if that leaves nothing to do. */
+export const aptUpgradeCommand = (packages: readonly string[]): PackageCommand | null => {
+  const wanted = packages.filter((name) => name !== OWN_PACKAGE)
+  return wanted.length === 0
+    ? null
+    : { title: 'installing updates', command: [...APT_INSTALL, '--only-upgrade', ...wanted] }
+}
+
+export const dnfUpgradeCommand = (install: OsUpdateScope): PackageCommand => ({
+  title: 'installing updates',
+  command: [...DNF, `--exclude=${OWN_PACKAGE}`, 'upgrade', ...(install === 'security' ? ['--security'] : [])],
+})
+
+const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
+  'apt-get': [...APT_INSTALL, '--no-install-recommends', '--no-upgrade'],
+  dnf: [...DNF, 'install'],
+  zypper: ['/usr/bin/zypper', '--non-interactive', 'install'],
 }
 
 /** The supported package managers, in detection order. */
-export const PACKAGE_MANAGERS = Object.keys(COMMANDS) as readonly PackageManager[]
+export const PACKAGE_MANAGERS = Object.keys(INSTALL) as readonly PackageManager[]
 
-/** Returns the commands that install the OS packages an add-on needs. */
-export const packageCommands = (manager: PackageManager, set: AddonWithPackages): PackageCommands => {
-  const { before, install } = COMMANDS[manager]
-  return { before, install: [`/usr/bin/${manager}`, ...install, ...ADDON_OS_PACKAGES[set].packages[manager]] }
-}
+/** Returns the commands that install the OS packages an add-on needs, in order. */
+export const addonPackageCommands = (
+  manager: PackageManager,
+  set: AddonWithPackages,
+): readonly PackageCommand[] => [
+  ...(manager === 'apt-get' ? [CONFIGURE_PENDING, REFRESH_SOURCES[manager]] : []),
+  {
+    title: 'installing packages',
+    command: [...INSTALL[manager], ...ADDON_OS_PACKAGES[set].packages[manager]],
+  },
+]

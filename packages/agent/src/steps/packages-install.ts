@@ -6,47 +6,32 @@ import {
   textDigest,
 } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
-import { packageCommands } from '../core/package-commands.ts'
+import { addonPackageCommands } from '../core/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { hasIscsiSessions, INITIATOR_FILE, readInitiatorName } from '../host/read/iscsi.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
-import { isUnitStopped } from '../host/units.ts'
-import { poll } from '../host/poll.ts'
+import { runPackageCommand } from './packages/run-package-command.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'packages.install'>
 
-/** The package manager runs in its own unit and outlives the step, because it must not be interrupted. */
-const UNIT = 'drover-packages'
-/** Disables prompts, and needrestart, which would restart other services, including k3s. */
-const NONINTERACTIVE_ENV = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1'
+const LIMITS = { lockLimitMs: 5 * 60_000, runLimitMs: 14 * 60_000 } as const
 
-const waitForPackageManager = async (
+/**
+ * Returns the last command's output. Failures of the commands before it are ignored, because a single
+ * unreachable repository is enough to fail them.
+ */
+const install = async (
   host: HostWriter,
-  { reportProgress, signal }: Context,
-): Promise<void> => {
-  await poll(host, { intervalMs: 1_000 }, async () => {
-    if (isUnitStopped(await host.units.state(UNIT))) return true
-    signal.throwIfAborted()
-    reportProgress((await host.units.log(UNIT, '')).lines.at(-1) ?? 'installing packages')
-    return false
-  })
-}
-
-const install = async (host: HostWriter, context: Context, manager: PackageManager): Promise<void> => {
-  const { before, install: command } = packageCommands(manager, context.params.addon)
-  // Wait first, because the package manager of an earlier attempt may still be running.
-  await waitForPackageManager(host, context)
-  const properties = [
-    NONINTERACTIVE_ENV,
-    'TimeoutStartSec=300',
-    ...before.map((line) => `ExecStartPre=-${line}`),
-  ]
-  await runAsUnit(host.tools, { unit: UNIT, options: ['--no-block', '--collect'], properties, command })
-  await host.pause(1_000)
-  await waitForPackageManager(host, context)
+  context: Context,
+  manager: PackageManager,
+): Promise<readonly string[]> => {
+  let output: readonly string[] = []
+  for (const command of addonPackageCommands(manager, context.params.addon))
+    ({ output } = await runPackageCommand(host, { ...context, ...LIMITS }, command))
+  return output
 }
 
 /**
@@ -69,14 +54,14 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params
   const { programs, unit, modules } = ADDON_OS_PACKAGES[addon]
   const manager = await readPackageManager(host)
-  if (manager !== null) await install(host, context, manager)
+  const output = manager === null ? [] : await install(host, context, manager)
   if (!(await hasAddonPrograms(host, addon))) {
     const wanted = manager === null ? programs : ADDON_OS_PACKAGES[addon].packages[manager]
-    const evidence = (await host.units.log(UNIT, '')).lines.slice(-20).join('\n')
+    const evidence = output.slice(-20).join('\n')
     throw new DroverError('packages.failed', `couldn't install ${wanted.join(', ')}`, { evidence })
   }
   await runAsUnit(host.tools, {
-    unit: `${UNIT}-module`,
+    unit: 'drover-packages-module',
     options: ['--wait', '--collect'],
     properties: ['SuccessExitStatus=1'],
     command: ['/sbin/modprobe', '--all', ...modules],

@@ -2,13 +2,13 @@ import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
 import { compareNames, pluralize } from '@drover/protocol/summary'
 import { usePage } from '../live/page-context.ts'
-import { type HostStatusLabel, hostStatusLabel, nodeStatus } from '../format.ts'
+import { type HostStatusLabel, hostStatusLabel, maintenanceMarks, nodeStatus } from '../format.ts'
 import type { UsageByHost } from '../usage.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { type TableRow, Table } from './table.tsx'
 import { RESOURCES, usageCells } from './usage.tsx'
 
-/** Idle agents are collapsed when the table has more rows than this. */
+/** Idle agents that aren't cordoned are collapsed when the table has more rows than this. */
 const COLLAPSE_THRESHOLD = 12
 const COLUMNS = ['Host', 'Role', 'Address', 'k3s', 'Node', ...RESOURCES, 'Status'].map(
   (name) => [name] as const,
@@ -34,7 +34,7 @@ const rowOf = (
       <span class={host.others.node === 'notReady' ? 'lost' : undefined}>{nodeStatus(host)}</span>
     ),
     ...usageCells([host], usages),
-    mark && status,
+    [...(mark === null ? [] : [status]), ...maintenanceMarks(host)].join('; '),
   ],
 })
 
@@ -55,7 +55,9 @@ export const HostTable = ({
     const status = hostStatusLabel(host, waits.get(host.cluster ?? '') ?? [], now)
     return { host, status, rank: status[0] === null ? ['server', 'agent', null].indexOf(host.role) : -1 }
   })
-  const shown = ranked.filter(({ rank }) => isOpen || hosts.length <= COLLAPSE_THRESHOLD || rank !== 1)
+  const shown = ranked.filter(
+    ({ rank, host }) => isOpen || hosts.length <= COLLAPSE_THRESHOLD || rank !== 1 || host.cordoned,
+  )
   const rows = shown
     .toSorted((a, b) => a.rank - b.rank || compareNames(a.host.name, b.host.name))
     .map(({ host, status }) => rowOf(host, status, { isOfOne: place.cluster !== '', usages }))

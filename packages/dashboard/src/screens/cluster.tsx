@@ -15,6 +15,7 @@ import { usageFacts, useUsage } from '../parts/usage.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
 import { totalUsage, type UsageByHost } from '../usage.ts'
 import { ReplaceHostButton } from './host-actions.tsx'
+import { ClusterMaintenance } from './maintenance.tsx'
 
 const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; readonly since: number }) => {
   const entries = useQuery('audit.log', { query: { cluster: cluster.name } }, cluster).value?.entries ?? []
@@ -136,6 +137,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <Section title="Hosts">
         <HostTable hosts={hosts} usages={usages} />
       </Section>
+      <ClusterMaintenance name={cluster.name} hosts={hosts} />
       <Conditions cluster={cluster} />
       <Addons details={details} />
       {notes.length > 0 && (

@@ -4,6 +4,7 @@ import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
+import { HostMaintenance } from './maintenance.tsx'
 
 type Props = { readonly host: HostOverview }
 
@@ -63,6 +64,7 @@ export const HostActions = ({ host, children }: Props & { readonly children: Com
           {isBlocked ? 'This is the right machine' : 'Approve host'}
         </ActionButton>
       )}
+      <HostMaintenance host={host} />
       {cluster === null ? (
         <RemoveHostButton host={host} />
       ) : (

@@ -1,4 +1,5 @@
 import type { HostResponse, HostOverview } from '@drover/protocol'
+import { formatPackageList } from '@drover/protocol/summary'
 import { DefinitionList, Section } from '../parts/section.tsx'
 import { Time } from '../parts/text.tsx'
 import { usageFacts, useUsage } from '../parts/usage.tsx'
@@ -48,6 +49,25 @@ const Machine = ({ host, details: { seenAt, inventory, clockOffsetMs } }: Props)
             `${formatMegabytes(host.freeMb)} free${host.fsyncUs === null ? '' : `; fsync p99 ${(host.fsyncUs / 1000).toFixed(1)} ms`}`,
           ],
           ['Clock', clockOffsetMs !== null && formatClockOffset(clockOffsetMs)],
+        ]}
+      />
+    </Section>
+  )
+
+const describeLastUpdate = ({ isUnsupported, last }: NonNullable<HostResponse['osUpdates']>) => {
+  if (isUnsupported) return 'not supported: Drover needs apt or dnf, and no image-based system'
+  if (last === undefined) return 'none by Drover yet'
+  const packages = last.count === 0 ? 'nothing to install' : formatPackageList(last)
+  return [<Time at={last.at} />, ` (${last.install}): ${packages}`]
+}
+
+const OsUpdates = ({ details: { seenAt, osUpdates, rebootPending } }: Props) =>
+  osUpdates !== undefined && (
+    <Section title="OS updates" age={seenAt['facts']}>
+      <DefinitionList
+        facts={[
+          ['Last update', describeLastUpdate(osUpdates)],
+          ['Reboot', rebootPending ? `pending: ${rebootPending.reasons.join('; ')}` : 'not needed'],
         ]}
       />
     </Section>
@@ -109,6 +129,7 @@ export const HostDetails = (props: Props) => {
       <K3s {...props} />
       <Usage host={props.host} />
       <Machine {...props} />
+      <OsUpdates {...props} />
       <Network {...props} />
       <Section title="Enrolled">
         <DefinitionList

@@ -97,6 +97,11 @@ const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOver
   ]
 }
 
+const describeMaintenance = ({ cordoned, rebootPending }: HostOverview): readonly string[] => [
+  ...(cordoned ? ['It is cordoned, so no new pods start on it.'] : []),
+  ...(rebootPending ? ['A reboot is pending.'] : []),
+]
+
 const fingerprintHint = ({ state }: HostOverview, details: HostResponse | null): readonly string[] =>
   state === 'pending' && details
     ? [`Approve it only if the join command printed this fingerprint: \`${details.fingerprint}\``]
@@ -128,6 +133,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
           ...fingerprintHint(host, details),
           ...found,
           ...describeClusterRole(cluster, host),
+          ...describeMaintenance(host),
         ]}
       >
         {fault && <Evidence text={fault.evidence ?? host.fatal} />}

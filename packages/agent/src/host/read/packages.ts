@@ -4,9 +4,15 @@ import {
   type AddonWithPackages,
   packagesMarkerPath,
 } from '@drover/protocol'
-import { PACKAGE_MANAGERS } from '../../core/package-commands.ts'
+import { type OsUpdateResult, OsUpdateResultSchema } from '@drover/protocol/maintenance'
+import { PACKAGE_MANAGERS, type UpdatingManager } from '../../core/package-commands.ts'
+import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
+
+export const REBOOT_MARKER = absolutePath('/run/reboot-required')
+export const REBOOT_MARKER_PACKAGES = absolutePath('/run/reboot-required.pkgs')
+export const LAST_OS_UPDATE = absolutePath('/var/lib/drover/os-update.json')
 
 /** Paths that indicate an image-based OS, where new packages only take effect after a reboot. */
 const IMAGE_BASED_OS_PATHS = ['/run/ostree-booted', '/usr/sbin/transactional-update'].map((path) =>
@@ -18,6 +24,18 @@ export const readPackageManager = async ({ files }: HostReader): Promise<Package
   for (const path of IMAGE_BASED_OS_PATHS) if (await files.has(path)) return null
   for (const name of PACKAGE_MANAGERS) if (await files.has(absolutePath(`/usr/bin/${name}`))) return name
   return null
+}
+
+/** Returns the host's package manager if Drover can install OS updates with it, otherwise null. */
+export const readUpdatingManager = async (host: HostReader): Promise<UpdatingManager | null> => {
+  const manager = await readPackageManager(host)
+  return manager === 'zypper' ? null : manager
+}
+
+/** Reads the result of the last OS update that Drover completed. Null if there is none, or it is damaged. */
+export const readLastOsUpdate = async ({ files }: HostReader): Promise<OsUpdateResult | null> => {
+  const text = await files.text(LAST_OS_UPDATE)
+  return text === null ? null : parseJsonAs(OsUpdateResultSchema, text)
 }
 
 export const hasAddonPrograms = async ({ tools }: HostReader, set: AddonWithPackages): Promise<boolean> =>

@@ -1,0 +1,60 @@
+const LOCKED =
+  /Could not get lock|(?:is|was) locked by|already locked by|can't create transaction lock|Failed to obtain .*lock/i
+
+/** Returns null unless a package manager failed because it is locked. `pid` is null if it names no holder. */
+export const parseLockFailure = (lines: readonly string[]): { readonly pid: number | null } | null => {
+  const line = lines.find((one) => LOCKED.test(one))
+  if (line === undefined) return null
+  const pid = /(?:held by process|with pid|locked by) (\d+)/.exec(line)?.[1]
+  return { pid: pid === undefined ? null : Number(pid) }
+}
+
+const CAUSES = [
+  /^dpkg: error processing /,
+  /^(?:E: |Error\b|dpkg: error|error: )/,
+  /reached runtime time limit|Main process exited/,
+] as const
+
+/** Picks the line of a failed package manager's output that best states the cause. */
+export const parseFailureCause = (lines: readonly string[]): string => {
+  const at = CAUSES.map((cause) => lines.findIndex((line) => cause.test(line))).find((index) => index >= 0)
+  if (at === undefined) return 'it was stopped'
+  const [line = '', next = ''] = lines.slice(at).map((one) => one.trim())
+  return (line.endsWith(':') ? `${line} ${next}` : line).slice(0, 400)
+}
+
+/** Returns the installed packages that `apt-get --simulate` would upgrade, without their new dependencies. */
+export const parseAptUpgrades = (output: string): readonly string[] =>
+  [...output.matchAll(/^Inst ([a-z0-9][\w+.:-]*) \[/gm)].map(([, name = '']) => name)
+
+/** Returns the package lists of security suites in the output of `apt-cache policy` without arguments. */
+export const parseSecuritySources = (policy: string): ReadonlySet<string> =>
+  new Set(
+    [...policy.matchAll(/^ *-?\d+ (.+)\n +release (.*)$/gm)].flatMap(([, source = '', release = '']) =>
+      /(?:^|,)[anl]=(?:[^,]*-)?security(?:,|$)/i.test(release) ? [source.trim()] : [],
+    ),
+  )
+
+/**
+ * Returns the packages for which one of these sources has a version above the installed one, given the output
+ * of `apt-cache policy PACKAGE…`. That needn't be the newest version: Ubuntu's may be in its updates suite.
+ */
+export const parsePackagesNewerIn = (policy: string, sources: ReadonlySet<string>): readonly string[] =>
+  policy.split(/^(?=\S)/m).flatMap((block) => {
+    const [newer = ''] = block.split(/^ \*\*\* /m)
+    const offers = [...newer.matchAll(/^ {7,}-?\d+ (.+)$/gm)]
+    const name = /^(\S+):$/m.exec(block)?.[1]
+    return name !== undefined && offers.some(([, source = '']) => sources.has(source.trim())) ? [name] : []
+  })
+
+/** The name in a line of dpkg-query (`libc6:amd64<tab>2.36-9`) or rpm (`glibc-2.34-100.el9.x86_64`). */
+const packageNameOf = (line: string): string =>
+  line.includes('\t') ? line.replace(/[:\t].*/, '') : line.replace(/-[^-]+-[^-]+$/, '')
+
+/** Compares two lists of installed packages, and returns the names of those that are new or changed. */
+export const changedPackages = (before: string, after: string): readonly string[] => {
+  const known = new Set(before.split('\n'))
+  const names = after.split('\n').flatMap((line) => (known.has(line) ? [] : [packageNameOf(line)]))
+  // rpm lists the signing keys that dnf has imported as packages.
+  return [...new Set(names)].filter((name) => name !== '' && name !== 'gpg-pubkey').toSorted()
+}

@@ -1,0 +1,52 @@
+import { MAX_REBOOT_REASON_LENGTH, MAX_REBOOT_REASONS } from '@drover/protocol/maintenance'
+import { truncateText } from '../../core/parse/truncate-text.ts'
+import { hasReplacedLibc, kernelRebootReason, markerRebootReasons } from '../../core/reboot-reasons.ts'
+import type { HostReader } from '../../host/host.ts'
+import { absolutePath } from '../../host/path.ts'
+import { REBOOT_MARKER, REBOOT_MARKER_PACKAGES } from '../../host/read/packages.ts'
+import type { FactReader } from './reader.ts'
+
+type Reasons = Promise<readonly string[]>
+
+const BOOT = absolutePath('/boot')
+
+const readKernelReasons = async ({ files }: HostReader): Reasons => {
+  const bootFiles = (await files.list(BOOT)) ?? []
+  if (bootFiles.length === 0) return []
+  const running = (await files.text(absolutePath('/proc/sys/kernel/osrelease')))?.trim()
+  const bootSeconds = /^btime (\d+)$/m.exec((await files.text(absolutePath('/proc/stat'))) ?? '')?.[1]
+  if (running === undefined || bootSeconds === undefined) return []
+  const changedAt = async (path: string): Promise<number | null> =>
+    (await files.stat(absolutePath(path)))?.modifiedMs ?? null
+  const reason = kernelRebootReason({
+    running,
+    bootedAt: Number(bootSeconds) * 1000,
+    bootFiles,
+    bootFolderChangedAt: (await changedAt(BOOT)) ?? 0,
+    runningImageChangedAt: await changedAt(`${BOOT}/vmlinuz-${running}`),
+  })
+  return reason === null ? [] : [reason]
+}
+
+const readMarkerReasons = async ({ files }: HostReader): Reasons =>
+  (await files.has(REBOOT_MARKER))
+    ? markerRebootReasons((await files.text(REBOOT_MARKER_PACKAGES).catch(() => null)) ?? '')
+    : []
+
+/** dnf leaves no marker, but the Drover agent itself still has the old glibc mapped. */
+const readLibcReasons = async ({ files }: HostReader): Reasons =>
+  (await files.has(absolutePath('/usr/bin/dnf'))) &&
+  hasReplacedLibc((await files.text(absolutePath('/proc/self/maps'))) ?? '')
+    ? ['glibc was updated']
+    : []
+
+/** Reads from a few files whether the host needs a reboot. A file that can't be read gives no reason. */
+export const readRebootPending: FactReader<'rebootPending'> = async (host) => {
+  const found = await Promise.all(
+    [readKernelReasons, readMarkerReasons, readLibcReasons].map((read) => read(host).catch(() => [])),
+  )
+  const reasons = [...new Set(found.flat())]
+    .slice(0, MAX_REBOOT_REASONS)
+    .map((reason) => truncateText(reason, MAX_REBOOT_REASON_LENGTH))
+  return reasons.length === 0 ? undefined : { reasons }
+}

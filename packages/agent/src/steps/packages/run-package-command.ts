@@ -1,0 +1,121 @@
+import { DroverError, type StepKind } from '@drover/protocol'
+import { NONINTERACTIVE_ENV, type PackageCommand } from '../../core/package-commands.ts'
+import { parseLockFailure } from '../../core/parse/linux/package-output.ts'
+import type { HostWriter } from '../../host/host.ts'
+import { absolutePath } from '../../host/path.ts'
+import { poll } from '../../host/poll.ts'
+import { runAsUnit } from '../../host/run-as-unit.ts'
+import { isUnitStopped, type UnitState } from '../../host/units.ts'
+import type { StepContext } from '../shared/step.ts'
+
+/** A step's context with its time limits, in ms since the step began. */
+export type PackageRun = Pick<StepContext<StepKind>, 'reportProgress' | 'signal' | 'elapsed'> & {
+  readonly lockLimitMs: number
+  readonly runLimitMs: number
+}
+
+/** How a command ended. `holder` is set if another process still held the lock at the time limit. */
+export type PackageOutcome = {
+  readonly isOk: boolean
+  readonly output: readonly string[]
+  readonly holder?: string
+}
+
+/**
+ * The package manager runs in a unit of its own. It outlives the step, and has neither the step's sandbox nor
+ * its umask, which would break maintainer scripts. A daemon that such a script leaves behind keeps the unit's
+ * name in use, so there are several.
+ */
+const UNITS = Array.from({ length: 20 }, (_, at) => `drover-packages${at === 0 ? '' : `-${String(at + 1)}`}`)
+const LOCK_RETRY_MS = 5_000
+
+const propertiesOf = ({ title, limitSeconds }: PackageCommand): readonly string[] => [
+  `Description=Drover: ${title}`,
+  `Environment=${NONINTERACTIVE_ENV.join(' ')}`,
+  // Only a success leaves the unit active, which tells it apart from a command that somebody stopped.
+  'RemainAfterExit=yes',
+  ...(limitSeconds === undefined
+    ? ['KillMode=process', 'OOMPolicy=continue']
+    : [`RuntimeMaxSec=${String(limitSeconds)}`]),
+]
+
+const hasEnded = (state: UnitState | null): boolean =>
+  state !== null && (isUnitStopped(state) || state.sub === 'exited')
+
+/** Returns the output of the unit's last run. */
+const readOutput = async (host: HostWriter, unit: string): Promise<readonly string[]> => {
+  const { lines } = await host.units.log(unit, '')
+  return lines.slice(lines.findLastIndex((line) => /^Starting .*Drover: /.test(line)) + 1)
+}
+
+/** Waits until the unit has ended, clears its state, and returns whether its command succeeded. */
+const awaitUnit = async (host: HostWriter, run: PackageRun, unit: string): Promise<boolean> => {
+  const state = await poll(host, { intervalMs: 500, until: hasEnded }, async (count) => {
+    run.signal.throwIfAborted()
+    // systemd doesn't answer while it is being updated itself.
+    const now = await host.units.state(unit).catch(() => null)
+    if (hasEnded(now) || count % 6 !== 5) return now
+    const last = (await readOutput(host, unit).catch(() => [])).at(-1) ?? 'no output yet'
+    run.reportProgress(last)
+    if (run.elapsed() < run.runLimitMs) return now
+    throw new DroverError(
+      'packages.running',
+      `the package manager is still running as ${unit}.service, and Drover doesn't interrupt it; its last line: ${last}`,
+    )
+  })
+  if (state?.active === 'failed') await host.units.resetFailed(unit)
+  if (state?.active === 'active') await host.units.stop(unit)
+  return state?.active === 'active'
+}
+
+/** Returns a free unit name, after waiting for the command of an earlier attempt. */
+const awaitFreeUnit = async (host: HostWriter, run: PackageRun): Promise<string> => {
+  for (const unit of UNITS) {
+    await awaitUnit(host, run, unit)
+    if ((await host.units.state(unit)).load !== 'loaded') return unit
+  }
+  throw new DroverError(
+    'packages.running',
+    'processes of earlier updates are left in every drover-packages unit',
+  )
+}
+
+const runOnce = async (
+  host: HostWriter,
+  run: PackageRun,
+  wanted: PackageCommand,
+): Promise<PackageOutcome> => {
+  const unit = await awaitFreeUnit(host, run)
+  await runAsUnit(host.tools, { unit, properties: propertiesOf(wanted), command: wanted.command })
+  if (await awaitUnit(host, run, unit)) return { isOk: true, output: [] }
+  // The last lines reach the journal a moment after the process has ended.
+  await host.pause(1_000)
+  return { isOk: false, output: await readOutput(host, unit) }
+}
+
+const describeHolder = async ({ files }: HostWriter, pid: number | null): Promise<string> => {
+  if (pid === null) return 'another process'
+  const name = await files.text(absolutePath(`/proc/${String(pid)}/comm`)).catch(() => null)
+  return `process ${String(pid)}${name === null ? '' : ` (${name.trim()})`}`
+}
+
+/**
+ * Runs a package manager's command to its end, and repeats it while another process holds the lock. Throws
+ * packages.running at the time limit, and leaves the command running.
+ */
+export const runPackageCommand = async (
+  host: HostWriter,
+  run: PackageRun,
+  wanted: PackageCommand,
+): Promise<PackageOutcome> => {
+  run.reportProgress(wanted.title)
+  for (;;) {
+    const outcome = await runOnce(host, run, wanted)
+    const lock = parseLockFailure(outcome.output)
+    if (lock === null) return outcome
+    const holder = await describeHolder(host, lock.pid)
+    if (run.elapsed() + LOCK_RETRY_MS >= run.lockLimitMs) return { ...outcome, holder }
+    run.reportProgress(`waiting for ${holder}, which holds the package manager's lock`)
+    await host.pause(LOCK_RETRY_MS)
+  }
+}

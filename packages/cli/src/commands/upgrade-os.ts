@@ -1,0 +1,42 @@
+import { type Command, Option } from 'commander'
+import type { PlanResponse } from '@drover/protocol'
+import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { STEPS_OPTION } from '../actions/print-plan.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import type { Io } from '../io.ts'
+
+type Options = ApprovalOptions & { readonly install?: 'security' | 'all'; readonly host?: string[] }
+
+const HELP = `
+Example: drover upgrade os home --install security
+It starts now, whatever the spec's window, and reboots nothing.
+For the result: drover get os-updates home`
+
+const planUpdates = (io: Io, name: string, { install, host: hosts }: Options): Promise<PlanResponse> =>
+  io.client().call('os-update.plan', { params: { name }, body: { install, hosts } })
+
+/** `drover upgrade os CLUSTER` */
+export const addUpgradeOs = (upgrade: Command, io: Io): void => {
+  upgrade
+    .command('os')
+    .description("install OS updates on a cluster's hosts with apt or dnf, servers one at a time")
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .addOption(
+      new Option(
+        '--install <which>',
+        "which updates; default: security if the spec's osUpdates.install says so, otherwise all",
+      ).choices(['security', 'all']),
+    )
+    .option('--host <name>', 'only this host; may be repeated', (name: string, earlier: string[] = []) => [
+      ...earlier,
+      nameArgument(name),
+    ])
+    .option(...STEPS_OPTION)
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
+    .addOption(outputOption())
+    .addHelpText('after', HELP)
+    .action(async (name: string, options: Options) =>
+      executePlan(io, await planUpdates(io, name, options), options),
+    )
+}

@@ -1,0 +1,10 @@
+import { planOsUpdate } from '../../operations/os-updates/plan-os-update.ts'
+import type { Handlers } from '../types.ts'
+import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
+
+export const osUpdateHandlers: Handlers<'os-update'> = {
+  'os-update.plan': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    return newPlanResponse(context, await planOsUpdate(context, cluster, { ...body, by: principal.name }))
+  },
+}

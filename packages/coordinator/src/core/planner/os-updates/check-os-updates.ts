@@ -1,0 +1,73 @@
+import {
+  Capability,
+  createMessage,
+  type Finding,
+  type HostId,
+  type MessageCode,
+  type PlannerInput,
+} from '@drover/protocol'
+import { wantsOsMaintenance } from '@drover/protocol/maintenance'
+import { formatNameList } from '@drover/protocol/summary'
+import { agentTooOldFinding } from '../agent-too-old.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { finding } from '../finding.ts'
+
+const findOldAgents = (members: readonly Member[]): readonly Finding[] =>
+  members
+    .filter(({ capability }) => capability < Capability.osUpdates)
+    .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.os-updates')))
+
+const findingAbout = (
+  { spec: { cluster } }: PlannerInput,
+  [level, code]: readonly [Finding['level'], MessageCode],
+  members: readonly Member[],
+): readonly Finding[] => {
+  const hosts = formatNameList(members.map(({ name }) => name))
+  const ids = members.map(({ id }) => id)
+  return members.length === 0 ? [] : [finding(level, createMessage(code, { cluster, hosts }), ids)]
+}
+
+const isUnsupported = ({ own }: Member): boolean => own.osUpdates.isUnsupported === true
+
+/** Reports the hosts on which the spec's `osUpdates` can't work. It is no error, which would block every plan. */
+export const checkOsUpdatesSpec = (input: PlannerInput): readonly Finding[] => {
+  if (!wantsOsMaintenance(input.spec)) return []
+  const members = remainingMembersOf(input)
+  const installs = (input.spec.osUpdates?.install ?? 'none') !== 'none'
+  return [
+    ...findOldAgents(members).map((found): Finding => ({ ...found, level: 'asks' })),
+    ...findingAbout(
+      input,
+      ['note', 'finding.os-updates-unsupported'],
+      installs ? members.filter(isUnsupported) : [],
+    ),
+  ]
+}
+
+/**
+ * Chooses the hosts for an OS update: the named ones, or else all. Unsupported hosts and unreachable agents
+ * are left out with a warning, which is an error if they were named or no host remains.
+ */
+export const chooseHostsToUpdate = (
+  input: PlannerInput,
+  named?: readonly HostId[],
+): { readonly hosts: readonly HostId[]; readonly findings: readonly Finding[] } => {
+  const wanted = remainingMembersOf(input).filter(({ id }) => named?.includes(id) ?? true)
+  const supported = wanted.filter((member) => !isUnsupported(member))
+  const offline = supported.filter((member) => member.role === 'agent' && !isReachable(input, member))
+  const chosen = supported.filter((member) => !offline.includes(member))
+  const downServers = remainingMembersOf(input, 'server').filter(
+    (server) => !isReachable(input, server) || server.membership !== 'voter',
+  )
+  const level = named === undefined && chosen.length > 0 ? 'asks' : 'fatal'
+  return {
+    hosts: chosen.map(({ id }) => id),
+    findings: [
+      ...findingAbout(input, ['fatal', 'finding.os-updates-server'], downServers),
+      ...findOldAgents(chosen),
+      ...findingAbout(input, [level, 'finding.os-updates-offline'], offline),
+      ...findingAbout(input, [level, 'finding.os-updates-unsupported'], wanted.filter(isUnsupported)),
+    ],
+  }
+}

@@ -1,0 +1,107 @@
+import { useState } from 'preact/hooks'
+import type { HostOverview } from '@drover/protocol'
+import { ensureFullStop, pluralize } from '@drover/protocol/summary'
+import { usePage, useQuery } from '../live/page-context.ts'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
+import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { Section } from '../parts/section.tsx'
+import { FormattedText } from '../parts/text.tsx'
+import { capitalize } from '../format.ts'
+
+const POLL_MS = 3_000
+
+/** A free host has no plan, so its reboot is confirmed in place and followed here. */
+const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
+  const [{ now }, [id, setId]] = [usePage(), useState<string | null>(null)]
+  const ask = id === null ? null : { params: { name, id } }
+  const reboot = useQuery('maintenance.read-reboot', ask, Math.floor(now / POLL_MS)).value
+  const hasEnded = reboot?.state === 'done' || reboot?.state === 'failed'
+  const failure = `${ensureFullStop(capitalize(reboot?.message ?? ''))} ${reboot?.remedy ?? ''}`
+  if (id !== null && !hasEnded) return <span role="status">Rebooting…</span>
+  return (
+    <>
+      {silentSince === null && (
+        <ConfirmButton label="Reboot…">
+          <ActionButton
+            route="maintenance.reboot-host"
+            ask={{ params: { name }, body: {} }}
+            onDone={(started) => setId(started.id)}
+          >
+            Reboot {name} now
+          </ActionButton>
+        </ConfirmButton>
+      )}
+      {hasEnded && (
+        <span role="status" class={reboot.state === 'done' ? undefined : 'lost'}>
+          <FormattedText>{reboot.state === 'done' ? 'It has rebooted.' : failure}</FormattedText>
+        </span>
+      )}
+    </>
+  )
+}
+
+/** The buttons that plan a drain, uncordon, reboot or OS update of one host. */
+export const HostMaintenance = ({ host }: { readonly host: HostOverview }) => {
+  const { name, cluster, state, silentSince, cordoned } = host
+  if (!useHasPermission('operate') || state !== 'active') return null
+  if (cluster === null) return <RebootFreeHost key={name} host={host} />
+  const ask = { params: { name: cluster }, body: { hosts: [name] } }
+  return (
+    <>
+      <ActionButton route="maintenance.drain" ask={ask}>
+        Drain…
+      </ActionButton>
+      {cordoned && (
+        <ActionButton route="maintenance.uncordon" ask={ask}>
+          Uncordon…
+        </ActionButton>
+      )}
+      {silentSince === null && (
+        <>
+          <ActionButton route="maintenance.reboot" ask={ask}>
+            Reboot…
+          </ActionButton>
+          <ActionButton route="os-update.plan" ask={ask}>
+            Install OS updates…
+          </ActionButton>
+        </>
+      )}
+    </>
+  )
+}
+
+type ClusterProps = { readonly name: string; readonly hosts: readonly HostOverview[] }
+
+/** The same for all hosts of a cluster. */
+export const ClusterMaintenance = ({ name, hosts }: ClusterProps) => {
+  const ask = { params: { name }, body: {} }
+  const pending = hosts.filter(({ rebootPending }) => rebootPending).length
+  const cordoned = hosts.filter((host) => host.cordoned).length
+  return (
+    useHasPermission('operate') && (
+      <Section title="Maintenance">
+        <p class="does">
+          {pending > 0 && (
+            <ActionButton route="maintenance.reboot" ask={{ ...ask, body: { ifNeeded: true } }}>
+              Reboot {pluralize(pending, 'pending host')}…
+            </ActionButton>
+          )}
+          {cordoned > 0 && (
+            <ActionButton route="maintenance.uncordon" ask={ask}>
+              Uncordon {pluralize(cordoned, 'host')}…
+            </ActionButton>
+          )}
+          <ActionButton route="os-update.plan" ask={ask}>
+            Install OS updates…
+          </ActionButton>
+          <ActionButton route="maintenance.reboot" ask={ask}>
+            Reboot all hosts…
+          </ActionButton>
+          <ActionButton route="maintenance.drain" ask={ask}>
+            Drain all hosts…
+          </ActionButton>
+        </p>
+      </Section>
+    )
+  )
+}

@@ -1,0 +1,97 @@
+import type { Browser, Page } from 'puppeteer-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { hasNoBrowser, openBrowser, pageTextOf, tabToAndPress, waitForText } from '../kit/page/browser.ts'
+import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
+
+describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_000 }, () => {
+  let browser: Browser
+  let site: WebPageFixture
+  let page: Page
+  const visit = async (path: string, pattern: RegExp): Promise<void> => {
+    await page.goto(site.url + path)
+    await waitForText(page, pattern, 'main')
+  }
+  const plan = async (button: RegExp, headline: RegExp): Promise<void> => {
+    await tabToAndPress(page, button)
+    await waitForText(page, headline)
+  }
+  const approve = async (): Promise<void> => {
+    await tabToAndPress(page, /^Approve/)
+    await waitForText(page, /steps? (?:is|are) done/)
+    await site.until()
+  }
+  const stepsOn = (name: string): readonly string[] =>
+    site.hosts.find((host) => host.name === name)?.ledger.map(({ kind }) => kind) ?? []
+
+  beforeAll(async () => {
+    ;[browser, site] = await Promise.all([openBrowser(), WebPageFixture.open()])
+    await site.enrol(6)
+    await (await site.plan(webPageClusterSpec('node-1'))).approve()
+    await site.until()
+    for (const host of site.hosts.slice(3, 4))
+      host.facts = { ...host.facts, rebootPending: { reasons: ['<b>libc6</b> was updated'] } }
+    Object.assign(site.nodes['node-5'] ?? {}, { cordoned: true })
+    await site.advanceSeconds(1)
+    page = await site.signIn(browser)
+  }, 120_000)
+  afterAll(async () => {
+    await browser.close()
+    await site.close()
+    if (site.errors.length > 0) throw new Error(site.errors.join('\n'))
+  })
+
+  it('a viewer sees the marks and the reasons as text, but no buttons', async () => {
+    const profile = await browser.createBrowserContext()
+    const viewer = await site.signIn(profile, await site.coordinator.token('viewer'))
+    for (const [path, marks] of [
+      ['/c/home', /node-4.*reboot pending.*node-5.*cordoned/],
+      ['/h/node-4', /^node-4 is healthy.*A reboot is pending.*pending: <b>libc6<.b> was updated/],
+      ['/h/node-6', /is free/],
+    ] as const) {
+      await viewer.goto(site.url + path)
+      await waitForText(viewer, marks, 'main')
+      expect(await pageTextOf(viewer, 'main')).not.toMatch(/Drain|Uncordon|Reboot[\w ]*…|Install OS/)
+    }
+    await profile.close()
+  })
+
+  it("a cluster's buttons each open a plan, and nothing happens before its approval", async () => {
+    for (const [button, headline] of [
+      [/^Reboot 1 pending host…/, /^This plan reboots 1 host/],
+      [/^Reboot all hosts…/, /^This plan reboots 3 hosts/],
+      [/^Drain all hosts…/, /^This plan drains 3 hosts/],
+      [/^Uncordon 1 host…/, /^This plan uncordons 1 host/],
+      [/^Install OS updates…/, /^This plan installs all OS updates on 3 hosts/],
+    ] as const) {
+      await visit('/c/home', /Drain all hosts/)
+      await plan(button, headline)
+    }
+    await site.advanceSeconds(1)
+    expect(site.hosts.flatMap(({ name }) => stepsOn(name)).join()).not.toMatch(/reboot|drain|cordon|packages/)
+  })
+
+  it("a host's buttons uncordon, update and drain only that host", async () => {
+    await visit('/h/node-5', /It is cordoned/)
+    await plan(/^Uncordon…/, /^This plan uncordons 1 host/)
+    await approve()
+    await visit('/h/node-5', /^(?!.*cordoned)(?!.*Uncordon).*Install OS updates/)
+    await plan(/^Install OS updates…/, /^This plan installs all OS updates on 1 host/)
+    await approve()
+    await visit('/h/node-5', /Last update.*\(all\): curl, libc6/)
+    await plan(/^Reboot…/, /^This plan reboots 1 host/)
+    await visit('/h/node-5', /Drain…/)
+    await plan(/^Drain…/, /^This plan drains 1 host/)
+    await approve()
+    await visit('/h/node-5', /It is cordoned/)
+    expect(stepsOn('node-4')).not.toContain('packages.upgrade')
+  })
+
+  it('a free host reboots after a second press', async () => {
+    await visit('/h/node-6', /Reboot…/)
+    await tabToAndPress(page, /^Reboot…/)
+    await tabToAndPress(page, /^Reboot node-6 now/)
+    await waitForText(page, /Rebooting…/, 'main')
+    await site.serveUntil(waitForText(page, /It has rebooted/, 'main'))
+    expect(stepsOn('node-6')).toContain('host.reboot')
+  })
+})
