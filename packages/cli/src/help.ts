@@ -38,6 +38,9 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     add: 'enrol hosts over ssh',
     'join-command': 'print a command that enrols the machine it runs on',
     label: "change a host's labels",
+    drain: 'move the pods off a host, and keep new ones away',
+    uncordon: 'let a drained host accept pods again',
+    reboot: 'reboot hosts or clusters without losing a quorum',
     replace: 'replace a permanently lost host',
   },
   'Backups:': {

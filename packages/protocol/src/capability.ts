@@ -97,7 +97,7 @@ export const Capability = {
 
   /** From level 8 (0.8.0), the Drover agent updates itself to a signed release. */
   selfUpdate: 8,
-  /** From level 8, the Drover agent reboots its host. */
+  /** From level 8, the Drover agent reboots its host, and cordons or uncordons a Node on request. */
   reboot: 8,
   /** From level 8, the Drover agent installs OS updates, and reports a pending reboot. */
   osUpdates: 8,

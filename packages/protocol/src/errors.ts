@@ -6,6 +6,7 @@ import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
 import { SYSTEM_ERRORS } from './errors/systems.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
 import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
+import { MAINTENANCE_ERRORS } from './errors/maintenance.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STANDBY_ERRORS } from './errors/standbys.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
@@ -24,6 +25,7 @@ export const ERRORS = {
   ...TARGET_ERRORS,
   ...STANDBY_ERRORS,
   ...DRILL_ERRORS,
+  ...MAINTENANCE_ERRORS,
   ...SYSTEM_ERRORS,
   ...ACCESS_ERRORS,
   ...KUBECONFIG_ERRORS,

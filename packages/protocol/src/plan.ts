@@ -87,6 +87,8 @@ type WaitKind =
   | 'pods'
   | 'prerequisites'
   | 'quorum'
+  | 'reboot'
+  | 'rebooted'
   | 'recheck'
   | 'removal-offline'
   | 'server-restart'

@@ -34,8 +34,8 @@ export type StepDefinition<K extends string, P, R> = {
   /** No plan contains the step. It needs no approval, and the planner doesn't wait for it. */
   readonly background?: true
   /**
-   * The background step has nothing to do with the host's cluster, so its orders are for `NO_CLUSTER`. A host
-   * runs them whatever its claim, beside its other steps.
+   * The step needs no cluster, so its orders may be for `NO_CLUSTER`. A host runs those whatever its claim,
+   * beside its other steps.
    */
   readonly anyHost?: true
   /**

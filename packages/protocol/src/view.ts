@@ -18,8 +18,14 @@ export type ExternalFacts = {
   readonly node: 'absent' | 'notReady' | 'ready' | 'cordoned'
   /** The k3s version shown on the host's Node, or null if no server reports it. */
   readonly kubelet: string | null
-  /** True while Drover has cordoned the Node for an upgrade. */
+  /** True while Drover has cordoned the Node for the length of a run. */
   readonly drained: boolean
+  /** True once this run has evicted the Node's pods. Known only during a reboot or drain, like the next two. */
+  readonly evicted: boolean
+  /** Identifies the boot that the host last reported from. */
+  readonly boot: string
+  /** True if the Node is Ready, cordoned or not, and the host's own check of its kubelet passes. */
+  readonly healthy: boolean
   /** The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown. */
   readonly given: readonly string[]
   /** The status of the host's etcd member, according to the member lists that the other voting servers report. */
@@ -43,6 +49,9 @@ const EXTERNAL_FACT_NAMES = [
   'node',
   'kubelet',
   'drained',
+  'evicted',
+  'boot',
+  'healthy',
   'given',
   'listed',
   'witnessed',

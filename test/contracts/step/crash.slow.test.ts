@@ -4,7 +4,14 @@ import { STEP_TEST_CASES } from './step-case.ts'
 
 const harness = createStepCrashHarness()
 /** These steps make at most one change to the host, in a single call. */
-const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove', 'chart.restart'])
+const ONE_CHANGE = new Set([
+  'snapshot.copy',
+  'node.drain',
+  'node.label',
+  'host.reboot',
+  'etcd.remove',
+  'chart.restart',
+])
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it('a step killed before or after any journal append resumes and ends as if uninterrupted', async () => {

@@ -38,6 +38,7 @@ import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
+import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
 
 /** The host that all step test cases run on. */
@@ -117,6 +118,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'etcd.promote': { cluster: CLUSTER, incarnation: 1, member: OTHER, node: TWO, ip: '10.0.0.12' },
   'node.drain': { cluster: CLUSTER, incarnation: 1, member: OTHER, node: TWO, returns: true },
   'node.uncordon': { cluster: CLUSTER, incarnation: 1, member: OTHER, node: TWO },
+  ...MAINTENANCE_STEP_PARAMS,
   'node.label': {
     cluster: CLUSTER,
     incarnation: 1,
@@ -231,6 +233,8 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'etcd.promote': RUNNING,
   'node.drain': RUNNING,
   'node.uncordon': RUNNING,
+  'node.cordon': RUNNING,
+  'host.reboot': [],
   'node.label': RUNNING,
   'node.delete': RUNNING,
   'etcd.remove': RUNNING,
@@ -393,6 +397,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
   ...COPY_STEP_SETUP,
   ...CHART_STEP_SETUP,
+  ...MAINTENANCE_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.merge-settings': keepSetting,
   'k3s.repair-settings': writeCorruptAdoptedConfig,

@@ -44,6 +44,7 @@ import { addServiceRoute, dropRoutesOf, dropServiceRoute, stopRouteUnit } from '
 import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
 import { runSimUfw } from './sim-ufw.ts'
 import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './host-state.ts'
+import { simReboot } from './sim-reboot.ts'
 
 export type FakeHostOptions = {
   /** The directory that acts as `/`. */
@@ -143,6 +144,7 @@ const runTool = (root: string, { tool, args, stdin }: ToolCall): RunResult =>
   updateHostState(root, (state) => {
     if (tool === 'nft') return runNft(root, state, args)
     if (tool === 'systemd-run') runUnit(root, state, args)
+    if (tool === 'systemctl' && args[0] === 'reboot') simReboot(root, state)
     if (tool === 'umount') state.mounts = state.mounts.filter((point) => point !== args.at(-1))
     if (tool === 'iptables-restore') state.iptables = stdin
     if (tool === 'ip') runIp(root, args)

@@ -27,6 +27,7 @@ import { open } from './open.ts'
 import { recovery } from './recovery.ts'
 import { release } from './release.ts'
 import { replace } from './replace.ts'
+import { drain, reboot, uncordon } from './maintenance.ts'
 import { restore } from './restore.ts'
 import { rollout } from './rollout.ts'
 import { rotate } from './rotate.ts'
@@ -81,6 +82,9 @@ export const COMMANDS: readonly CliCommand[] = [
   logs,
   bundle,
   artifacts,
+  drain,
+  uncordon,
+  reboot,
   replace,
   deleteResource,
   release,

@@ -9,6 +9,10 @@ import type { ResourceNameLookup } from './complete.ts'
 const NAME_FETCHERS = {
   hosts: async (io: Io) => (await io.client().call('host.list')).map(({ name }) => name),
   clusters: async (io: Io) => (await io.client().call('cluster.list')).map(({ name }) => name),
+  'hosts and clusters': async (io: Io): Promise<string[]> => [
+    ...(await NAME_FETCHERS.clusters(io)),
+    ...(await NAME_FETCHERS.hosts(io)),
+  ],
   runs: async (io: Io) => (await io.client().call('run.list')).map(({ id }) => id),
   rollouts: async (io: Io) => (await io.client().call('rollout.list')).map(({ id }) => id),
   plans: async (io: Io) => (await io.client().call('forecast.list')).map(({ id }) => id),
@@ -20,6 +24,7 @@ type Kind = keyof typeof NAME_FETCHERS
 const KINDS_BY_PLACEHOLDER: Readonly<Record<string, Kind>> = {
   cluster: 'clusters',
   host: 'hosts',
+  'host-or-cluster': 'hosts and clusters',
   run: 'runs',
   rollout: 'rollouts',
   plan: 'plans',

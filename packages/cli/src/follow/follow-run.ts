@@ -1,4 +1,4 @@
-import { type PlanResponse, formatMessage, type RunResponse } from '@drover/protocol'
+import { type PlanResponse, formatMessage, remedyFor, type RunResponse } from '@drover/protocol'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { createPortProber } from './prober.ts'
 import { CliError } from '../cli-error.ts'
@@ -11,7 +11,10 @@ import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 500
-const MAX_OUTAGE_MS = 120_000
+
+/** How long to wait for a coordinator that doesn't respond. Its own host may be among those that reboot. */
+const maxOutageMinutes = ({ phases }: PlanResponse): number =>
+  phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
 
 /**
  * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets a live display, which
@@ -21,12 +24,13 @@ const MAX_OUTAGE_MS = 120_000
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
+  const minutes = maxOutageMinutes(plan)
   let lastResponseAt = io.now()
   for (;;) {
     const run = await fetchRun(io.client(), id).catch((error: unknown) => {
-      if (!(error instanceof CliError) || io.now() - lastResponseAt > MAX_OUTAGE_MS) throw error
+      if (!(error instanceof CliError) || io.now() - lastResponseAt > minutes * 60_000) throw error
       screen.showError(
-        `${sanitizeLine(error.message)}; the hosts continue, and this command retries every second for 2 min\n`,
+        `${sanitizeLine(error.message)}; the hosts continue, and this command retries every second for ${String(minutes)} min\n`,
       )
       return null
     })
@@ -52,6 +56,13 @@ type RunDisplay = { readonly show: (run: RunResponse) => void; readonly showErro
 const createDisplay = (io: Io, plan: PlanResponse): RunDisplay =>
   io.isTerminal && io.json === undefined ? createLiveDisplay(io, plan) : createLineDisplay(io)
 
+const nextStepOf = (run: RunResponse): string => {
+  const own = run.said === null ? null : remedyFor(run.said)
+  if (own?.includes(run.id) === true) return `Next: ${sanitizeLine(own)}`
+  const back = run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`
+  return `See why with drover status ${run.cluster}, then continue with ${continueRunCommand(run)}${back}`
+}
+
 const throwUnlessDone = (run: RunResponse): RunResponse => {
   if (run.state === 'done') return run
   if (run.state === 'superseded')
@@ -63,9 +74,7 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
   throw new CliError(
     exitCode,
     `run ${run.id} ${run.state === 'asking' ? 'needs attention' : `is ${run.state}`}${reason}`,
-    {
-      remedy: `See why with drover status ${run.cluster}, then continue with ${continueRunCommand(run)}${run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`}`,
-    },
+    { remedy: nextStepOf(run) },
   )
 }
 

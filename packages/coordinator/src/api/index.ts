@@ -20,6 +20,7 @@ import { hostHandlers } from './routes/hosts.ts'
 import { kubeconfigHandlers } from './routes/kubeconfigs.ts'
 import { apiLevelHandlers } from './routes/api-levels.ts'
 import { overviewHandlers } from './routes/overview.ts'
+import { maintenanceHandlers } from './routes/maintenance.ts'
 import { metricsHandlers } from './routes/metrics.ts'
 import { notificationChannelHandlers } from './routes/notification-channels.ts'
 import { recoveryHandlers } from './routes/recovery.ts'
@@ -41,6 +42,7 @@ export const HANDLERS: Handlers<string> = {
   ...hostHandlers,
   ...hostLabelHandlers,
   ...clusterHandlers,
+  ...maintenanceHandlers,
   ...kubeconfigHandlers,
   ...secretHandlers,
   ...conditionHandlers,

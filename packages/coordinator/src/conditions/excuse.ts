@@ -53,10 +53,14 @@ const SHARED: ReadonlySet<string> = new Set<Condition['type']>([
   'AddonsAvailable',
 ])
 
-/** A fault that was known before the run stays one, and so does one that outlasts the excuse. */
-const isStanding = (record: ConditionRecord | undefined, now: number): boolean => {
+/**
+ * A fault that was known before the run stays one, and so does one that outlasts the excuse. A reboot has its
+ * own time limit.
+ */
+const isStanding = (record: ConditionRecord | undefined, { now, isRebooting }: ConditionInput): boolean => {
   if (record === undefined) return false
-  if (record.reason === RUN_IN_PROGRESS.reason) return now - record.since >= MAX_EXCUSE_MS
+  if (record.reason === RUN_IN_PROGRESS.reason)
+    return isRebooting !== true && now - record.since >= MAX_EXCUSE_MS
   return record.status === 'False' && !record.isEffect
 }
 
@@ -64,11 +68,13 @@ const isStanding = (record: ConditionRecord | undefined, now: number): boolean =
 export const excuseSideEffects = <T extends string>(
   verdicts: Readonly<Record<T, Verdict>>,
   history: ConditionHistory | undefined,
-  { isChanging, now }: ConditionInput,
+  input: ConditionInput,
 ): Readonly<Record<T, Verdict>> =>
-  isChanging
+  input.isChanging
     ? mapVerdicts(verdicts, (verdict, type) =>
-        isFalse(verdict) && SHARED.has(type) && !isStanding(history?.[type], now) ? RUN_IN_PROGRESS : verdict,
+        isFalse(verdict) && SHARED.has(type) && !isStanding(history?.[type], input)
+          ? RUN_IN_PROGRESS
+          : verdict,
       )
     : verdicts
 

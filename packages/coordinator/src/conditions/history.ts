@@ -2,7 +2,13 @@ import type { ConditionHistory, ConditionRecord } from '../state/condition-memor
 import { isTrue, type Verdict } from './verdict.ts'
 
 /** These causes aren't faults, so their effects need no time to recover. */
-const HARMLESS: ReadonlySet<string> = new Set(['Reconnecting', 'Checking', 'RunInProgress', 'AgentTooOld'])
+const HARMLESS: ReadonlySet<string> = new Set([
+  'Reconnecting',
+  'Rebooting',
+  'Checking',
+  'RunInProgress',
+  'AgentTooOld',
+])
 
 const isEffectOfFault = ({ causedBy }: Verdict): boolean => causedBy !== undefined && !HARMLESS.has(causedBy)
 

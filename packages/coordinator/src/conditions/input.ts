@@ -41,6 +41,8 @@ export type ConditionInput = {
   readonly isChanging: boolean
   /** The run makes k3s exit on hosts that it isn't working on, as a restore does. */
   readonly isChangingAllHosts: boolean
+  /** Drover is rebooting a member, or has just done so. */
+  readonly isRebooting?: true
   readonly now: number
 }
 

@@ -10,6 +10,7 @@ import { listRestoreCandidates } from '../backups/restore-candidates.ts'
 import type { Context } from '../context/context.ts'
 import { isRunActive } from '../core/run/run.ts'
 import type { K3sChange } from '../state/condition-memory.ts'
+import { isRebootExpected } from '../state/expected-reboot.ts'
 import { type FleetState, type HostConnection, isHostOnline, memberHostsOf } from '../state/fleet-state.ts'
 import { isWaitingForUpgradeWindow } from '../state/upgrade-window.ts'
 import { nodeNameOfHost } from '../state/node-name.ts'
@@ -46,7 +47,8 @@ const offlineVerdict = ({ onlineAt, lastMessageAt = onlineAt }: HostConnection, 
 
 const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
   const live = state.live.get(host.id) ?? NEVER_CONNECTED
-  if (!live.online) return offlineVerdict(live, now)
+  if (!live.online)
+    return isRebootExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
   const seenAt = host.facts?.seenAt ?? 0
   if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
   return now - Math.max(live.onlineAt, seenAt) > STALE_AFTER_MS.host ? failed('ReportsStale') : CHECKING
@@ -85,6 +87,16 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
   }
 }
 
+/** True while a host is expected back from a reboot, and shortly after its return. */
+const isRebootRecent = (
+  state: FleetState,
+  host: HostRow,
+  { run, now }: { readonly run: RunPhase; readonly now: number },
+): boolean => {
+  const change = run.recentChangeOf(host)
+  return isRebootExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
+}
+
 const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
   listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
 
@@ -109,6 +121,10 @@ export const readConditionInput = (
   const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
   const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
+  const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
+  const servers = hosts.filter(({ id }) => roles[id] === 'server')
+  // With one or two servers, the reboot of one interrupts k3s on all hosts.
+  const isApiRebooting = servers.length < 3 && rebooted.some((host) => servers.includes(host))
   const memberOf = (host: HostRow): MemberInput => {
     const { id, name } = host
     const role = roles[id] ?? 'agent'
@@ -137,9 +153,11 @@ export const readConditionInput = (
     hasProvedRestore: (state.drills.records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
-    isChanging: run.isChanging,
+    isChanging: run.isChanging || rebooted.length > 0,
     isChangingAllHosts:
-      run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? '')),
+      isApiRebooting ||
+      (run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? ''))),
+    ...(rebooted.length > 0 ? { isRebooting: true } : {}),
     now,
   }
 }

@@ -1,6 +1,8 @@
 import type { ClusterSpec, PlannerInput, Request, ResolvedConfig } from '@drover/protocol'
+import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from '../state/fleet-state.ts'
+import { withMaintenanceFacts } from '../state/maintenance-facts.ts'
 import { buildPlannerView } from '../state/planner-view.ts'
 import type { Context } from './context.ts'
 
@@ -14,12 +16,16 @@ export const buildPlannerInput = (
     readonly hosts: 'all' | 'members'
     readonly requests: readonly Request[]
   },
-): PlannerInput => ({
-  now: now(),
-  spec: options.spec,
-  settled: options.settled,
-  view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
-  requests: options.requests,
-  open: awaitedOrders(openOrders(state, cluster), options.requests),
-  waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
-})
+): PlannerInput => {
+  const input = {
+    now: now(),
+    spec: options.spec,
+    settled: options.settled,
+    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
+    requests: options.requests,
+    open: awaitedOrders(openOrders(state, cluster), options.requests),
+    waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
+  }
+  const maintenance = maintenanceRequestOf(input)
+  return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
+}

@@ -6,7 +6,7 @@ import type { FleetState } from '../state/fleet-state.ts'
 /** The fields of a host's overview entry that come from its cluster. */
 export type HostMembership = Pick<
   HostOverview,
-  'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does'
+  'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does' | 'rebooting' | 'cordoned'
 > & {
   readonly ip?: string
 }

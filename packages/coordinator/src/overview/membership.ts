@@ -4,6 +4,7 @@ import { describeStep } from '../views/plan.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { isClusterOrder } from '../state/background-orders.ts'
 import { isCurrentVoter, etcdReportsOf } from '../state/etcd-reports.ts'
+import { isRebootExpected } from '../state/expected-reboot.ts'
 import { memberHostsOf, type FleetState } from '../state/fleet-state.ts'
 import type { HostMembership } from './host-entry.ts'
 import { stepParamsOf } from '../state/order-step-params.ts'
@@ -42,8 +43,12 @@ export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, 
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { etcd, members } = observed.view
+  const rebooting = memberHostsOf(observed.state, observed.row.settled.roles).filter(({ id }) =>
+    isRebootExpected(observed.state, id, observed.now),
+  )
   const isExcusedByRun = (name: string | null): boolean =>
-    hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)
+    (hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)) ||
+    rebooting.some((host) => host.name === name)
   if (etcd === null || etcd.voters === 0) {
     const { state, row } = observed
     const installed = memberHostsOf(state, row.settled.roles).filter(({ facts }) => facts?.value.facts.k3s)
@@ -70,6 +75,10 @@ const NODES = {
   unknown: null,
 } as const
 
+/** A cordon hides whether the Node is Ready. */
+const nodeOf = ({ node, online }: Member): HostMembership['others']['node'] =>
+  node === 'cordoned' && !online ? null : NODES[node]
+
 /** Returns each member host's role, etcd status and current step, as its cluster sees them. */
 export const hostMembershipsOf = (
   observed: ObservedCluster,
@@ -94,7 +103,7 @@ export const hostMembershipsOf = (
       const id = ids.get(member.host)
       if (id === undefined) return []
       const { reached, ...etcd } = inEtcd(member)
-      const others = { node: hasFreshServerReport ? NODES[member.node] : null, reached }
+      const others = { node: hasFreshServerReport ? nodeOf(member) : null, reached }
       return [
         [
           id,
@@ -105,6 +114,8 @@ export const hostMembershipsOf = (
             ...etcd,
             others,
             does: steps.get(id) ?? null,
+            ...(isRebootExpected(state, id, now) ? { rebooting: true } : {}),
+            ...(member.node === 'cordoned' ? { cordoned: true } : {}),
           },
         ],
       ]

@@ -26,8 +26,8 @@ export type ConditionMemory = {
   readonly verifiedRun: string | null
 }
 
-/** The last step of a run that started, stopped or restarted k3s on a host. */
-export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'endedAt'>
+/** The last step of a run that started, stopped or restarted k3s on a host, or its last reboot. */
+export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'createdAt' | 'endedAt'>
 
 const interruptsK3s = (kind: string): boolean =>
   kind === 'etcd.leave' ||
@@ -37,7 +37,9 @@ const interruptsK3s = (kind: string): boolean =>
 /** Remembers an order that interrupts k3s, because it matters for longer than the order stays in memory. */
 export const recordK3sChange = (
   changes: Map<HostId, K3sChange>,
-  { host, kind, run, endedAt }: OrderRow,
+  { host, kind, run, state, createdAt, endedAt }: OrderRow,
 ): void => {
-  if (run !== null && interruptsK3s(kind)) changes.set(host, { kind, run, endedAt })
+  if (kind === 'host.reboot' && endedAt !== null && state.kind !== 'done') changes.delete(host)
+  else if (kind === 'host.reboot' || (run !== null && interruptsK3s(kind)))
+    changes.set(host, { kind, run, createdAt, endedAt })
 }

@@ -2,6 +2,7 @@ import { type HostResponse, type HostId, STALE_AFTER_MS } from '@drover/protocol
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { type CacheEntry, validCacheEntry } from '../state/cache-entry.ts'
+import { isRebootExpected } from '../state/expected-reboot.ts'
 import { clusterOfHost, type FleetState } from '../state/fleet-state.ts'
 import { lastSeenOf, createHostViewBuilder } from './host.ts'
 
@@ -46,7 +47,12 @@ export const createCachedHostViewBuilder = (
   }
   return (host) => {
     const cluster = clusterOfHost(state, host.id)
-    const sources = [host, state.live.get(host.id), cluster === null ? null : keyOf(cluster)]
+    const sources = [
+      host,
+      state.live.get(host.id),
+      cluster === null ? null : keyOf(cluster),
+      isRebootExpected(state, host.id, now),
+    ]
     const cached = validCacheEntry(state.cache.hosts.get(host.id), sources, now)
     const lastSeen = lastSeenOf(state, host, now)
     if (cached?.made.lastSeen === lastSeen) return cached.made

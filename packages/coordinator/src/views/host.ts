@@ -4,6 +4,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { confirmedNodeLookup, type NodeLookup } from '../state/confirmed-node.ts'
+import { isRebootExpected } from '../state/expected-reboot.ts'
 import { observedClusterOf, staleSectionsOf } from '../state/planner-view.ts'
 import { firewallView } from './firewall.ts'
 import { clusterOfHost, type HostConnection, type FleetState } from '../state/fleet-state.ts'
@@ -61,6 +62,7 @@ const baseView = (
     name: host.name,
     state: host.state,
     online: live.online,
+    ...(isRebootExpected(state, host.id, now) ? { rebooting: true } : {}),
     lastSeen: lastSeenOf(state, host, now),
     address: host.address,
     agentVersion: host.agentVersion,

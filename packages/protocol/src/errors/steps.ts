@@ -259,7 +259,7 @@ export const STEP_ERRORS = {
   'node.drain': {
     status: 409,
     retryable: false,
-    cause: "Some pods on a host that is leaving can't be evicted; the host accepts pods again.",
+    cause: "Some pods on a host that is being drained can't be evicted; the host accepts pods again.",
     remedy:
       'The message names them and the PodDisruptionBudgets that hold them: run more replicas elsewhere or relax the budget, then run `drover retry RUN`. To delete these pods anyway, run `drover retry RUN --force-drain HOST`.',
   },

@@ -10,6 +10,7 @@ export const COORDINATOR_CAUSES = {
   Recovering: { message: '{cluster} is recovering from a fault, and {subject} is expected to follow' },
   RunInProgress: { message: 'A run is changing {cluster}, or has only just ended' },
   Reconnecting: { message: 'Waiting for {host} to reconnect' },
+  Rebooting: { message: '{host} is rebooting' },
   HostUnreachable: {
     message: '{host} is unreachable',
     advice:

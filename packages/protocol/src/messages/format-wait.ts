@@ -16,6 +16,7 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.window',
   'wait.window.renew',
+  'wait.window.reboot',
   'wait.away',
   'wait.cni',
 ]

@@ -15,6 +15,7 @@ import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
 import { FILE_FIXES } from './catalog/file-messages.ts'
+import { MAINTENANCE_FIXES } from './catalog/maintenance-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
@@ -48,6 +49,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...CNI_FIXES,
   ...FILE_FIXES,
   ...NETWORK_FIXES,
+  ...MAINTENANCE_FIXES,
   ...ADDRESS_FIXES,
   ...RECOVERY_FIXES,
   ...RESTORE_ONTO_FIXES,

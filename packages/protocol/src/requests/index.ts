@@ -3,6 +3,7 @@ import type { RequestId, Time } from '../ids.ts'
 import { deleteClusterRequest } from './delete-cluster.ts'
 import { deleteSnapshotRequest } from './delete-snapshot.ts'
 import { kubeconfigRequest } from './kubeconfig.ts'
+import { drainRequest, rebootRequest, uncordonRequest } from './maintenance.ts'
 import { restoreRequest } from './restore.ts'
 import { rotateRequest } from './rotate.ts'
 import { snapshotRequest } from './snapshot.ts'
@@ -13,6 +14,9 @@ export const REQUESTS = {
   'delete-cluster': deleteClusterRequest,
   snapshot: snapshotRequest,
   'delete-snapshot': deleteSnapshotRequest,
+  reboot: rebootRequest,
+  drain: drainRequest,
+  uncordon: uncordonRequest,
   restore: restoreRequest,
   rotate: rotateRequest,
 } as const

@@ -29,6 +29,7 @@ export const HostResponseSchema = z
     name: NameSchema,
     state: z.enum(['pending', 'active', 'suspended', 'revoked']),
     online: z.boolean(),
+    rebooting: z.literal(true).optional().describe('Drover is rebooting it, and still expects it back'),
     lastSeen: TimeSchema.nullable(),
     address: z.string().nullable().describe('the address it last connected from'),
     agentVersion: z.string().nullable(),

@@ -76,6 +76,8 @@ const HostOverviewSchema = z
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
     does: MessageSchema.nullable().describe('the step that it is working on'),
+    rebooting: z.literal(true).optional().describe('Drover is rebooting it, and still expects it back'),
+    cordoned: z.literal(true).optional().describe('its Node accepts no new pods'),
     findings: z.array(MessageSchema),
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),

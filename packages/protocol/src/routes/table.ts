@@ -12,6 +12,7 @@ import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_LABEL_ROUTES } from './host-label-routes.ts'
 import { HOST_ROUTES } from './host-routes.ts'
 import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
+import { MAINTENANCE_ROUTES } from './maintenance-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
@@ -29,6 +30,7 @@ const TABLE = {
   ...HOST_ROUTES,
   ...HOST_LABEL_ROUTES,
   ...CLUSTER_ROUTES,
+  ...MAINTENANCE_ROUTES,
   ...KUBECONFIG_ROUTES,
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,

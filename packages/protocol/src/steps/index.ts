@@ -29,6 +29,8 @@ import { kubeconfigIssueStep } from './kubeconfig-issue.ts'
 import { kubeconfigReadStep } from './kubeconfig-read.ts'
 import { kubeconfigRevokeStep } from './kubeconfig-revoke.ts'
 import { manifestsSetStep } from './manifests-set.ts'
+import { hostRebootStep } from './host-reboot.ts'
+import { nodeCordonStep } from './node-cordon.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
 import { nodeLabelStep } from './node-label.ts'
@@ -62,6 +64,8 @@ export const STEPS = {
   'etcd.promote': etcdPromoteStep,
   'node.drain': nodeDrainStep,
   'node.uncordon': nodeUncordonStep,
+  'node.cordon': nodeCordonStep,
+  'host.reboot': hostRebootStep,
   'node.label': nodeLabelStep,
   'node.delete': nodeDeleteStep,
   'etcd.remove': etcdRemoveStep,

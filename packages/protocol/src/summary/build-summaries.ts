@@ -16,6 +16,7 @@ import {
   summarizeNoWrites,
   summarizeUnreachableHosts,
 } from './host-concerns.ts'
+import { cordonedLines, summarizeUnattendedReboots } from './maintenance-concerns.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import {
   summarizeFindings,
@@ -111,7 +112,11 @@ const summarizeReconnectingHosts = (
   now: number,
 ): readonly Summary[] => {
   const offline = hosts.filter(
-    (host) => host.cluster !== null && host.silentSince !== null && !isHostUnreachable(host, live, now),
+    (host) =>
+      host.cluster !== null &&
+      host.silentSince !== null &&
+      host.rebooting !== true &&
+      !isHostUnreachable(host, live, now),
   )
   const sentence = `Waiting for ${formatNameList(offline.map(({ name }) => name))} to reconnect.`
   return offline.length === 0
@@ -169,11 +174,13 @@ const healthySummary = (
     ])
   if (only.conditions === undefined)
     return simpleSummary('well', 'next', ['The coordinator is too old to check the health of clusters.'])
-  if (clusters.length > 1) return simpleSummary('well', 'well', [describeHealthyFleet(clusters, clock)])
+  if (clusters.length > 1)
+    return simpleSummary('well', 'well', [describeHealthyFleet(clusters, clock), ...cordonedLines(hosts)])
   if (only.votes.of > 0)
     return simpleSummary('well', 'well', [
       describeHealthyCluster(only, hosts, clock),
       describeLastBackup(only, clock, now),
+      ...cordonedLines(hosts.filter(({ cluster }) => cluster === only.name)),
     ])
   return simpleSummary('well', 'next', [
     `${only.name} has no running server yet.`,
@@ -202,6 +209,7 @@ export const buildSummaries = (
       return summarizeCluster({ live, cluster, hosts, silent, now, clock, remedy })
     }),
     ...summarizePendingHosts(shown),
+    ...summarizeUnattendedReboots(clusters, shown),
     ...summarizeReconnectingHosts(live, shown, now),
   ].toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.cluster ?? '', b.cluster ?? ''))
   return [first, ...rest]

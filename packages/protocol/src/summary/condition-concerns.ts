@@ -8,7 +8,7 @@ type ClusterSummary = Omit<Summary, 'cluster'>
 const UNKNOWN_TOO_LONG_MS = 180_000
 
 /** These have their own summaries, which group hosts and show times. */
-const REACHABILITY = ['HostUnreachable', 'Reconnecting']
+const REACHABILITY = ['HostUnreachable', 'Reconnecting', 'Rebooting']
 /** A host with one of these conditions False is out of service. */
 const OUT_OF_SERVICE = ['K3sRunning', 'APIServerAvailable', 'EtcdMemberHealthy', 'NodeReady']
 

@@ -5,13 +5,15 @@ export const UNREACHABLE_AFTER_MS = 45_000
 
 /**
  * Returns true once a host has been disconnected for too long. The time counts from the disconnect or from
- * the coordinator's start, whichever is later, so that hosts can reconnect after a coordinator restart.
+ * the coordinator's start, whichever is later, so that hosts can reconnect after a coordinator restart. A
+ * host that Drover is rebooting is expected to be away.
  */
 export const isHostUnreachable = (
-  { silentSince }: HostOverview,
+  { silentSince, rebooting }: HostOverview,
   { startedAt }: Pick<Overview, 'startedAt'>,
   now: number,
-): boolean => silentSince !== null && now - Math.max(silentSince, startedAt) >= UNREACHABLE_AFTER_MS
+): boolean =>
+  silentSince !== null && rebooting !== true && now - Math.max(silentSince, startedAt) >= UNREACHABLE_AFTER_MS
 
 /** True if a disconnected host is known to be down: its Node isn't Ready and its etcd peers can't reach it. */
 export const isHostDown = ({ others: { node, reached }, cluster }: HostOverview): boolean =>

@@ -93,7 +93,8 @@ const flattenSteps = (
     // Preparation steps and steps on k3s agents can be merged into one line, even from different phases of
     // the plan. Steps that change servers can't, because their order matters. Nor can the steps from a
     // drain to its uncordon, or all Nodes would seem to be cordoned together.
-    const isCordoned = uncordoned.has(host) && /^(?:node\.(?:drain|uncordon)|k3s\.start)$/.test(planned.kind)
+    const isCordoned =
+      uncordoned.has(host) && /^(?:node\.(?:drain|uncordon)|k3s\.start|host\.reboot)$/.test(planned.kind)
     const isMovable = (isPrepared || agents.has(host)) && !isCordoned
     const isMain = !isPrepared || planned.kind === 'k3s.start'
     const [family = ''] = planned.kind.split('.')

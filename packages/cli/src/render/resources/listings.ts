@@ -42,7 +42,8 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
  * An enrolled host is only shown as active while it is connected. It is down once its Node isn't Ready
  * either.
  */
-export const hostStateLabel = ({ state, online, node }: HostResponse): string => {
+export const hostStateLabel = ({ state, online, node, rebooting }: HostResponse): string => {
+  if (rebooting === true) return 'rebooting'
   if (state !== 'active' || online) return state
   return node === 'notReady' ? 'down' : 'unreachable'
 }
@@ -88,6 +89,16 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
   ],
 })
 
+/** A cordon hides whether the Node is Ready, so a cordoned one counts while its k3s runs. */
+const readyNodesLabel = ({ members }: ClusterResponse): string => {
+  const cordoned = members.filter(({ node }) => node === 'cordoned')
+  const ready = members.filter(
+    ({ node, k3s }) => node === 'ready' || (node === 'cordoned' && k3s === 'active'),
+  )
+  const note = cordoned.length === 0 ? '' : ` (${String(cordoned.length)} cordoned)`
+  return `${String(ready.length)}/${String(members.length)}${note}`
+}
+
 /** Columns of `get clusters`. */
 export const clusterListing = (now: number): ResourceListing<ClusterResponse> => ({
   name: (cluster) => cluster.name,
@@ -97,11 +108,7 @@ export const clusterListing = (now: number): ResourceListing<ClusterResponse> =>
     ['API', (cluster) => cluster.api],
     ['SERVERS', (cluster) => String(cluster.members.filter((member) => member.role === 'server').length)],
     ['AGENTS', (cluster) => String(cluster.members.filter((member) => member.role === 'agent').length)],
-    [
-      'READY',
-      (cluster) =>
-        `${String(cluster.members.filter((member) => member.node === 'ready').length)}/${String(cluster.members.length)}`,
-    ],
+    ['READY', readyNodesLabel],
     ['VERSION', (cluster) => cluster.spec?.k3s.version ?? '-'],
     ['RUN', (cluster) => cluster.run ?? '-'],
     ['AGE', (cluster) => formatDuration(now - cluster.createdAt)],

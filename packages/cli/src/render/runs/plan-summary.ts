@@ -91,6 +91,7 @@ const ROUTINE_WAITS: readonly Message['code'][] = [
   'wait.node',
   'wait.order',
   'wait.prepared',
+  'wait.rebooted',
   'wait.upgraded',
   'wait.witness',
 ]

@@ -10,6 +10,9 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   restore: 'restore a snapshot',
   rotate: null,
   snapshot: null,
+  reboot: null,
+  drain: null,
+  uncordon: null,
   kubeconfig: null,
 }
 

@@ -14,6 +14,8 @@ import { withoutWaitsBehindCni } from './cni/await-cni.ts'
 import { commitFirewall } from './firewall/commit-firewall.ts'
 import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
 import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
+import { planMaintenanceRound } from './maintenance/plan-maintenance-round.ts'
+import { maintenanceRequestOf } from './maintenance/request.ts'
 import { migrateToEtcd } from './membership/migrate-to-etcd.ts'
 import { installBinary } from './host-setup/install-binary.ts'
 import { installPackages } from './addons/install-packages.ts'
@@ -136,6 +138,8 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
   const rules = rulesFor(input)
+  const maintenance = maintenanceRequestOf(input)
+  if (maintenance !== undefined) return planMaintenanceRound(input, maintenance, rules)
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)

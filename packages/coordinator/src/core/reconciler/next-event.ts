@@ -16,6 +16,7 @@ import { expiredWaits } from '../planner/waits/wait.ts'
 import { type RunEvent, approvalNeededMessage } from '../run/run.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { hostNameOf } from '../planner/cluster-state/name-of.ts'
+import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
 
 /**
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
@@ -88,7 +89,10 @@ export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEve
   const left = skippedAgentsOf(plan.waits)
   const waits = plan.waits.filter((wait) => !isSkippedAgentWait(wait))
   const [expired] = expiredWaits(waits, input.waiting, input.now)
-  if (expired !== undefined) return { kind: 'asks', said: timeoutMessage(input, expired) }
+  if (expired !== undefined) {
+    const of = { cluster: input.spec.cluster, run: outcome.run.id }
+    return { kind: 'asks', said: rebootTimeoutMessage(expired, of) ?? timeoutMessage(input, expired) }
+  }
   const [first] = asks
   if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))
     return { kind: 'asks', said: attentionReason(input, outcome, first) }

@@ -183,11 +183,12 @@ export type RequestPlanOptions = {
   readonly findings?: readonly Finding[]
   /** Use `all` if a host joins the cluster through this plan. */
   readonly hosts?: 'all' | 'members'
+  readonly isDryRun?: boolean
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
 export const createRequestPlan = async (context: Deps, options: RequestPlanOptions): Promise<StoredPlan> => {
-  const { cluster, requests, by, hosts = 'members', findings = [] } = options
+  const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false } = options
   const approved = buildPlannerInput(context, cluster.name, {
     spec: cluster.spec,
     settled: cluster.settled,
@@ -196,7 +197,11 @@ export const createRequestPlan = async (context: Deps, options: RequestPlanOptio
   })
   const view = candidates(context, cluster.name, 'all')
   const input = { ...approved, settled: withCoordinatorLocation({ ...approved, view }, context.location) }
-  return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), { by, base: cluster })
+  return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), {
+    by,
+    base: cluster,
+    isDryRun,
+  })
 }
 
 /** Resolves a spec against the current state without storing anything. */

@@ -2,6 +2,7 @@ import { type HostId, createMessage } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { isRebootExpected } from '../../state/expected-reboot.ts'
 import { flappingDisconnectTimes } from '../../state/flapping.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
 import { livenessSeenByCluster } from '../../state/peer-liveness.ts'
@@ -59,6 +60,7 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (
     host === null ||
+    isRebootExpected(state, host.id, now()) ||
     flappingDisconnectTimes(state, host.id, now()).length > 0 ||
     livenessSeenByCluster(state, { cluster, host }, now()) !== null
   )

@@ -25,13 +25,14 @@ export type RequestToPlan<K extends RequestKind> = {
   readonly by: string
   readonly findings?: readonly Finding[]
   readonly hosts?: 'all' | 'members'
+  readonly isDryRun?: boolean
 }
 
 /** Stores a request and creates its plan. An identical open request is reused. */
 export const storeAndPlanRequest = async <K extends RequestKind>(
   context: Deps,
   cluster: ClusterRow,
-  { kind, params, by, findings = [], hosts = 'members' }: RequestToPlan<K>,
+  { kind, params, by, findings = [], hosts = 'members', isDryRun = false }: RequestToPlan<K>,
 ): Promise<StoredPlan> => {
   const isSame = (row: RequestRow): boolean =>
     row.kind === kind && canonicalJson(row.params as Json) === canonicalJson(params as Json)
@@ -45,5 +46,6 @@ export const storeAndPlanRequest = async <K extends RequestKind>(
     by,
     findings,
     hosts,
+    isDryRun,
   })
 }

@@ -17,6 +17,7 @@ import { FILE_MESSAGES } from './file-messages.ts'
 import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
+import { MAINTENANCE_MESSAGES } from './maintenance-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
 import { OPTION_MESSAGES } from './option-messages.ts'
@@ -61,6 +62,7 @@ export const MESSAGES = {
   ...NETWORK_MESSAGES,
   ...ADDRESS_MESSAGES,
   ...NODE_MESSAGES,
+  ...MAINTENANCE_MESSAGES,
   ...CNI_MESSAGES,
   ...PORT_MESSAGES,
   ...HOST_CHECK_MESSAGES,

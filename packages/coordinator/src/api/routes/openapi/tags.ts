@@ -26,6 +26,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   host: HOSTS,
   'host-label': HOSTS,
   cluster: CLUSTERS,
+  maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
   secret: CLUSTERS,
   certificate: CLUSTERS,

@@ -29,14 +29,16 @@ const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean 
     return cidr !== null && addresses.some((ip) => cidrContains(cidr, ip))
   })
 
+/** True if one of the addresses of the coordinator's machine belongs to this host. */
+export const isCoordinatorHost = ({ addresses }: CoordinatorAddress, host: HostView): boolean =>
+  addressesOf(host).some((ip) => addresses.includes(ip))
+
 /**
  * Returns the port of the coordinator or a standby if one of its addresses belongs to this host, otherwise
  * null.
  */
 const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
-  (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find(({ addresses }) =>
-    addressesOf(host).some((ip) => addresses.includes(ip)),
-  )?.port ?? null
+  (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find((one) => isCoordinatorHost(one, host))?.port ?? null
 
 type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node' | 'external'>

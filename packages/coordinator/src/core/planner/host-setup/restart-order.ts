@@ -103,7 +103,7 @@ export const restartPhaseOf = (
  * A non-voting or already drained server restarts first. The etcd leader restarts last, so that there is only
  * one election.
  */
-const restartPriorityOf = (input: PlannerInput, { id, membership, external }: Member): number => {
+export const restartPriorityOf = (input: PlannerInput, { id, membership, external }: Member): number => {
   if ((isOnEtcd(input) && membership !== 'voter') || external.drained === true) return 0
   return id === input.view.facts.leader?.value ? 2 : 1
 }

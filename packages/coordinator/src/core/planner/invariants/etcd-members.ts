@@ -63,6 +63,7 @@ const checkJoins = (input: PlannerInput, actions: readonly Action[]): readonly F
 const stopsServer = ({ kind, params }: Action): boolean =>
   kind === 'k3s.restore' ||
   kind === 'etcd.discard' ||
+  kind === 'host.reboot' ||
   ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**

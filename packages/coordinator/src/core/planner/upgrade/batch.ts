@@ -5,7 +5,7 @@ import { hasPendingVersionChange } from './is-upgrade.ts'
 import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** The default is a tenth of the agents, and at least one, so that most of the cluster keeps working. */
-const batchSizeOf = ({ spec: { upgrade } }: PlannerInput, agents: number): number => {
+export const batchSizeOf = ({ spec: { upgrade } }: PlannerInput, agents: number): number => {
   const { batch = '10%' } = upgrade ?? {}
   return typeof batch === 'number'
     ? batch

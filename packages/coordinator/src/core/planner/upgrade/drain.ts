@@ -12,7 +12,7 @@ import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
  * Picks the server that runs kubectl: the first server or another one, and the host itself only as a last
  * resort.
  */
-const kubectlServerFor = (input: PlannerInput, member: Member): Member | undefined => {
+export const kubectlServerFor = (input: PlannerInput, member: Member): Member | undefined => {
   const available = startedServers(input).filter(
     (server) =>
       !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
@@ -21,7 +21,7 @@ const kubectlServerFor = (input: PlannerInput, member: Member): Member | undefin
   return others.find(({ id }) => id === input.settled.seed) ?? others[0] ?? available[0]
 }
 
-const nodeParamsOf = (input: PlannerInput, { id }: Member) => ({
+export const nodeParamsOf = (input: PlannerInput, { id }: Member) => ({
   cluster: input.spec.cluster,
   incarnation: input.settled.incarnation,
   member: id,
