@@ -22,7 +22,10 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{cloud-networks,cni,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',
   ],
-  addons: ['test/lab/{addons,bundle,charts,files,image-proxy,packages,secrets,two-vms,two-vps}'],
+  addons: [
+    'test/lab/{addons,bundle,charts,files,image-proxy,packages,secrets,two-vms,two-vps}',
+    'test/lab/steps/os-updates',
+  ],
 }
 
 /**

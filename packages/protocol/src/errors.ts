@@ -7,6 +7,7 @@ import { SYSTEM_ERRORS } from './errors/systems.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
 import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
 import { MAINTENANCE_ERRORS } from './errors/maintenance.ts'
+import { OS_UPDATE_ERRORS } from './errors/os-updates.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STANDBY_ERRORS } from './errors/standbys.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
@@ -21,6 +22,7 @@ export const ERRORS = {
   ...COMPATIBILITY_ERRORS,
   ...AGENT_ERRORS,
   ...STEP_ERRORS,
+  ...OS_UPDATE_ERRORS,
   ...SNAPSHOT_ERRORS,
   ...TARGET_ERRORS,
   ...STANDBY_ERRORS,

@@ -84,6 +84,7 @@ type WaitKind =
   | 'old-member'
   | 'order'
   | 'order-offline'
+  | 'os-update-offline'
   | 'pods'
   | 'prerequisites'
   | 'quorum'

@@ -22,6 +22,7 @@ import { planSpecCommand } from './spec-command.ts'
 import { statusCommand } from './status-command.ts'
 import { breakHostCommand } from './break-command.ts'
 import { repairCommand } from './repair-command.ts'
+import { updateOsCommand } from './update-os-command.ts'
 
 export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   defineHostCommand,
@@ -41,6 +42,7 @@ export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   restoreOntoCommand,
   replaceCommand,
   rotateCommand,
+  updateOsCommand,
   failStepCommand,
   pauseCommand,
   cancelCommand,

@@ -50,6 +50,8 @@ export const FORGED_FACTS: {
   nodePassword: () => 'missing',
   folders: () => ({ data: '/srv/lie' }),
   deniedOptions: () => ['*'],
+  rebootPending: () => ({ reasons: ['a lie'] }),
+  osUpdates: () => ({ isUnsupported: true }),
   backupCopies: () => 'invented',
   health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>

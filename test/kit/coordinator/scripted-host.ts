@@ -24,6 +24,7 @@ import { answerPortProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { scriptedHealthOf } from './scripted-health.ts'
 import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
+import { scriptedOsUpdatesOf } from './scripted-os-updates.ts'
 import { executeScriptedOrder } from './scripted-orders.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
 
@@ -301,6 +302,7 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
       .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),
     schedule: schedule === null ? null : { text: schedule, fired: {} },
     etcd: etcdOf(etcd, host.ip),
+    osUpdates: scriptedOsUpdatesOf(host),
     health: scriptedHealthOf(
       k3s,
       own.health === null ? host.health : { k3s: { status: 'failed', reason: own.health } },

@@ -40,6 +40,7 @@ import { changeSimObject, readSimObject } from './sim-objects.ts'
 import { handleSimApiRequest, runSimKubectl } from './sim-kubectl.ts'
 import { beginClusterReset, isClusterResetUnit } from './sim-reset.ts'
 import { expireStagedRules, listSimNft, loadSimNft } from './sim-nft.ts'
+import { PACKAGES_UNIT, runSimPackageManager } from './sim-packages.ts'
 import { addServiceRoute, dropRoutesOf, dropServiceRoute, stopRouteUnit } from './sim-route.ts'
 import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
 import { runSimUfw } from './sim-ufw.ts'
@@ -127,16 +128,13 @@ const runNft = (root: string, state: FakeHostState, args: readonly string[]): Ru
   return { ...ok, code: stderr === '' ? 0 : 1, stderr }
 }
 
-/** The files that the Longhorn prerequisite packages install. */
-const INSTALLED = ['/usr/sbin/iscsid', '/usr/sbin/mount.nfs', '/etc/systemd/system/iscsid.service']
-
 const runUnit = (root: string, state: FakeHostState, args: readonly string[]): void => {
   const unit = String(args[0]).replace('--unit=', '')
   if (args.includes('--cluster-reset')) beginClusterReset(state, unit, args)
   else if (unit === 'drover-drill') runSimDrill(root)
   else if (args.includes('ufw')) runSimUfw(root, args.slice(args.indexOf('ufw') + 1))
   else if (args.includes('certificate')) state.ledger.push('certificates aside')
-  else if (args.includes('open-iscsi')) for (const path of INSTALLED) writeFileSync(`${root}${path}`, '')
+  else if (unit === PACKAGES_UNIT) runSimPackageManager(root, state, args)
   else if (!args.includes('--wait')) state.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)
 }
 

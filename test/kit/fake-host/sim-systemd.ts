@@ -11,6 +11,7 @@ import {
 } from '../host-model/systemd.ts'
 import { beginK3sStart, interruptEtcdMigration, finishK3sStart, isK3sStartBlocked } from './sim-k3s.ts'
 import { loadSimNft } from './sim-nft.ts'
+import { PACKAGES_UNIT } from './sim-packages.ts'
 import { isClusterResetUnit, pollClusterResetUnit } from './sim-reset.ts'
 import { startRouteUnit, stopRouteUnit } from './sim-route.ts'
 import { updateHostState, type SimUnit, type FakeHostState, ensureSimUnit } from './host-state.ts'
@@ -91,7 +92,7 @@ const stop = (root: string, state: FakeHostState, name: string): void => {
 export const simSystemctl = (root: string, verb: UnitVerb, name: string): void =>
   updateHostState(root, (state) => {
     if (name.endsWith('.timer')) return void delete state.timers[name]
-    if (isClusterResetUnit(name)) return void delete state.units[name]
+    if (isClusterResetUnit(name) || name === PACKAGES_UNIT) return void delete state.units[name]
     applyUnitVerb(ensureSimUnit(state, name), verb, {
       file: fileOf(root, name),
       start: () => begin(root, state, name),

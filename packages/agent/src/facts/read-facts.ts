@@ -37,6 +37,8 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   manifests: 2_000,
   vip: 2_000,
   installable: 60_000,
+  rebootPending: 10_000,
+  osUpdates: 10_000,
 }
 
 /** The facts with messages of k3s, Helm or Kubernetes, which may quote a named secret. */

@@ -3,6 +3,7 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { readCurrentBoot } from '../host/read/current-boot.ts'
 import { whyNotAtBoot } from '../host/read/starts-at-boot.ts'
+import { awaitIdlePackageManager } from './packages/await-idle.ts'
 import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -25,6 +26,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
+  await awaitIdlePackageManager(host, context.reportProgress)
   const { code, stderr } = await host.tools.change('systemctl', ['reboot'])
   // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
   if (code !== 0 && code !== null && !(await isShuttingDown(host)))

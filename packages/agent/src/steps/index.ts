@@ -48,6 +48,7 @@ import { scheduleSetStep } from './schedule-set.ts'
 import type { StepModule } from './shared/step.ts'
 import { sysctlSetStep } from './sysctl-set.ts'
 import { packagesInstallStep } from './packages-install.ts'
+import { packagesUpgradeStep } from './packages-upgrade.ts'
 import { vipSetStep } from './vip-set.ts'
 import { withRepairs } from './drift/with-repairs.ts'
 import { etcdDiscardStep } from './etcd-discard.ts'
@@ -93,6 +94,7 @@ const STEP_MODULES = {
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,
   'packages.install': packagesInstallStep,
+  'packages.upgrade': packagesUpgradeStep,
   'chart.restart': chartRestartStep,
   'chart.rollback': chartRollbackStep,
   'firewall.stage': firewallStageStep,

@@ -21,6 +21,7 @@ import {
   type TokenWithOwner,
 } from '../render/resources/listings.ts'
 import { renderList } from '../render/text/list-output.ts'
+import { osUpdateListing, toOsUpdateRow } from '../render/resources/os-updates.ts'
 import { renderPorts } from '../render/resources/ports.ts'
 import { notificationChannelListing } from '../render/resources/notification-channels.ts'
 import { rolloutListing } from '../render/resources/rollouts.ts'
@@ -84,6 +85,15 @@ export const LISTS = {
     hasUniqueNames: true,
     fetch: (io) => io.client().call('cluster.list'),
     listing: clusterListing,
+  }),
+  'os-updates': itemList({
+    noun: 'host',
+    cluster: 'optional',
+    takesNames: true,
+    hasUniqueNames: true,
+    flags: ['selector'],
+    fetch: async (io) => (await io.client().call('host.list')).map(toOsUpdateRow),
+    listing: osUpdateListing,
   }),
   spec: {
     cluster: 'optional',

@@ -19,6 +19,7 @@ import { hostLabelHandlers } from './routes/host-labels.ts'
 import { hostHandlers } from './routes/hosts.ts'
 import { kubeconfigHandlers } from './routes/kubeconfigs.ts'
 import { apiLevelHandlers } from './routes/api-levels.ts'
+import { osUpdateHandlers } from './routes/os-updates.ts'
 import { overviewHandlers } from './routes/overview.ts'
 import { maintenanceHandlers } from './routes/maintenance.ts'
 import { metricsHandlers } from './routes/metrics.ts'
@@ -44,6 +45,7 @@ export const HANDLERS: Handlers<string> = {
   ...clusterHandlers,
   ...maintenanceHandlers,
   ...kubeconfigHandlers,
+  ...osUpdateHandlers,
   ...secretHandlers,
   ...conditionHandlers,
   ...planHandlers,

@@ -15,6 +15,7 @@ import { findFillingDisks } from './disk-space.ts'
 import { findFlappingHosts } from './flapping-hosts.ts'
 import { findLowRunTmpfsSpace } from './run-directory-space.ts'
 import { findUnrecoveredPods } from './unrecovered-pods.ts'
+import { findBlockedOsUpdates, findPendingReboots } from './os-updates.ts'
 import { findOverdueSnapshot } from './overdue-snapshot.ts'
 import { findLostQuorum } from './lost-quorum.ts'
 import { findSkippedHosts } from './skipped-hosts.ts'
@@ -74,6 +75,8 @@ export const findClusterProblems = (
     ...findLowRunTmpfsSpace(state, cluster),
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, now),
+    ...findBlockedOsUpdates(state, cluster, now),
+    ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
   ]
 }

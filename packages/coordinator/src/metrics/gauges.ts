@@ -3,6 +3,7 @@ import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } fr
 import type { CurrentConditions } from '../conditions/current.ts'
 import { BACKUP_GAUGES, type BackupSource } from './backup-gauges.ts'
 import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
+import { OS_UPDATE_GAUGES } from './os-update-gauges.ts'
 import type { Context } from '../context/context.ts'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
 import { certificatesView } from '../views/certificates.ts'
@@ -185,6 +186,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   ...BACKUP_GAUGES,
+  ...OS_UPDATE_GAUGES,
   drover_certificate_expiry_timestamp_seconds: [
     'When the first certificate of each use expires: k3s, api, ca, coordinator.',
     certificates,

@@ -85,6 +85,7 @@ export const buildHostEntry = (
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,
     clockMs: roundedClockOffset(clockOffsetMs),
+    ...(row.facts?.value.facts.rebootPending && { rebootPending: true }),
     ...(online ? k3sOf(row) : withoutLastState(k3sOf(row))),
     ...machineOf(row.inventory.sections),
     ...membership,

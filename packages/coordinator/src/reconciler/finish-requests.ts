@@ -10,6 +10,7 @@ import { reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import { openRequests } from '../state/fleet-state.ts'
 import { requestInventoryRefresh } from '../orders/request-inventory.ts'
 import { closeRequest, type ClosedRequest } from '../store/requests.ts'
+import { describeOsUpdateOutcome } from '../operations/os-updates/describe-outcome.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -62,6 +63,7 @@ export const followUpOnRequest = async (
 export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): readonly Message[] => {
   const { cluster, kind, state, params } = request
   if (state !== 'done') return []
+  if (request.kind === 'os-update') return describeOsUpdateOutcome(context.state, cluster, request)
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'cluster.released' : 'cluster.deleted', { cluster })]
   if (kind === 'rotate')

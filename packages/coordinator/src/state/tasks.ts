@@ -24,7 +24,7 @@ export type TaskStatus = {
 type WithTasks = { readonly tasks: ReadonlyMap<string, TaskStatus> }
 
 /** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
-export const POLICY_TASKS = ['repair', 'catch-up', 'renew-certificates'] as const
+export const POLICY_TASKS = ['repair', 'catch-up', 'os-updates', 'renew-certificates'] as const
 
 /** This task's status has the reason why the coordinator isn't backed up. */
 export const COORDINATOR_BACKUP_TASK = 'back-up-database'

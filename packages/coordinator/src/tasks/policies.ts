@@ -1,5 +1,6 @@
 import { catchUpSkippedHosts, isCatchUpDue } from '../operations/policies/catch-up.ts'
 import { isCertificateRenewalDue, renewCertificates } from '../operations/policies/renew-certificates.ts'
+import { isOsMaintenanceDue, maintainOs } from '../operations/policies/os-updates.ts'
 import { isRepairDue, repairCluster } from '../operations/policies/auto-repair.ts'
 import type { PolicyTask } from '../state/tasks.ts'
 import type { Task } from './task.ts'
@@ -30,5 +31,17 @@ export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
   perCluster: renewCertificates,
 })
 
+/** Installs OS updates and reboots hosts. */
+export const OS_UPDATES_TASK = policy('os-updates', {
+  summary: 'Installs OS updates and reboots hosts in the upgrade window, where the spec has osUpdates',
+  isDue: isOsMaintenanceDue,
+  perCluster: maintainOs,
+})
+
 /** The tasks that approve plans automatically, as the spec or an earlier approval allows. */
-export const AUTO_APPROVING_TASKS: readonly Task[] = [REPAIR_TASK, CATCH_UP_TASK, RENEW_CERTIFICATES_TASK]
+export const AUTO_APPROVING_TASKS: readonly Task[] = [
+  REPAIR_TASK,
+  CATCH_UP_TASK,
+  OS_UPDATES_TASK,
+  RENEW_CERTIFICATES_TASK,
+]

@@ -7,6 +7,7 @@ import { confirmedNodeLookup, type NodeLookup } from '../state/confirmed-node.ts
 import { isRebootExpected } from '../state/expected-reboot.ts'
 import { observedClusterOf, staleSectionsOf } from '../state/planner-view.ts'
 import { firewallView } from './firewall.ts'
+import { osUpdatesView } from './os-updates.ts'
 import { clusterOfHost, type HostConnection, type FleetState } from '../state/fleet-state.ts'
 
 const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
@@ -74,6 +75,7 @@ const baseView = (
     seenAt: seenAtOf(host),
     stale: staleSectionsOf(host, now),
     findings: [...host.findings],
+    ...osUpdatesView(host),
     ...(host.facts === null
       ? NO_REPORTED_FIELDS
       : (live.online ? reportedFieldsOf : lastingFieldsOf)(host.facts.value)),

@@ -14,8 +14,10 @@ import { installablePackagesFact } from './installable.ts'
 import { k3sFact } from './k3s.ts'
 import { podsUnreadyAfterUpgradeFact } from './late-pods.ts'
 import { manifestsFact } from './manifests.ts'
+import { osUpdatesFact } from './os-updates.ts'
 import { etcdPeersFact } from './peers.ts'
 import { canRelabelNodeFact } from './relabels.ts'
+import { rebootPendingFact } from './reboot-pending.ts'
 import { defaultRouteFact } from './route.ts'
 import { snapshotScheduleFact } from './schedule.ts'
 import { snapshotsFact } from './snapshots.ts'
@@ -53,6 +55,8 @@ export const HOST_FACTS = {
   nodePassword: nodePasswordFact,
   backupCopies: backupCopiesFact,
   deniedOptions: deniedOptionsFact,
+  rebootPending: rebootPendingFact,
+  osUpdates: osUpdatesFact,
 } as const
 
 type Facts = typeof HOST_FACTS
@@ -74,11 +78,13 @@ export const OWN_FACT_NAMES = Object.keys(HOST_FACTS) as readonly SelfReportedFa
 export const DEFAULT_REPORTED_FACTS = mapFacts(({ bare }) => bare) as ReportedFacts
 /**
  * Builds the wire schema of each fact. A fact that an older agent doesn't report defaults to its value on a
- * fresh host.
+ * fresh host, unless it is absent there.
  */
 export const reportedFactSchemas = () =>
-  mapFacts(({ schema, bare }) => (schema as z.ZodType).default(bare)) as {
-    readonly [K in SelfReportedFactName]: z.ZodDefault<Facts[K]['schema']>
+  mapFacts(({ schema, bare }) => (bare === undefined ? schema : (schema as z.ZodType).default(bare))) as {
+    readonly [K in SelfReportedFactName]: undefined extends Facts[K]['bare']
+      ? Facts[K]['schema']
+      : z.ZodDefault<Facts[K]['schema']>
   }
 
 /** Reduces a host's reported facts to what planner rules see. */

@@ -1,2 +1,12 @@
 export { type HostReboot, type RebootOptions, RebootOptionsSchema } from './bodies.ts'
 export { DEFAULT_REBOOT_TIMEOUT_MINUTES, MAX_REBOOT_TIMEOUT_MINUTES } from './reboot-timeout.ts'
+export {
+  MAX_PACKAGE_NAME_LENGTH,
+  MAX_REPORTED_PACKAGES,
+  type OsUpdateResult,
+  OsUpdateResultSchema,
+  type OsUpdateScope,
+} from '../facts/os-updates.ts'
+export { MAX_REBOOT_REASON_LENGTH, MAX_REBOOT_REASONS } from '../facts/reboot-pending.ts'
+export { wantsOsMaintenance } from '../resources/os-updates-spec.ts'
+export { type OpenWindow, openWindowAt } from '../schedule/window.ts'

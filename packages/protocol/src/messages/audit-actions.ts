@@ -23,6 +23,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'cluster.forecast': 'plan a spec for #',
   'cluster.adopt': 'write a spec from the running k3s of #',
   'cluster.delete': 'plan to delete #',
+  'os-update.plan': 'plan OS updates for #',
   'cluster.rotate': 'plan a rotation for #',
   'cluster.kubeconfig': 'request the kubeconfig of #',
   'maintenance.drain': 'plan to drain hosts of #',

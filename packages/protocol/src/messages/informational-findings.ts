@@ -12,6 +12,7 @@ export const INFORMATIONAL_REMEDIES = {
   'finding.even.meant': NO_ACTION,
   'finding.goes-back': NO_ACTION,
   'finding.other-first': NO_ACTION,
+  'finding.reboot-planned': NO_ACTION,
   'finding.restore-age': NO_ACTION,
   'finding.restore-latest': NO_ACTION,
   'finding.restore-seed': NO_ACTION,

@@ -18,6 +18,7 @@ import { FILE_FIXES } from './catalog/file-messages.ts'
 import { MAINTENANCE_FIXES } from './catalog/maintenance-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { OPTION_FIXES } from './catalog/option-messages.ts'
+import { OS_UPDATE_FIXES } from './catalog/os-update-messages.ts'
 import { RECOVERY_FIXES } from './catalog/recovery-messages.ts'
 import { RESTORE_ONTO_FIXES } from './catalog/restore-onto-messages.ts'
 import { ROLE_CHANGE_FIXES } from './catalog/role-messages.ts'
@@ -41,6 +42,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_HEALTH_FIXES,
   ...ADOPTION_FIXES,
   ...OPTION_FIXES,
+  ...OS_UPDATE_FIXES,
   ...CHART_FIXES,
   ...HOST_CHECK_FIXES,
   ...COMPATIBILITY_FIXES,

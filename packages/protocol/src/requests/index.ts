@@ -4,6 +4,7 @@ import { deleteClusterRequest } from './delete-cluster.ts'
 import { deleteSnapshotRequest } from './delete-snapshot.ts'
 import { kubeconfigRequest } from './kubeconfig.ts'
 import { drainRequest, rebootRequest, uncordonRequest } from './maintenance.ts'
+import { osUpdateRequest } from './os-update.ts'
 import { restoreRequest } from './restore.ts'
 import { rotateRequest } from './rotate.ts'
 import { snapshotRequest } from './snapshot.ts'
@@ -17,6 +18,7 @@ export const REQUESTS = {
   reboot: rebootRequest,
   drain: drainRequest,
   uncordon: uncordonRequest,
+  'os-update': osUpdateRequest,
   restore: restoreRequest,
   rotate: rotateRequest,
 } as const

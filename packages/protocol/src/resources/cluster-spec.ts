@@ -10,6 +10,7 @@ import { AddonSpecSchema } from './addon-spec.ts'
 import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
 import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
+import { OsUpdatesSpecSchema } from './os-updates-spec.ts'
 
 const labelValue = z
   .string()
@@ -206,6 +207,9 @@ export const ClusterSpecSchema = z
       .optional()
       .describe('replaces a dead server with a free host; default: no host is replaced automatically'),
     upgrade: UpgradeSchema.optional().describe('how the hosts are upgraded to another k3s version'),
+    osUpdates: OsUpdatesSpecSchema.optional().describe(
+      'OS updates and reboots in upgrade.window; default: none',
+    ),
     agents: hostGroup.optional().describe('the hosts that only run workloads; needs names or select'),
     nodes: z
       .record(NameSchema, NodeSpecSchema)

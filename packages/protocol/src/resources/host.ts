@@ -1,4 +1,6 @@
 import * as z from 'zod'
+import { OsUpdateStatusSchema } from '../facts/os-updates.ts'
+import { RebootPendingSchema } from '../facts/reboot-pending.ts'
 import { HostIdSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
 import { LabelsSchema } from './cluster-spec.ts'
@@ -57,6 +59,10 @@ export const HostResponseSchema = z
     k3s: z
       .strictObject({ state: z.string(), version: z.string().nullable(), lastFatal: z.string().nullable() })
       .nullable(),
+    rebootPending: RebootPendingSchema.optional().describe('absent: no reboot is pending'),
+    osUpdates: OsUpdateStatusSchema.optional().describe(
+      'absent: its Drover agent is older than 0.8.0, and reports no pending reboot either',
+    ),
   })
   .meta({ id: 'Host' })
 export type HostResponse = z.infer<typeof HostResponseSchema>

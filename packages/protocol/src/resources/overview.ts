@@ -77,7 +77,6 @@ const HostOverviewSchema = z
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
     does: MessageSchema.nullable().describe('the step that it is working on'),
     rebooting: z.literal(true).optional().describe('Drover is rebooting it, and still expects it back'),
-    cordoned: z.literal(true).optional().describe('its Node accepts no new pods'),
     findings: z.array(MessageSchema),
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),
@@ -93,6 +92,8 @@ const HostOverviewSchema = z
     agent: z.string().describe('version of its Drover agent'),
     clockMs: z.int().nullable().describe('how far its clock is ahead; 0 below half a second'),
     fsyncUs: z.int().nullable(),
+    rebootPending: z.literal(true).optional(),
+    cordoned: z.literal(true).optional().describe('its Node accepts no new pods'),
   })
   .meta({ id: 'LiveHost' })
 export type HostOverview = z.infer<typeof HostOverviewSchema>

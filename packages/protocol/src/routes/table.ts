@@ -14,6 +14,7 @@ import { HOST_ROUTES } from './host-routes.ts'
 import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MAINTENANCE_ROUTES } from './maintenance-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
+import { OS_UPDATE_ROUTES } from './os-update-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
 import { ROLLOUT_ROUTES } from './rollout-routes.ts'
@@ -32,6 +33,7 @@ const TABLE = {
   ...CLUSTER_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...KUBECONFIG_ROUTES,
+  ...OS_UPDATE_ROUTES,
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
   ...PLAN_ROUTES,

@@ -49,11 +49,22 @@ export const TimeWindowSchema = z
     'must be a span of hours, with days or without, such as Sat 02:00-05:00 or Mon-Fri 22:00-04:00',
   )
 
+/** One occurrence of a window. */
+export type OpenWindow = { readonly openedAt: Time; readonly closesAt: Time }
+
+/** Returns when a window opened and when it closes, or null if it isn't open now. */
+export const openWindowAt = (text: string, clock: LocalTimeConverter, now: Time): OpenWindow | null => {
+  const window = parseTimeWindow(text)
+  const openedAt = window === null ? null : previousCronTime(window.opens, clock, now)
+  if (window === null || openedAt === null) return null
+  const closesAt = nextCronTime(window.closes, clock, openedAt)
+  return closesAt !== null && now < closesAt ? { openedAt, closesAt } : null
+}
+
 /** Returns when a window next opens in the given time zone, or null if it is open now. */
 export const nextWindowOpening = (text: string, clock: LocalTimeConverter, now: Time): Time | null => {
   const window = parseTimeWindow(text)
-  if (window === null) return null
-  const opened = previousCronTime(window.opens, clock, now)
-  const closed = opened === null ? null : nextCronTime(window.closes, clock, opened)
-  return closed !== null && now < closed ? null : nextCronTime(window.opens, clock, now)
+  return window === null || openWindowAt(text, clock, now) !== null
+    ? null
+    : nextCronTime(window.opens, clock, now)
 }

@@ -39,6 +39,7 @@ import { chartRollbackStep } from './chart-rollback.ts'
 import { nodeUncordonStep } from './node-uncordon.ts'
 import { sysctlSetStep } from './sysctl-set.ts'
 import { packagesInstallStep } from './packages-install.ts'
+import { packagesUpgradeStep } from './packages-upgrade.ts'
 import { tokensReadStep } from './tokens-read.ts'
 import { vipSetStep } from './vip-set.ts'
 import { ensureDefaultRouteStep } from './route-keep.ts'
@@ -86,6 +87,7 @@ export const STEPS = {
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,
   'packages.install': packagesInstallStep,
+  'packages.upgrade': packagesUpgradeStep,
   'chart.restart': chartRestartStep,
   'chart.rollback': chartRollbackStep,
   'firewall.stage': firewallStageStep,

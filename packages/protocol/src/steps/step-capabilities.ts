@@ -93,6 +93,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   },
   'vip.set': { min: Capability.addons },
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
+  'packages.upgrade': { min: Capability.osUpdates },
   'chart.restart': { min: Capability.anyChart },
   'chart.rollback': { min: Capability.anyChart },
   'firewall.stage': {

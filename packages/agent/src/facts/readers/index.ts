@@ -19,8 +19,10 @@ import { readSysctls } from '../../host/read/sysctls.ts'
 import { readClusterCaHashes } from '../../host/read/tokens.ts'
 import { readManifests, createManifestsReader } from './manifests.ts'
 import { readVip } from '../../host/read/vip.ts'
+import { readOsUpdates } from './os-updates.ts'
 import { readReachableEtcdPeers } from './peers.ts'
 import { readCanUpdateNodeLabels } from './relabels.ts'
+import { readRebootPending } from './reboot-pending.ts'
 import { readDefaultRouteState } from './route.ts'
 import { readSchedule } from './schedule.ts'
 import type { FactReader } from './reader.ts'
@@ -53,6 +55,8 @@ export const FACT_READERS: FactReaders = {
   nodePassword: readNodePassword,
   backupCopies: readBackupCopies,
   deniedOptions: readDeniedOptions,
+  rebootPending: readRebootPending,
+  osUpdates: readOsUpdates,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
 }

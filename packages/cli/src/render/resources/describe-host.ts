@@ -4,6 +4,7 @@ import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { failedCheckRows } from './host-checks.ts'
 import { etcdMemberLabel, hostStateLabel } from './listings.ts'
+import { describeOsUpdates } from './os-updates.ts'
 import { formatLatency } from '../text/units.ts'
 
 type HostDetails = {
@@ -27,6 +28,7 @@ export const describeHost = (host: HostResponse, { now, checks, conditions = '' 
       conditions,
       `\nk3s (${age('facts')})\n${unit(host)}`,
       `\nFirewall (${age('facts')})\n${firewall(host)}`,
+      `\nOS updates (${age('facts')})\n${describeOsUpdates(host, now)}`,
       `\nHardware (${age('hardware')})\n${hardware(host.inventory)}`,
       `\nNetwork (${age('network')})\n${network(host.inventory)}`,
       `\nState (${age('state')})\n${state(host.inventory)}`,

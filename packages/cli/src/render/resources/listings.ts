@@ -14,6 +14,7 @@ import { formatAge, formatLatency, formatSize } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
 import { tokenExpiryText } from './token-expiry.ts'
+import { rebootLabel } from './os-updates.ts'
 
 const labels = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)
@@ -69,6 +70,7 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
       (host) =>
         host.inventory.hardware === undefined ? '-' : `${String(host.inventory.hardware.memoryMb)} MB`,
     ],
+    ['REBOOT', rebootLabel],
   ],
   wide: [
     ['DEFAULT ROUTE', (host) => routeOf(host.inventory.network?.defaultRoute ?? null)],

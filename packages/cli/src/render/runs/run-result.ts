@@ -9,6 +9,7 @@ const nextCommand = (plan: PlanResponse): string => {
   // A plan without steps may be a deletion too, after which the cluster's name is unknown.
   if (reasons.length === 0) return 'drover status'
   if (reasons.includes('why.delete') || reasons.includes('why.release')) return 'drover get hosts'
+  if (reasons.includes('why.packages.upgrade')) return `drover get os-updates ${cluster}`
   return isBringUp(plan) ? `drover kubeconfig ${cluster} --merge` : `drover status ${cluster}`
 }
 

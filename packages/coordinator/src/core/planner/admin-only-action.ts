@@ -7,6 +7,7 @@ import type { Plan, Request, RequestKind } from '@drover/protocol'
 const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   'delete-cluster': 'delete a cluster',
   'delete-snapshot': 'delete a snapshot',
+  'os-update': null,
   restore: 'restore a snapshot',
   rotate: null,
   snapshot: null,

@@ -72,6 +72,8 @@ const describeRequest = (cluster: string, { kind, params }: Request): readonly M
     ]
   if (kind === 'reboot' || kind === 'drain' || kind === 'uncordon')
     return [createMessage(`outline.${kind}`, { count: params.hosts.length })]
+  if (kind === 'os-update')
+    return [createMessage(`outline.os-update.${params.install}`, { count: params.hosts.length })]
   if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
   return kind === 'delete-snapshot'
     ? [createMessage('outline.delete-snapshot', { snapshot: params.snapshot })]

@@ -49,6 +49,7 @@ import { startAgents } from './membership/start-agents.ts'
 import { startFirstServer } from './membership/start-first-server.ts'
 import { takeSnapshots } from './snapshots/take-snapshots.ts'
 import { uncordonUpgraded } from './upgrade/uncordon-upgraded.ts'
+import { updateOs } from './os-updates/update-os.ts'
 import { updateFirewallMembers } from './firewall/update-firewall-members.ts'
 import { planWithDeferredConfig } from './host-setup/defer-config.ts'
 import { writeConfig } from './host-setup/write-config.ts'
@@ -104,6 +105,8 @@ const RULES: readonly Rule[] = [
   // Install add-ons, one at a time.
   installPackages,
   setManifests,
+  // Install OS updates, once everything above is done.
+  updateOs,
   // Snapshots and user requests.
   setSnapshotSchedule,
   takeSnapshots,

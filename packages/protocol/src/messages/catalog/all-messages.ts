@@ -21,6 +21,7 @@ import { MAINTENANCE_MESSAGES } from './maintenance-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
 import { OPTION_MESSAGES } from './option-messages.ts'
+import { OS_UPDATE_MESSAGES } from './os-update-messages.ts'
 import { PLAN_SUMMARY_MESSAGES } from './outline-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { PORT_MESSAGES } from './port-messages.ts'
@@ -79,6 +80,7 @@ export const MESSAGES = {
   ...COMPATIBILITY_MESSAGES,
   ...SPEC_MESSAGES,
   ...OPTION_MESSAGES,
+  ...OS_UPDATE_MESSAGES,
   ...HOST_COPY_MESSAGES,
   ...KUBECONFIG_MESSAGES,
   ...SECRET_MESSAGES,

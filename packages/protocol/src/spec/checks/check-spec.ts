@@ -10,6 +10,7 @@ import { checkLabels } from './labels.ts'
 import { checkApiEndpointAndSans } from './names.ts'
 import { checkNetwork } from './network.ts'
 import { checkOptions } from './options.ts'
+import { checkOsUpdates } from './os-updates.ts'
 import { checkRegistries } from './registries.ts'
 import { checkTimeZones } from './time-zones.ts'
 import { checkK3sVersion } from './version.ts'
@@ -31,6 +32,7 @@ const CHECKS: readonly SpecCheck[] = [
   checkFirewallSpec,
   checkOptions,
   checkTimeZones,
+  checkOsUpdates,
   checkAddons,
   checkFiles,
   checkRegistries,

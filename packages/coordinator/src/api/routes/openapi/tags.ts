@@ -28,6 +28,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   cluster: CLUSTERS,
   maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
+  'os-update': CLUSTERS,
   secret: CLUSTERS,
   certificate: CLUSTERS,
   version: CLUSTERS,

@@ -15,6 +15,7 @@ import { checkFiles } from '../host-setup/check-files.ts'
 import { checkKernelDefaults } from '../host-setup/check-sysctls.ts'
 import { checkImageArchives, checkUnknownNodeNames } from '../host-setup/check-nodes-and-images.ts'
 import { checkNodeNetwork } from './pod-network.ts'
+import { checkOsUpdatesSpec } from '../os-updates/check-os-updates.ts'
 import { checkOwnership } from './owner.ts'
 import { checkClusterRelease } from '../adoption/check-release.ts'
 import { checkRestore } from '../restore/check-restore.ts'
@@ -63,6 +64,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkUnknownNodeNames(input),
     ...checkFiles(input),
     ...checkUpgrade(input),
+    ...checkOsUpdatesSpec(input),
     ...checkCniNeeded(input),
     ...checkOldRelease(input),
     ...checkFirewallRequirements(input),
