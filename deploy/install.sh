@@ -19,6 +19,8 @@ RELEASES=/opt/drover/releases
 CURRENT=/opt/drover/current
 UNIT=/etc/systemd/system/drover-agent.service
 PROXY_FILE=/etc/drover/proxy.env
+RELEASE_KEY_FILE=/etc/drover/release-key
+ROLLBACK=drover-agent-rollback
 RESTART_MARK=/run/drover-install.restart
 LOCK=/run/drover-install.lock
 COPY_LINE="copy the whole command that 'drover join-command' printed"
@@ -28,13 +30,15 @@ usage() {
 Installs, upgrades or removes the Drover agent on this host.
 
   install or upgrade, as `drover join-command` prints it:
-      printf %s TOKEN | sh install.sh --url URL --key KEY [--pin PIN] [--re-enrol]
+      printf %s TOKEN | sh install.sh --url URL --key KEY [--pin PIN] [--release-key KEY] [--re-enrol]
   remove:
       sh /opt/drover/current/install.sh --uninstall [--keep-k3s]
 
   --url URL     address of the coordinator, https://ADDRESS:PORT; can be repeated
   --key KEY     the coordinator's public key, drvk1_...
   --pin PIN     pin of its certificate, sha256//...; default: the one this script came with
+  --release-key KEY  accept updates that are signed with this key, drvr1_...; none turns self-update off;
+                default: keep the key that is pinned
   --re-enrol    this host belongs to another coordinator: move it to this one
   --yes         with --re-enrol: don't ask for confirmation
   --uninstall   stop and remove the Drover agent; refused while it manages k3s here
@@ -56,7 +60,7 @@ die() { code=$1; shift; warn "drover: $*"; exit "$code"; }
 main() {
   umask 022
   export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
-  URLS='' KEY='' MODE=install KEEP_K3S=no RE_ENROL=no ASK=yes GIVEN=''
+  URLS='' KEY='' RELEASE_KEY='' MODE=install KEEP_K3S=no RE_ENROL=no ASK=yes GIVEN=''
   parse_arguments "$@"
   [ "$(id -u)" -eq 0 ] || become_root "$@"
   WORK=''
@@ -72,6 +76,8 @@ parse_arguments() {
       --url) need_value "$@"; URLS="$URLS${URLS:+ }${2%/}"; shift ;;
       --key) need_value "$@"; once "$1"; KEY=$2; shift ;;
       --pin) need_value "$@"; once "$1"; PIN=$2; shift ;;
+      # The last one counts, because the join command may have one already.
+      --release-key) need_value "$@"; check_release_key "$2"; RELEASE_KEY=$2; shift ;;
       --re-enrol) RE_ENROL=yes ;;
       --yes) ASK=no ;;
       --uninstall) MODE=uninstall ;;
@@ -108,6 +114,16 @@ parse_arguments() {
   case ${PIN#sha256//} in
     *[!A-Za-z0-9+/=]*) die 2 '--pin must be sha256//... in base64' ;;
   esac
+}
+
+# The message doesn't repeat the value, which may be the secret half.
+check_release_key() {
+  [ "$1" != none ] || return 0
+  case $1 in
+    drvr1_*) if [ "${#1}" -eq 62 ] && [ -z "$(printf %s "${1#drvr1_}" | tr -d 'a-z2-7')" ]; then return; fi ;;
+    *) ;;
+  esac
+  die 2 "--release-key must be none, or the whole public key that 'drover release-key show' prints, drvr1_..."
 }
 
 need_value() { if [ $# -lt 2 ] || [ -z "$2" ]; then die 2 "$1 needs a value"; fi; }
@@ -286,7 +302,7 @@ package_of() {
   esac
 }
 
-# The line "arch compression sha256 size" for this machine.
+# The line "arch compression sha256 size release" for this machine.
 bundle_line() { printf '%s\n' "$BUNDLES" | grep "^$ARCH $1 " | head -n 1; }
 
 check_room() {
@@ -354,7 +370,8 @@ fetch_release() {
   line=$(bundle_line "$COMPRESSION")
   SHA256=$(printf %s "$line" | cut -d' ' -f3)
   size=$(printf %s "$line" | cut -d' ' -f4)
-  RELEASE=$VERSION-$(printf %s "$SHA256" | cut -c1-12)
+  RELEASE=$(printf %s "$line" | cut -d' ' -f5)
+  RELEASE=${RELEASE:-$VERSION-$(printf %s "$SHA256" | cut -c1-12)}
   if installed_already; then return; fi
   mkdir -p "$RELEASES"
   WORK=$(mktemp -d "$RELEASES/.new.XXXXXX")
@@ -383,7 +400,8 @@ node_does_not_start() {
   die 1 'the Node.js that comes with the Drover agent does not start here: check that libstdc++6 is installed and that /opt is not mounted noexec'
 }
 
-installed_already() { [ -f "$RELEASES/$RELEASE/bundle.sha256" ] && [ "$(cat "$RELEASES/$RELEASE/bundle.sha256")" = "$SHA256" ]; }
+# The folder's name has the hash of its files. This script writes bundle.sha256, and a self-update signed-at.
+installed_already() { [ -f "$RELEASES/$RELEASE/bundle.sha256" ] || [ -f "$RELEASES/$RELEASE/signed-at" ]; }
 
 # Tries each address in turn until one works. A round with a permanent error is the last.
 download() {
@@ -428,6 +446,11 @@ announce() {
   esac
   say "  coordinator $URLS"
   say "  key         $KEY"
+  case $RELEASE_KEY in
+    '') ;;
+    none) say '  release key none: self-update is off' ;;
+    *) say "  release key $RELEASE_KEY" ;;
+  esac
   if [ -n "$PROXIES" ]; then say "  proxy       $(printf %s "${HTTPS:-$HTTP}" | sed 's|//.*@|//|; s|^.*@||'), kept in $PROXY_FILE"; fi
   say "  files       $RELEASES/$RELEASE, $CONFIG_DIR/agent.json, $UNIT, state in $STATE_DIR"
   say '  service     drover-agent.service, enabled and started'
@@ -440,6 +463,7 @@ change_host() {
   if [ -e "$RESTART_MARK" ]; then RESTART=yes; fi
   install -d -m 0755 /opt/drover "$RELEASES" "$CONFIG_DIR" "$STATE_DIR"
   if [ "$RE_ENROL" = yes ]; then forget_enrolment; fi
+  end_self_update
   if ! installed_already; then
     rm -rf "${RELEASES:?}/$RELEASE"
     sync_path "$WORK/release"
@@ -447,6 +471,7 @@ change_host() {
   fi
   if [ -n "$TOKEN" ]; then put "$STATE_DIR/join-token" 0600 "$TOKEN"; fi
   put "$CONFIG_DIR/agent.json" 0644 "$(config_text)"
+  pin_release_key
   if [ -n "$PROXIES" ]; then put "$PROXY_FILE" 0600 "$PROXIES"; fi
   put "$UNIT" 0644 "$(cat "$RELEASES/$RELEASE/drover-agent.service")"
   switch_to "releases/$RELEASE"
@@ -462,6 +487,23 @@ change_host() {
   else
     systemctl start drover-agent.service || true
   fi
+}
+
+# A host that moves to another coordinator no longer trusts the previous one's operator.
+pin_release_key() {
+  case $RELEASE_KEY,$RE_ENROL in
+    none,* | ,yes) rm -f "$RELEASE_KEY_FILE" ;;
+    ,no) ;;
+    *) put "$RELEASE_KEY_FILE" 0644 "$RELEASE_KEY"; chmod 0644 "$RELEASE_KEY_FILE" ;;
+  esac
+}
+
+# A rollback timer that an update has left must not undo what this script installs.
+end_self_update() {
+  [ -e "/etc/systemd/system/$ROLLBACK.service" ] || return 0
+  systemctl --quiet disable --now "$ROLLBACK.timer" 2>/dev/null || true
+  systemctl stop "$ROLLBACK.service" 2>/dev/null || true
+  rm -f "/etc/systemd/system/$ROLLBACK.timer" "/etc/systemd/system/$ROLLBACK.service"
 }
 
 config_text() {
@@ -613,10 +655,11 @@ uninstall() {
   fi
   trap 'exit 1' HUP INT TERM PIPE
   systemctl --quiet disable --now drover-agent.service 2>/dev/null || true
+  end_self_update
   rm -f "$UNIT"
   systemctl daemon-reload
   systemctl reset-failed drover-agent.service 2>/dev/null || true
-  rm -rf "$CURRENT" "$RELEASES" "$RUN_DIR" "$RESTART_MARK" "$CONFIG_DIR/agent.json" "$PROXY_FILE"
+  rm -rf "$CURRENT" "$RELEASES" "$RUN_DIR" "$RESTART_MARK" "$CONFIG_DIR/agent.json" "$PROXY_FILE" "$RELEASE_KEY_FILE"
   [ -L /opt/drover ] || rm -rf /opt/drover
   remove_recovery_command
   remove_state

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type BundledRelease, releaseIdOf } from '@drover/protocol/agent-update'
 import type { BundledPrograms } from '../bundle/bundle.ts'
-import { buildCompressedTar } from './archive.ts'
+import { packEntries } from './archive.ts'
 import { agentComponents } from './components.ts'
 import type { CompressionMethod } from './compress.ts'
 import { formatNotices, NOTICES_FILE } from './notices.ts'
@@ -15,6 +16,10 @@ export interface AgentBundle {
   readonly file: string
   readonly size: number
   readonly sha256: string
+  /** `<version>-<hash>`. It depends only on the files, not on their compression. */
+  readonly id: string
+  /** Set for gzip, from which hosts update themselves. */
+  readonly release?: BundledRelease
 }
 
 /** The contents of an agent archive, independent of its compression. */
@@ -67,8 +72,24 @@ export const buildAgentArchive = async (
     text('install.sh', join(root, 'deploy/install.sh')),
     { path: 'VERSION', mode: 0o644, content: Buffer.from(`${version}\n`), packing: packings.text },
   ]
-  const bytes = await buildCompressedTar(entries, cache)
-  const file = `drover-agent-${version}-linux-${arch}.tar.${packings.compression}`
-  const sha256 = createHash('sha256').update(bytes).digest('hex')
-  return { bundle: { arch, compression: packings.compression, file, size: bytes.byteLength, sha256 }, bytes }
+  const { bytes, bodies } = await packEntries(entries, cache)
+  const files = entries.flatMap(({ path, content }) => {
+    const body = bodies.get(path)
+    if (body === undefined) return []
+    const gzip = { offset: body.offset, bytes: body.bytes.byteLength, sha256: sha256Of(body.bytes) }
+    return [{ name: path, bytes: content.byteLength, sha256: sha256Of(content), gzip }]
+  })
+  const { compression } = packings
+  const bundle = {
+    arch,
+    compression,
+    file: `drover-agent-${version}-linux-${arch}.tar.${compression}`,
+    size: bytes.byteLength,
+    sha256: sha256Of(bytes),
+    id: releaseIdOf({ version, files }),
+    ...(compression === 'gz' ? { release: { arch, version, files } } : {}),
+  }
+  return { bundle, bytes }
 }
+
+const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')

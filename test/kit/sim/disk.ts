@@ -159,4 +159,5 @@ export const diskWriter = (disk: SimDisk, now: () => number): Omit<FilesWriter, 
   setMode: async (path, mode) => void disk.set(path, { ...requireFile(disk, path), mode }),
   duplicate: async (from, to) => put(disk, to, { ...requireFile(disk, from) }),
   copy: async (from, to) => put(disk, to, { ...requireFile(disk, from), mode: 0o600, modifiedMs: now() }),
+  gunzip: () => Promise.reject(new Error('simulated hosts have no gzip files')),
 })

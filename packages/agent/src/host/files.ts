@@ -70,6 +70,8 @@ export type FilesWriter = FilesReader & {
    * the source may belong to another user. Replaces `to`.
    */
   readonly copy: (from: AbsolutePath, to: AbsolutePath) => Promise<void>
+  /** Decompresses at most `bytes` of a gzip file to a new, durable file (0600). Replaces `to`. */
+  readonly gunzip: (from: AbsolutePath, to: AbsolutePath, bytes: number) => Promise<void>
 }
 
 /** The mutating methods of `host.files`. */
@@ -84,4 +86,5 @@ export const FILES_MUTATING_METHODS: HostSubsystem<FilesReader, FilesWriter> = {
   setMode: targetFromFirstArg,
   duplicate: targetFromFirstArg,
   copy: targetFromFirstArg,
+  gunzip: targetFromFirstArg,
 }

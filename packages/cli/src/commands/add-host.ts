@@ -9,12 +9,15 @@ import { addHostOptions, commandLineOf, type HostOptions } from '../up/options.t
 import { hostsJson, tunnelCommands, tunnelLines } from '../up/report.ts'
 import { type Session, withSession } from '../up/session.ts'
 
-const hostLine = ({ ssh, host, isNew }: EnrolledHost): string =>
-  isNew
-    ? `${ssh.label} is now the host ${host.name}.`
-    : `${ssh.label} was already the host ${host.name}, and keeps its labels.`
+const hostLine = ({ ssh, host, isNew, isUpdated }: EnrolledHost): string => {
+  if (isNew) return `${ssh.label} is now the host ${host.name}.`
+  const update = isUpdated ? ` It now runs the coordinator's Drover agent, ${host.agentVersion ?? ''}.` : ''
+  return `${ssh.label} was already the host ${host.name}, and keeps its labels.${update}`
+}
 
 const nextLine = (hosts: readonly EnrolledHost[]): string => {
+  if (hosts.every(({ host }) => host.cluster !== null))
+    return 'To see the hosts and their versions: drover get hosts'
   const running = hosts.filter(({ ssh }) => ssh.facts.hasUnmanagedK3s).map(({ host }) => host.name)
   return running.length > 0
     ? `k3s is already running there. To adopt that cluster, name all its hosts: drover adopt NAME --from ${running.join(',')}`
@@ -47,7 +50,7 @@ export const add: CliCommand = (program, io) => {
     .addHelpText('after', '\nExample: drover add host root@10.0.0.14')
     .command('host')
     .aliases(['hosts', 'node', 'nodes'])
-    .description('install the Drover agent over ssh, without changing any cluster')
+    .description('install or update the Drover agent over ssh, without changing any cluster')
   addHostOptions(command, "host that runs the coordinator (default: your profile's)")
     .addHelpText('after', '\nExample: drover add host root@10.0.0.14 root@10.0.0.15 --label role=worker')
     .action(async (names: readonly string[], options: HostOptions) => {

@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import { type JoinCommandResponse, JoinTokenBodySchema, MAX_JOIN_TOKEN_MINUTES } from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
+import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
@@ -132,7 +133,9 @@ export const joinCommand: CliCommand = (program, io) => {
         ...(options.cluster === undefined ? {} : { cluster: options.cluster }),
       })
       if (!body.success) throw new CliError(2, flagErrorText(body.error.issues[0], options))
-      const created = await io.client().call('token.make', { body: body.data })
+      const pinKey = createKeyPinner(io)
+      const made = await io.client().call('token.make', { body: body.data })
+      const created = { ...made, line: await pinKey(made.line) }
       if (options.output === 'json') return printResult(io, created)
       io.out(`${created.line}\n`)
       if (options.quiet !== true) io.err(`\n${validityText(created, io.now())}\n`)

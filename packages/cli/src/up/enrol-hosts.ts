@@ -1,4 +1,6 @@
 import { formatNameList, type HostResponse, JoinTokenBodySchema, shellQuote } from '@drover/protocol'
+import { findHostsToRejoin } from '../agent-updates/hosts-to-rejoin.ts'
+import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
@@ -10,7 +12,7 @@ import { outputExcerpt, type Session, throwProblems } from './session.ts'
 
 type Join = { readonly host: SshHost; readonly tokenId: string; readonly line: string }
 
-/** The hosts that the coordinator knows, and a join command for each that is new or isn't connected. */
+/** The hosts that the coordinator knows, and a join command for each that is new, outdated or not connected. */
 export type Enrolment = {
   readonly hosts: readonly SshHost[]
   readonly known: ReadonlyMap<SshHost, HostResponse>
@@ -19,7 +21,13 @@ export type Enrolment = {
   readonly url: string | undefined
 }
 
-export type EnrolledHost = { readonly ssh: SshHost; readonly host: HostResponse; readonly isNew: boolean }
+/** `isUpdated`: the host was enrolled already, and has run the join command again. */
+export type EnrolledHost = {
+  readonly ssh: SshHost
+  readonly host: HostResponse
+  readonly isNew: boolean
+  readonly isUpdated: boolean
+}
 
 const MAX_PARALLEL_INSTALLS = 16
 const TOKEN_MINUTES = 60
@@ -80,10 +88,14 @@ export const withEnrolment = async <T>(
   )
   const body = JoinTokenBodySchema.parse({ count: 1, forMinutes: TOKEN_MINUTES, labels: labelsOf(label) })
   const joins: Join[] = []
+  const pinKey = createKeyPinner(io)
+  const outdated = known.size === 0 ? new Set() : await findHostsToRejoin(io)
   try {
-    for (const host of hosts.filter((one) => known.get(one)?.online !== true)) {
+    for (const host of hosts.filter(
+      (one) => known.get(one)?.online !== true || outdated.has(known.get(one)?.id),
+    )) {
       const { token, line } = await client.call('token.make', { body })
-      joins.push({ host, tokenId: token.id, line })
+      joins.push({ host, tokenId: token.id, line: await pinKey(line) })
     }
     if (joins.length > 0) session.progress.stage('Checking that the hosts can reach the coordinator')
     const { pin } = io.profile()
@@ -167,13 +179,14 @@ export const enrolHosts = async (
     open.delete(join.host.label)
     if (result instanceof CliError) return result
     ids.set(join.host, result)
-    return progress.print(`  ${join.host.label} is enrolled`)
+    return progress.print(`  ${join.host.label} is ${known.has(join.host) ? 'up to date' : 'enrolled'}`)
   })
   throwProblems(session, results, 'An installation that fails is rolled back. The other hosts stay enrolled.')
   ifInterrupted(`${formatNameList(hosts.map(({ label }) => label))}: enrolled. k3s wasn't changed.`)
   const hostOf = await awaitInventories(session, io, ids)
   return hosts.flatMap((ssh) => {
     const host = hostOf(ssh)
-    return host === undefined ? [] : [{ ssh, host, isNew: !known.has(ssh) }]
+    const isUpdated = known.has(ssh) && joins.some((join) => join.host === ssh)
+    return host === undefined ? [] : [{ ssh, host, isNew: !known.has(ssh), isUpdated }]
   })
 }

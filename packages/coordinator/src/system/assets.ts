@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { Sha256Schema } from '@drover/protocol'
+import { bundledReleaseSchema } from '@drover/protocol/agent-update'
 
 const BundleSchema = z.object({
   arch: z.enum(['amd64', 'arm64']),
@@ -9,6 +10,11 @@ const BundleSchema = z.object({
   file: z.string().regex(/^[A-Za-z0-9._+-]+$/),
   size: z.int(),
   sha256: Sha256Schema,
+  id: z
+    .string()
+    .regex(/^[\w.+-]+$/)
+    .optional(),
+  release: bundledReleaseSchema().optional(),
 })
 
 /** An agent bundle that hosts download, with its path and expected hash. */
@@ -47,8 +53,8 @@ export const readAssets = (folder: string): Assets => {
 
 /** Fills this coordinator's TLS pin, version and bundle hashes into the installer script. */
 export const renderInstaller = (assets: Omit<Assets, 'page'>, pin: string, version: string): string => {
-  const lines = assets.bundles.map(
-    (bundle) => `${bundle.arch} ${bundle.compression} ${bundle.sha256} ${String(bundle.size)}`,
+  const lines = assets.bundles.map(({ arch, compression, sha256, size, id = '' }) =>
+    `${arch} ${compression} ${sha256} ${String(size)} ${id}`.trim(),
   )
   return assets.installer
     .replace(/^BUNDLES=.*# @BUNDLES@$/m, () => `BUNDLES='${lines.join('\n')}'`)

@@ -14,6 +14,8 @@ import {
   unlink,
   utimes,
 } from 'node:fs/promises'
+import { pipeline } from 'node:stream'
+import { createGunzip } from 'node:zlib'
 import { fsyncPath } from '@drover/protocol/node'
 import type { FilesReader, FilesWriter } from '../files.ts'
 import { type AbsolutePath, parentFolderOf } from '../path.ts'
@@ -68,11 +70,25 @@ const copyWithMetadata = async (from: string, to: string): Promise<void> => {
  * Copies a file by reading and writing. copyFile would give the copy the source's owner, who could then open
  * it and keep access indefinitely.
  */
-const copyBytes = async (from: string, to: string): Promise<void> => {
+const copyBytes = (from: string, to: string): Promise<void> =>
+  writeChunks(to, () => createReadStream(from, { highWaterMark: 1_048_576 }))
+
+const gunzipBytes = (from: string, to: string, bytes: number): Promise<void> =>
+  writeChunks(to, () => pipeline(createReadStream(from), createGunzip(), () => undefined), bytes)
+
+const writeChunks = async (
+  to: string,
+  read: () => AsyncIterable<Uint8Array>,
+  maxBytes = Infinity,
+): Promise<void> => {
   const file = await open(to, 'wx', 0o600)
   try {
-    for await (const chunk of createReadStream(from, { highWaterMark: 1_048_576 }))
-      await file.writeFile(chunk as Uint8Array)
+    let left = maxBytes
+    for await (const chunk of read()) {
+      await file.writeFile(chunk.subarray(0, left))
+      left -= chunk.length
+      if (left <= 0) break
+    }
     await file.sync()
   } finally {
     await file.close()
@@ -171,5 +187,6 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     setMode: (path, mode) => changeDurably(path, () => chmod(at(path), mode)),
     duplicate: (from, to) => replace(to, (name) => linkOrCopy(at(from), name)),
     copy: (from, to) => replace(to, (name) => copyBytes(at(from), name)),
+    gunzip: (from, to, bytes) => replace(to, (name) => gunzipBytes(at(from), name, bytes)),
   }
 }

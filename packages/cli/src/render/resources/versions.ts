@@ -19,7 +19,7 @@ const noteOf = ({ program, version, wanted, newest, later = [] }: VersionRespons
   if (wanted !== null && wanted !== version)
     return program === 'k3s'
       ? `the spec has ${wanted}${later.length === 0 ? '' : ` (upgraded when they reconnect: ${formatNameList(later)})`}`
-      : `the coordinator has ${wanted} (to upgrade, run a new join command there)`
+      : `the coordinator has ${wanted} (to upgrade: drover upgrade agents)`
   if (program !== 'k3s') return '-'
   if (newest === null) return 'newer release: not known'
   return compareK3sVersions(newest, version) > 0

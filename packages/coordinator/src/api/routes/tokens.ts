@@ -11,6 +11,7 @@ import {
   writeJoinTokenPin,
 } from '../../store/join-tokens.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
+import { readAgentUpdates } from '../../store/agent-updates.ts'
 import { buildJoinCommand } from './helpers/join-command.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
@@ -59,7 +60,7 @@ export const tokenHandlers: Handlers<'token'> = {
     }
     if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
     await insertJoinToken(context.db, row)
-    const line = buildJoinCommand(context, formatToken(token))
+    const line = buildJoinCommand(context, formatToken(token), (await readAgentUpdates(context.db)).key)
     return { token: await joinTokenView(context, row), line, expiresAt: row.expiresAt, uses: body.count }
   },
 

@@ -19,6 +19,7 @@ const TEMPORARY = '[567],*|[12]8,*|35,*|5[256],*|22,*429*|22,*50[234]*'
 export const buildJoinCommand = (
   { settings: { advertise }, keys }: Pick<Context, 'settings' | 'keys'>,
   token: string,
+  releaseKey: string | null = null,
 ): string => {
   const addresses = advertise.map(shellQuote)
   const attempt = [
@@ -30,5 +31,6 @@ export const buildJoinCommand = (
   const round = `for u in ${addresses.join(' ')}; do ${attempt}; done; [ $p ] || sleep 5`
   const download = `(p=; until [ $p ]; do ${round}; done; echo "Fix that, or get a new command from 'drover join-command'."; exit $p) >&2`
   const urls = addresses.map((url) => `--url ${url}`).join(' ')
-  return `d=$(mktemp) && ${download} && printf %s ${token} | sh $d ${urls} --key ${formatPublicKey(keys.signing.publicKey)}`
+  const pinning = releaseKey === null ? '' : ` --release-key ${releaseKey}`
+  return `d=$(mktemp) && ${download} && printf %s ${token} | sh $d ${urls} --key ${formatPublicKey(keys.signing.publicKey)}${pinning}`
 }

@@ -1,0 +1,162 @@
+import { type HostUpdate, isUpdatable, releaseIdOf } from '@drover/protocol/agent-update'
+import { signRelease } from '@drover/protocol/node'
+import { formatNameList, pluralize } from '@drover/protocol/summary'
+import { CliError, isNotFoundError } from '../cli-error.ts'
+import { followRollout } from '../follow/follow-rollout.ts'
+import { type RolloutOptions, strategyOf } from '../input/rollout-options.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { describeStrategy } from '../render/resources/rollouts.ts'
+import { type ChosenReleases, chooseReleases, type ReleaseOptions } from './choose-releases.ts'
+import { isKeyAhead, registerKey } from './pin-release-key.ts'
+import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-file.ts'
+import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
+import { type HostSelection, isWholeFleet, selectHosts } from './select-hosts.ts'
+
+/** `validFor` is in minutes. */
+export type UpgradeOptions = HostSelection &
+  ReleaseOptions &
+  RolloutOptions & {
+    readonly validFor: number
+    readonly signOnly?: boolean
+    readonly dryRun?: boolean
+    readonly yes?: boolean
+    readonly wait?: boolean
+  }
+
+export const readUpdateSettings = (io: Io) =>
+  io
+    .client()
+    .call('agent-update.read')
+    .catch((error: unknown) => {
+      if (!isNotFoundError(error)) throw error
+      throw new CliError(1, "the coordinator is older than 0.8.0, and can't update Drover agents", {
+        remedy: 'Upgrade the coordinator first: run the installer of the new release on its host.',
+      })
+    })
+
+const noKeyError = (registered: string | null): CliError =>
+  new CliError(3, `there is no release key at ${releaseKeyPath()}, so nothing can be signed`, {
+    remedy:
+      registered === null
+        ? 'Create one with drover release-key create, then run the join command once more on each host. Without a key, drover add host updates a host over ssh.'
+        : `The key in use is ${registered}. Copy its file there, or set DROVER_RELEASE_KEY_FILE to its path.`,
+  })
+
+const confirm = async (io: Io, question: string): Promise<void> => {
+  const answer = await io.ask(`\n${question} [y/N] `)
+  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  throw new CliError(3, 'nothing was signed or changed', { remedy: 'To go ahead, answer y, or add --yes.' })
+}
+
+const throwIfBlocked = (hosts: readonly HostUpdate[]): void => {
+  const names = hosts.filter(isBlocked).map(({ name }) => name)
+  if (names.length > 0)
+    throw new CliError(
+      3,
+      `${pluralize(names.length, 'host')} can't be updated this way: ${formatNameList(names)}`,
+      {
+        remedy: 'The next steps are above. To see them again: drover upgrade agents --dry-run',
+      },
+    )
+}
+
+const orderLines = (hosts: readonly HostUpdate[], isAuto: boolean, options: UpgradeOptions): string => {
+  const groups = new Set(hosts.filter(isUpdatable).map(({ cluster }) => cluster)).size
+  const isPart = options.signOnly === true || !isWholeFleet(options)
+  return [
+    ...(groups > 1 && options.signOnly !== true
+      ? [`${describeStrategy(strategyOf(options), groups)}\n`]
+      : []),
+    ...(isAuto && isPart
+      ? ['The policy is auto, so the coordinator will go on to update all other hosts too.\n']
+      : []),
+  ].join('')
+}
+
+type Prepared = {
+  readonly key: ReleaseKey
+  readonly chosen: ChosenReleases
+  readonly hosts: readonly HostUpdate[]
+  readonly expiresAt: number
+  readonly result: object
+}
+
+/** A rollout ends without the hosts that were away, so they are named afterwards. */
+const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> => {
+  const ids = new Set(hosts.filter(isUpdatable).map(({ id }) => id))
+  const now = (await io.client().call('agent-update.list', { query: { key: key.publicKey } })).filter(
+    ({ id }) => ids.has(id),
+  )
+  const left = now.filter(({ state }) => state !== 'current').map(({ name }) => name)
+  io.out(`${pluralize(now.length - left.length, 'host')} updated.\n`)
+  if (left.length > 0)
+    io.out(
+      `Not yet updated: ${formatNameList(left)}. Run this command again later, or leave it to the coordinator: drover upgrade policy auto\n`,
+    )
+}
+
+const signAndStart = async (io: Io, prepared: Prepared, options: UpgradeOptions): Promise<void> => {
+  const { key, chosen, expiresAt, result } = prepared
+  const signed = signRelease({ signedAt: io.now(), expiresAt, releases: [...chosen.releases] }, key.signing)
+  const hosts = options.signOnly === true ? [] : prepared.hosts.filter(isUpdatable).map(({ id }) => id)
+  const { rollout } = await io
+    .client()
+    .call('agent-update.start', { body: { signed, hosts, strategy: strategyOf(options) } })
+  printResult(io, { ...result, signed: true, rollout })
+  if (rollout === null)
+    return io.out('Signed. With the policy auto, hosts get this release until it expires.\n')
+  io.out(`Signed. Rollout ${rollout.id} has started; follow it with: drover rollout status ${rollout.id}\n`)
+  if (options.wait !== true && !io.isTerminal) return
+  await followRollout(io, rollout.id, { ...result, signed: true })
+  await reportRemaining(io, prepared)
+}
+
+/** Prints what would happen to each host, and returns the selected ones. */
+const showHosts = async (
+  io: Io,
+  key: ReleaseKey | null,
+  options: UpgradeOptions,
+): Promise<readonly HostUpdate[]> => {
+  const query = key === null ? {} : { key: key.publicKey }
+  const hosts = selectHosts(await io.client().call('agent-update.list', { query }), options)
+  const keys = key === null ? [] : [key.publicKey, ...key.rotations.map(({ from }) => from)]
+  io.out(renderHosts(hosts, keys))
+  printResult(io, { hosts: hosts.map(withNextStep), signature: null, signed: false, rollout: null })
+  return hosts
+}
+
+export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<void> => {
+  const key = readReleaseKey()
+  const settings = await readUpdateSettings(io)
+  const hosts = await showHosts(io, key, options)
+  const isAuto = settings.policy === 'auto'
+  const isNeeded =
+    options.signOnly === true || hosts.some(isUpdatable) || (isAuto && settings.policyHeld !== null)
+  if (key === null && (isNeeded || hosts.some(isBlocked))) throw noKeyError(settings.key)
+  if (key !== null && isNeeded) await sign(io, { key, hosts, settings }, options)
+  else if (!hosts.some(isBlocked)) io.out('Nothing to do.\n')
+  if (options.dryRun !== true && options.signOnly !== true) throwIfBlocked(hosts)
+}
+
+type Found = Pick<Prepared, 'key' | 'hosts'> & {
+  readonly settings: Awaited<ReturnType<typeof readUpdateSettings>>
+}
+
+const sign = async (io: Io, { key, hosts, settings }: Found, options: UpgradeOptions): Promise<void> => {
+  const chosen = chooseReleases(
+    settings.releases,
+    new Set(hosts.filter(isUpdatable).map(({ arch }) => arch)),
+    options,
+  )
+  const expiresAt = io.now() + options.validFor * 60_000
+  const releases = chosen.releases.map((release) => ({ id: releaseIdOf(release), ...release }))
+  const signature = { releases, source: chosen.source, key: key.publicKey, expiresAt }
+  const result = { hosts: hosts.map(withNextStep), signature }
+  io.out(`\n${renderSignature(chosen, signature)}${orderLines(hosts, settings.policy === 'auto', options)}`)
+  printResult(io, { ...result, signed: false, rollout: null })
+  if (options.dryRun === true) return io.out('\nThis was a dry run: nothing was signed or changed.\n')
+  if (options.yes !== true) await confirm(io, questionFor(options.signOnly === true ? [] : hosts))
+  if (isKeyAhead(key, settings.key)) await registerKey(io, key)
+  await signAndStart(io, { key, chosen, hosts, expiresAt, result }, options)
+}

@@ -1,0 +1,107 @@
+import { Argument, type Command, Option } from 'commander'
+import type { AgentUpdateSettings } from '@drover/protocol/agent-update'
+import { formatDuration } from '@drover/protocol/summary'
+import { readUpdateSettings, upgradeAgents, type UpgradeOptions } from '../agent-updates/upgrade-agents.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+
+const DAY_MINUTES = 1440
+
+const collectNames = (text: string, before: readonly string[]): readonly string[] => {
+  // An empty variable in a script mustn't select the whole fleet.
+  if (splitNames(text).length === 0) throw new CliError(2, '--cluster and --host need a name')
+  return [...before, ...splitNames(text)]
+}
+
+const parseValidity = (text: string): number => {
+  const minutes = parseDurationMinutes(text)
+  if (minutes > 365 * DAY_MINUTES)
+    throw new CliError(2, `--valid-for ${text}: a signature lasts 365d at most`)
+  return minutes
+}
+
+const addAgentsCommand = (group: Command, io: Io): void => {
+  const command = group
+    .command('agents')
+    .alias('agent')
+    .description("sign the coordinator's Drover agent with your release key, and update hosts to it")
+    .option('--cluster <names>', 'only the hosts of these clusters; can be repeated', collectNames, [])
+    .option('--host <names>', 'only these hosts; can be repeated', collectNames, [])
+    .option('--unassigned', 'only the hosts that are in no cluster')
+    .addOption(
+      new Option('--sign-only', 'sign, and leave the updates to the policy').conflicts([
+        'cluster',
+        'host',
+        'unassigned',
+      ]),
+    )
+    .addOption(
+      new Option('--valid-for <time>', 'how long hosts accept the signature; up to 365d')
+        .argParser(parseValidity)
+        .default(90 * DAY_MINUTES, '90d'),
+    )
+    .option(
+      '--release <folder>',
+      "your unpacked copy of the coordinator's release (default: this command's own)",
+    )
+    .addOption(
+      new Option('--trust-coordinator', 'sign what the coordinator offers, without comparing it').conflicts(
+        'release',
+      ),
+    )
+  addRolloutOptions(command)
+    .option('--dry-run', 'only show what would be signed and updated')
+    .option('-y, --yes', 'sign without asking')
+    .option('--wait', 'follow the rollout until it ends (the default on a terminal)')
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      '\nk3s keeps running. A host whose new Drover agent fails to connect rolls back by itself.\nExample: drover upgrade agents --cluster home',
+    )
+    .action((options: UpgradeOptions) => upgradeAgents(io, options))
+}
+
+const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: number): string => {
+  const left = (signed?.expiresAt ?? 0) - now
+  return [
+    policy === 'auto'
+      ? 'Policy: auto. The coordinator updates every host to the signed release.'
+      : 'Policy: manual. Only drover upgrade agents updates hosts.',
+    signed === null
+      ? 'Signed release: none'
+      : `Signed release: ${signed.releases.join(', ')}; ${left > 0 ? `expires in ${formatDuration(left)}` : 'expired'}`,
+    ...(policyHeld === null ? [] : [`It is waiting, because ${policyHeld}`]),
+    '',
+  ].join('\n')
+}
+
+/** `drover upgrade agents` and `drover upgrade policy [auto|manual]` */
+export const upgrade: CliCommand = (program, io) => {
+  const group = program
+    .command('upgrade')
+    .description('update the Drover agents')
+    .addHelpText(
+      'after',
+      '\nTo upgrade k3s, change k3s.version in the spec and apply it.\nExample: drover upgrade agents --dry-run',
+    )
+  addAgentsCommand(group, io)
+  group
+    .command('policy')
+    .description('show or set whether hosts get the signed Drover agent automatically')
+    .addArgument(
+      new Argument('[policy]', 'auto also updates hosts that connect later').choices(['auto', 'manual']),
+    )
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover upgrade policy auto')
+    .action(async (policy: AgentUpdateSettings['policy'] | undefined) => {
+      const before = await readUpdateSettings(io)
+      const settings =
+        policy === undefined ? before : await io.client().call('agent-update.policy', { body: { policy } })
+      printResult(io, settings, sanitizeText(policyText(settings, io.now())))
+    })
+}

@@ -1,0 +1,56 @@
+import { compareNames, createMessage } from '@drover/protocol'
+import { type AgentUpdateSettings, releaseIdOf, toAgentRelease } from '@drover/protocol/agent-update'
+import { activeHostIds, hostUpdateView, readStandings } from '../../agent-updates/host-states.ts'
+import { manifestOf, ownAgentsOf } from '../../agent-updates/releases.ts'
+import { changeAgentUpdates, setReleaseKey } from '../../agent-updates/settings.ts'
+import type { Context } from '../../context/context.ts'
+import { policyHoldOf, startAgentUpdate } from '../../rollouts/start-agent-update.ts'
+import { readAgentUpdates, type StoredAgentUpdates } from '../../store/agent-updates.ts'
+import { rolloutView } from '../../views/rollout.ts'
+import type { Handlers } from '../types.ts'
+
+const signatureView = ({ signed }: StoredAgentUpdates): AgentUpdateSettings['signed'] => {
+  const manifest = signed === null ? null : manifestOf(signed)
+  if (signed === null || manifest === null) return null
+  const { releases, signedAt, expiresAt } = manifest
+  return { releases: releases.map(releaseIdOf), key: signed.key, signedAt, expiresAt }
+}
+
+const settingsView = async (context: Context): Promise<AgentUpdateSettings> => {
+  const settings = await readAgentUpdates(context.db)
+  return {
+    key: settings.key,
+    policy: settings.policy,
+    policyHeld: settings.policy === 'auto' ? await policyHoldOf(context, settings) : null,
+    signed: signatureView(settings),
+    releases: [...ownAgentsOf(context.assets).values()].map(toAgentRelease),
+  }
+}
+
+export const agentUpdateHandlers: Handlers<'agent-update'> = {
+  'agent-update.read': settingsView,
+
+  'agent-update.list': async (context, { query }) => {
+    const { key, rotations } = await readAgentUpdates(context.db)
+    const target = { agents: ownAgentsOf(context.assets), key: query.key ?? key, rotations }
+    return (await readStandings(context, activeHostIds(context.state), target))
+      .map((standing) => hostUpdateView(context.state, standing))
+      .toSorted((a, b) => compareNames(a.name, b.name))
+  },
+
+  'agent-update.start': async (context, { body, principal }) => {
+    const rollout = await startAgentUpdate(context, body, principal.name)
+    return { rollout: rollout === null ? null : rolloutView(rollout) }
+  },
+
+  'agent-update.key': async (context, { body, principal }) => {
+    await setReleaseKey(context, body, principal.name)
+    return settingsView(context)
+  },
+
+  'agent-update.policy': async (context, { body: { policy }, principal }) => {
+    const event = createMessage('agent-update.policy', { who: principal.name, policy })
+    await changeAgentUpdates(context, () => ({ policy }), event)
+    return settingsView(context)
+  },
+}

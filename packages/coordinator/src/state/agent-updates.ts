@@ -1,0 +1,37 @@
+import type { HostId } from '@drover/protocol'
+import type { Summary } from '@drover/protocol/summary'
+import type { FleetState } from './fleet-state.ts'
+
+/** A rollback after a reboot takes this long at most. A host that stays away longer has another problem. */
+const MAX_EXCUSE_MS = 5 * 60_000
+const OFFLINE_KINDS: ReadonlySet<Summary['kind']> = new Set(['silent', 'all-silent', 'no-spare'])
+
+/** Returns the hosts that have an update of their Drover agent under way. */
+export const updatingHosts = ({ orders }: Pick<FleetState, 'orders'>): ReadonlySet<HostId> =>
+  new Set(
+    orders
+      .values()
+      .filter(
+        ({ kind, endedAt, state }) =>
+          kind === 'agent.update' && endedAt === null && state.kind !== 'abandoned',
+      )
+      .map(({ host }) => host),
+  )
+
+/** Leaves out the alerts about hosts that are only disconnected because their Drover agent is being updated. */
+export const withoutUpdateAlerts = (
+  state: FleetState,
+  causes: readonly Summary[],
+  now: number,
+): readonly Summary[] => {
+  const away = new Set<string | undefined>(
+    [...updatingHosts(state)].flatMap((id) => {
+      const live = state.live.get(id)
+      return live?.online === false && now - live.onlineAt < MAX_EXCUSE_MS ? [state.hosts.get(id)?.name] : []
+    }),
+  )
+  return causes.filter(
+    ({ kind, about }) =>
+      !(OFFLINE_KINDS.has(kind) && about.length > 0 && about.every((name) => away.has(name))),
+  )
+}
