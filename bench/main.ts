@@ -4,6 +4,7 @@ import { FAULTS } from '../test/lab/faults/catalogue.ts'
 import { measureAdoption } from './adoption.ts'
 import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
+import { measureAgentUpdate } from './agent-update.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureConfigurations } from './configs.ts'
@@ -36,6 +37,7 @@ const BENCHES = [
   { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
+  { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },

@@ -10,6 +10,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
                              print hardware, network and state of this host as one line of JSON
   due HOST-ID                print what the schedules of this host have due now as one line of JSON
   open-port PORT             open the port of a coordinator on this host in Drover's firewall
+  end-trial FROM TO MARKER   roll an update of the Drover agent back, unless it is connected
   --version                  print the version
   --help                     print this
 `
@@ -20,6 +21,7 @@ dispatchCommand(
     'run-step': async (args) => (await import('./main/run-step.ts')).runStepCommand(args),
     due: async (args) => (await import('./main/due.ts')).runDueJobsCommand(args),
     'open-port': async (args) => (await import('./main/open-port.ts')).runOpenPortCommand(args),
+    'end-trial': async (args) => (await import('./main/end-trial.ts')).runEndTrialCommand(args),
     inventory: async (args) => (await import('./main/inventory.ts')).runInventoryCommand(args),
   },
   HELP,

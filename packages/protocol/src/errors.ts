@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { ACCESS_ERRORS } from './errors/access.ts'
+import { AGENT_UPDATE_ERRORS } from './errors/agent-updates.ts'
 import { AGENT_ERRORS } from './errors/agents.ts'
 import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
@@ -21,6 +22,7 @@ export const ERRORS = {
   ...API_ERRORS,
   ...COMPATIBILITY_ERRORS,
   ...AGENT_ERRORS,
+  ...AGENT_UPDATE_ERRORS,
   ...STEP_ERRORS,
   ...OS_UPDATE_ERRORS,
   ...SNAPSHOT_ERRORS,

@@ -11,6 +11,7 @@ const ONE_CHANGE = new Set([
   'host.reboot',
   'etcd.remove',
   'chart.restart',
+  'agent.rekey',
 ])
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {

@@ -36,6 +36,7 @@ import {
 } from '../../kit/fake-host/unmanaged-k3s.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
+import { AGENT_STEP_PARAMS, AGENT_STEP_SETUP, fakeAgentDownload } from './agent-update-cases.ts'
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
 import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-cases.ts'
@@ -139,6 +140,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
   'snapshot.copy': { snapshot: OLDER_SNAPSHOT },
   ...COPY_STEP_PARAMS,
+  ...AGENT_STEP_PARAMS,
   'snapshot.delete': { name: 'older', cluster: CLUSTER },
   'snapshot.tidy': { cluster: CLUSTER, keep: 1, days: 7 },
   'k3s.restore': {
@@ -250,6 +252,8 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'snapshot.take': RUNNING,
   'snapshot.copy': [],
   ...COPY_STEP_PREREQUISITES,
+  'agent.update': [],
+  'agent.rekey': [],
   'snapshot.delete': [...RUNNING, 'snapshot.take'],
   'snapshot.tidy': [...RUNNING, 'snapshot.take'],
   'k3s.restore': RUNNING,
@@ -325,7 +329,9 @@ export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
-  return url.endsWith('.tar.zst') ? IMAGE : (fakeManifestDownload(url) ?? fakeCopyDownload(url))
+  return url.endsWith('.tar.zst')
+    ? IMAGE
+    : (fakeManifestDownload(url) ?? fakeCopyDownload(url) ?? fakeAgentDownload(url))
 }
 
 /** Use tmpfs if possible. These tests kill processes but never cut power, so a real disk adds nothing. */
@@ -398,6 +404,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
   ...COPY_STEP_SETUP,
+  ...AGENT_STEP_SETUP,
   ...CHART_STEP_SETUP,
   ...MAINTENANCE_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,

@@ -53,6 +53,7 @@ export const FORGED_FACTS: {
   rebootPending: () => ({ reasons: ['a lie'] }),
   osUpdates: () => ({ isUnsupported: true }),
   backupCopies: () => 'invented',
+  agent: () => ({ release: '9.9.9-invented', key: 'invented', denied: null }),
   health: () => ({ k3s: { status: 'failed', reason: 'Invented', evidence: 'a lie' } }),
   snapshots: () =>
     Array.from({ length: 12 }, (_, index) => ({

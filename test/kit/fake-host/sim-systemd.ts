@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { FALLBACK_ROUTE } from '@drover/protocol'
+import { AGENT_LAYOUT } from '@drover/protocol/agent-update'
 import type { UnitState, UnitVerb } from '@drover/agent'
 import { isK3sUnit, K3S_UNITS, k3sLogLine } from '../host-model/k3s.ts'
 import {
@@ -28,9 +29,16 @@ const runOnce = (root: string, state: FakeHostState, name: string): void => {
   if (path === '' || loadSimNft(root, state, path) === '') unit.active = 'active'
 }
 
+/** The Drover agent connects at once, unless its program says otherwise. */
+const connectAgent = (root: string): void => {
+  if (readFileSync(`${root}${AGENT_LAYOUT.current}/agent.cjs`, 'utf8') !== 'never connects')
+    writeFileSync(`${root}${AGENT_LAYOUT.status}`, JSON.stringify({ state: 'enrolled', message: '' }))
+}
+
 const begin = (root: string, state: FakeHostState, name: string): void => {
   const unit = ensureSimUnit(state, name)
   if (name === FALLBACK_ROUTE.unit) return void (unit.active = startRouteUnit(root) ? 'active' : 'inactive')
+  if (name === AGENT_LAYOUT.unit) connectAgent(root)
   if (!isK3sUnit(name)) return runOnce(root, state, name)
   state.counter += 1
   unit.active = 'activating'

@@ -55,7 +55,8 @@ export type ExecutorOptions = AcceptOrderOptions & SupervisorOptions
 /**
  * Accepts orders, runs them one at a time in child processes, and keeps their results until they are
  * acknowledged. Restore drills and orders that concern no cluster have a queue of their own, so that a drill
- * or a long transfer of a backup doesn't delay a repair.
+ * or a long transfer of a backup doesn't delay a repair. An update of the Drover agent waits in the main
+ * queue.
  */
 export type Executor = {
   /** Resumes the orders left by an earlier process, then handles new ones. */
@@ -156,7 +157,9 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
 }
 
 const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
-  order?.cluster === NO_CLUSTER || order?.kind === 'backup.drill' ? sideQueue : queue
+  (order?.cluster === NO_CLUSTER && order.kind !== 'agent.update') || order?.kind === 'backup.drill'
+    ? sideQueue
+    : queue
 
 const requeue = (state: ExecutorState, { id, records: [first] }: JournaledAttempt): void => {
   const order = first?.type === 'RECEIVED' ? verifyOrder(first, state.options.coordinatorKey()) : null

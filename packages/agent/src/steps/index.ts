@@ -1,4 +1,6 @@
 import type { StepKind } from '@drover/protocol'
+import { agentRekeyStep } from './agent-rekey.ts'
+import { agentUpdateStep } from './agent-update.ts'
 import { copiesStoreStep } from './copies-store.ts'
 import { copiesReadStep } from './copies-read.ts'
 import { archiveReadStep } from './archive-read.ts'
@@ -106,6 +108,8 @@ const STEP_MODULES = {
   'copies.read': copiesReadStep,
   'archive.read': archiveReadStep,
   'release.store': releaseStoreStep,
+  'agent.update': agentUpdateStep,
+  'agent.rekey': agentRekeyStep,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
 /**

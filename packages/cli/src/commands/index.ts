@@ -26,6 +26,7 @@ import { notify } from './notify.ts'
 import { open } from './open.ts'
 import { recovery } from './recovery.ts'
 import { release } from './release.ts'
+import { releaseKey } from './release-key.ts'
 import { replace } from './replace.ts'
 import { drain, reboot, uncordon } from './maintenance.ts'
 import { restore } from './restore.ts'
@@ -37,6 +38,7 @@ import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './run-control.ts'
 import { token } from './token.ts'
 import { up } from './up.ts'
+import { upgrade } from './upgrade.ts'
 import { version } from './version.ts'
 import { schema, validate } from './validate.ts'
 
@@ -50,6 +52,8 @@ export const COMMANDS: readonly CliCommand[] = [
   token,
   rotate,
   joinCommand,
+  upgrade,
+  releaseKey,
   label,
   get,
   describe,

@@ -1,4 +1,5 @@
 import { apiTokenHandlers } from './routes/access.ts'
+import { agentUpdateHandlers } from './routes/agent-updates.ts'
 import { coordinatorHandlers } from './routes/coordinator.ts'
 import { archiveHandlers } from './routes/archives.ts'
 import { recoveryKeyHandlers } from './routes/recovery-keys.ts'
@@ -42,6 +43,7 @@ export const HANDLERS: Handlers<string> = {
   ...standbyHandlers,
   ...hostHandlers,
   ...hostLabelHandlers,
+  ...agentUpdateHandlers,
   ...clusterHandlers,
   ...maintenanceHandlers,
   ...kubeconfigHandlers,

@@ -33,6 +33,7 @@ import {
   updateNotificationChannel,
 } from '../store/notification-channels.ts'
 import { findStandbyProblems } from '../health/standbys.ts'
+import { withoutUpdateAlerts } from '../state/agent-updates.ts'
 import { supersededAlertCauses } from '../takeover/supersede.ts'
 import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
 import { coordinatorAlertsOf } from './coordinator-alerts.ts'
@@ -80,7 +81,7 @@ const causesFor = (
 ): readonly Summary[] => {
   const now = clock()
   const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
-  const summaries = buildSummaries(overview, options, now)
+  const summaries = withoutUpdateAlerts(state, buildSummaries(overview, options, now), now)
   return [
     ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...others] : summaries),
     ...rolloutAlertsOf(state, cluster),

@@ -9,6 +9,7 @@ import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { isRebootExpected } from '../state/expected-reboot.ts'
+import { updatingHosts } from '../state/agent-updates.ts'
 import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { belongsElsewhere, sendTakeoverInfo } from '../takeover/addresses.ts'
@@ -82,7 +83,7 @@ const handleClose = async (context: Deps, session: HubSession, code: number): Pr
   if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true) return
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())
-  if (!isRebootExpected(context.state, id, now)) recordDisconnect(context.state, id, now)
+  if (!isRebootExpected(context.state, id, now) && !updatingHosts(context.state).has(id)) recordDisconnect(context.state, id, now)
   context.state.live.set(id, {
     online: false,
     onlineAt: now,

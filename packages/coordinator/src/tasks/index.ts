@@ -12,6 +12,7 @@ import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { flushHostReportsTask } from '../context/host-reports.ts'
 import { createHostCopyTasks } from './host-copies.ts'
+import { createAgentUpdateTasks } from './agent-updates.ts'
 import { createUploadTask } from '../targets/upload-backups.ts'
 import { createFetchTask } from '../backups/fetch-backups.ts'
 import { BACKUP_TASKS } from './snapshot-backups.ts'
@@ -34,6 +35,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   createFetchTask(),
   ...TAKEOVER_TASKS,
   ...createHostCopyTasks(),
+  ...createAgentUpdateTasks(),
   createUploadTask(),
   DRILL_TASK,
   KUBECONFIG_TASK,

@@ -1,5 +1,6 @@
 import type * as z from 'zod'
 import type { DeepReadonly } from '../frozen.ts'
+import { agentFact } from './agent.ts'
 import { backupCopiesFact } from './backup-copies.ts'
 import { k3sBinaryFact } from './binary.ts'
 import { clusterClaimFact } from './claim.ts'
@@ -53,6 +54,7 @@ export const HOST_FACTS = {
   health: healthFact,
   drift: driftFact,
   nodePassword: nodePasswordFact,
+  agent: agentFact,
   backupCopies: backupCopiesFact,
   deniedOptions: deniedOptionsFact,
   rebootPending: rebootPendingFact,

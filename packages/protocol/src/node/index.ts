@@ -37,6 +37,16 @@ export {
   type BackupEncryptor,
 } from './backup-encryption.ts'
 export { encryptAtRest, decryptAtRest, unsealSecret, sealSecret } from './seal.ts'
+export {
+  followKeyRotations,
+  formatReleaseKey,
+  formatReleaseSecret,
+  isReleaseKey,
+  openSignedRelease,
+  parseReleaseSecret,
+  signKeyRotation,
+  signRelease,
+} from './release-key.ts'
 export { verifySignedOrder, signOrder } from './order.ts'
 export { verifyEnrolment, signEnrolment } from './enrolment.ts'
 export {

@@ -1,5 +1,6 @@
 import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
+import { AGENT_UPDATE_ROUTES } from './agent-update-routes.ts'
 import { BACKUP_STATUS_ROUTES } from './backup-status-routes.ts'
 import { ARCHIVE_ROUTES } from './archive-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
@@ -30,6 +31,7 @@ const TABLE = {
   ...STANDBY_ROUTES,
   ...HOST_ROUTES,
   ...HOST_LABEL_ROUTES,
+  ...AGENT_UPDATE_ROUTES,
   ...CLUSTER_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...KUBECONFIG_ROUTES,

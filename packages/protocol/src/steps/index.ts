@@ -1,4 +1,6 @@
 import type * as z from 'zod'
+import { agentRekeyStep } from './agent-rekey.ts'
+import { agentUpdateStep } from './agent-update.ts'
 import { copiesStoreStep } from './copies-store.ts'
 import { copiesReadStep } from './copies-read.ts'
 import { archiveReadStep } from './archive-read.ts'
@@ -101,6 +103,8 @@ export const STEPS = {
   'copies.read': copiesReadStep,
   'archive.read': archiveReadStep,
   'release.store': releaseStoreStep,
+  'agent.update': agentUpdateStep,
+  'agent.rekey': agentRekeyStep,
   'backup.drill': backupDrillStep,
   'kubeconfig.issue': kubeconfigIssueStep,
   'kubeconfig.revoke': kubeconfigRevokeStep,

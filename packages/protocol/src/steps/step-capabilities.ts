@@ -83,6 +83,8 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'copies.read': { min: Capability.backupCopies },
   'archive.read': { min: Capability.backupCopies },
   'release.store': { min: Capability.backupCopies },
+  'agent.update': { min: Capability.selfUpdate },
+  'agent.rekey': { min: Capability.selfUpdate },
   'backup.drill': { min: Capability.restoreDrills },
   'k3s.restore': BASE,
   'k3s.set-aside': BASE,

@@ -1,4 +1,5 @@
 import type { SelfReportedFactName } from '@drover/protocol'
+import { readAgentFact } from './agent.ts'
 import { readBackupCopies } from './backup-copies.ts'
 import { createK3sBinaryReader, readK3sBinaryFact } from './binary.ts'
 import { readClusterMembership } from './claim.ts'
@@ -53,6 +54,7 @@ export const FACT_READERS: FactReaders = {
   installable: readInstallablePackages,
   drift: createDriftReader(inspectBinary),
   nodePassword: readNodePassword,
+  agent: readAgentFact,
   backupCopies: readBackupCopies,
   deniedOptions: readDeniedOptions,
   rebootPending: readRebootPending,

@@ -71,6 +71,7 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
         host.inventory.hardware === undefined ? '-' : `${String(host.inventory.hardware.memoryMb)} MB`,
     ],
     ['REBOOT', rebootLabel],
+    ['AGENT VERSION', (host) => host.agentVersion ?? '-'],
   ],
   wide: [
     ['DEFAULT ROUTE', (host) => routeOf(host.inventory.network?.defaultRoute ?? null)],

@@ -12,6 +12,7 @@ import {
   ROUTES,
   textDigest,
 } from '@drover/protocol'
+import { openAgentFile } from '../../agent-updates/releases.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../releases/partial-uploads.ts'
 import { isInCache } from '../../releases/missing-artifacts.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
@@ -74,6 +75,9 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   'artifact.download': async ({ assets, dataDir, state }, { params: { sha256 } }, reply) => {
     const manifest = findManifest(state, sha256)
     if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
+    const part = openAgentFile(assets, sha256)
+    if (part !== null)
+      return reply.header('content-length', part.bytes).type('application/octet-stream').send(part.stream)
     const path =
       assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(dataDir.artifacts, sha256)
     if (!existsSync(path))

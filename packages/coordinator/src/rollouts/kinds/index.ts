@@ -3,11 +3,13 @@ import type { RolloutKindName } from '@drover/protocol/rollouts'
 import type { Context } from '../../context/context.ts'
 import type { Obstacle, Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
 import { commonObstacleOf } from '../obstacles.ts'
+import { AGENT_UPDATE_KIND } from './agent-update.ts'
 import { APPLY_KIND } from './apply.ts'
 import type { RolloutKind } from './kind.ts'
 
 const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
   apply: APPLY_KIND,
+  'agent-update': AGENT_UPDATE_KIND,
 }
 
 export const kindOf = ({ kind }: Rollout): RolloutKind => {

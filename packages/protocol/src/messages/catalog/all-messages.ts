@@ -1,6 +1,7 @@
 import { CHART_MESSAGES } from './chart-messages.ts'
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { ADDRESS_MESSAGES } from './address-messages.ts'
+import { AGENT_UPDATE_MESSAGES } from './agent-update-messages.ts'
 import { BACKUP_HEALTH_MESSAGES } from './backup-health-messages.ts'
 import { BUILT_IN_ADDON_MESSAGES } from './built-in-addon-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
@@ -57,6 +58,7 @@ export const MESSAGES = {
   ...BUILT_IN_ADDON_MESSAGES,
   ...BACKUP_HEALTH_MESSAGES,
   ...ADOPTION_MESSAGES,
+  ...AGENT_UPDATE_MESSAGES,
   ...DRIFT_MESSAGES,
   ...DRILL_MESSAGES,
   ...FILE_MESSAGES,

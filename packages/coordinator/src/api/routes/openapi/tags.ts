@@ -25,6 +25,7 @@ const COORDINATOR = { name: 'Coordinator', description: "The coordinator's statu
 export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   host: HOSTS,
   'host-label': HOSTS,
+  'agent-update': HOSTS,
   cluster: CLUSTERS,
   maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
