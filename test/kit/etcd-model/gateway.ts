@@ -14,6 +14,13 @@ export type GatewayMemberState = {
   readonly leader: string | null
   /** The stored keys, in creation order. */
   readonly keys: readonly string[]
+  /** The sizes of its database in MB, and the members that have a NOSPACE alarm. */
+  readonly space?: {
+    readonly size: number
+    readonly used: number
+    readonly quota: number
+    readonly alarms: readonly string[]
+  }
 }
 
 const ok = (body: object): GatewayResponse => ({ status: 200, body: JSON.stringify(body) })
@@ -36,8 +43,19 @@ const toGatewayMember = ({ id, name, ip, learner }: EtcdMember): object => ({
 export const memberChangeResponse = (outcome: EtcdRefusal | readonly EtcdMember[]): GatewayResponse =>
   'message' in outcome ? refused(outcome) : ok({ members: outcome.map(toGatewayMember) })
 
-const statusResponse = ({ leader, keys }: GatewayMemberState, { id, learner }: EtcdMember): GatewayResponse =>
+const spaceFields = ({ size, used, quota, alarms }: NonNullable<GatewayMemberState['space']>): object => ({
+  dbSize: String(size * 2 ** 20),
+  dbSizeInUse: String(used * 2 ** 20),
+  dbSizeQuota: String(quota * 2 ** 20),
+  errors: alarms.map((id) => `memberID:${id} alarm:NOSPACE `),
+})
+
+const statusResponse = (
+  { leader, keys, space }: GatewayMemberState,
+  { id, learner }: EtcdMember,
+): GatewayResponse =>
   ok({
+    ...(space === undefined ? {} : spaceFields(space)),
     header: { member_id: id, revision: String(keys.length) },
     raftIndex: '7',
     ...(leader === null ? {} : { leader }),

@@ -18,6 +18,9 @@ import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
 import { readK3sSetting } from '../host-model/k3s.ts'
 import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
 
+/** Sizes in MB. `history` is the part of `used` that a compaction frees. `alarms` has member IDs. */
+export type SimEtcdSpace = { size: number; used: number; history: number; quota: number; alarms: string[] }
+
 /**
  * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server: it is listed after
  * `looks` polls of the member list, and catches up after `refusals` refused promotions. `cut` is true if k3s
@@ -29,6 +32,7 @@ export type SimEtcd = {
   members: EtcdMember[]
   keys: string[]
   cut: boolean
+  space?: SimEtcdSpace
   coming: (EtcdMember & { looks: number; refusals: number }) | null
 }
 
@@ -95,7 +99,11 @@ export const handleSimEtcdRequest = (root: string, request: LoopbackRequest): Lo
 }
 
 /** An unhealthy member still knows its leader, but its linearizable reads time out. */
-const gatewayStateOf = ({ id, members, keys, healthy }: SimEtcd, path: string): GatewayMemberState => ({
+const gatewayStateOf = (
+  { id, members, keys, healthy, space }: SimEtcd,
+  path: string,
+): GatewayMemberState => ({
+  ...(space === undefined ? {} : { space }),
   id,
   members,
   keys,

@@ -9,8 +9,7 @@ const onTwoServers =
   (_host: unknown, { lab }: Site): Promise<unknown> =>
     Promise.all(['node-2', 'node-3'].map((name) => lab.host(name).must(script)))
 
-const alarm = (action: 'ACTIVATE' | 'DEACTIVATE'): string =>
-  `etcd maintenance/alarm '{"action":"${action}","alarm":"NOSPACE","memberID":"'$(etcd_member)'"}'`
+const RAISE_ALARM = `etcd maintenance/alarm '{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"'$(etcd_member)'"}'`
 
 /** Faults of a cluster with three servers. */
 export const ETCD_FAULTS: readonly Fault[] = [
@@ -33,10 +32,9 @@ export const ETCD_FAULTS: readonly Fault[] = [
   {
     name: 'etcd-space-alarm',
     ...ON_ETCD_SERVER,
-    inject: alarm('ACTIVATE'),
+    inject: RAISE_ALARM,
     cause: /etcd.*full/,
     reasons: ['EtcdFull'],
-    manual: alarm('DEACTIVATE'),
   },
   {
     name: 'etcd-member-removed',

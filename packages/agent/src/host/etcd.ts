@@ -38,12 +38,23 @@ export type EtcdReader = {
   readonly canReachPeer: (peer: string) => Promise<boolean>
 }
 
+/**
+ * A request that frees space in etcd. `record-compaction` writes the key with which Kubernetes's API servers
+ * agree on compactions. They then continue from there, instead of failing on a revision that is gone.
+ */
+export type EtcdMaintenance =
+  | { readonly action: 'compact' | 'record-compaction'; readonly revision: number }
+  | { readonly action: 'defragment' }
+  | { readonly action: 'disarm'; readonly member: string }
+
 /** Access to this host's etcd member, including membership changes and snapshots. */
 export type EtcdWriter = EtcdReader & {
   /** Promotes the learner with this decimal ID to a voter. Returns etcd's response, or null on timeout. */
   readonly promote: (id: string) => Promise<LoopbackResponse | null>
   /** Removes the member with this decimal ID. Returns etcd's response, or null on timeout. */
   readonly remove: (id: string) => Promise<LoopbackResponse | null>
+  /** Sends a maintenance request and waits until it is carried out. Returns null if etcd doesn't respond. */
+  readonly maintain: (request: EtcdMaintenance) => Promise<LoopbackResponse | null>
   /**
    * Saves a point-in-time snapshot to a new, durable file (0600) and verifies etcd's trailing SHA-256.
    * Resolves with its size in bytes. Throws DroverError etcd.copy, snapshot.damaged or step.space.
@@ -55,6 +66,7 @@ export type EtcdWriter = EtcdReader & {
 export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
   promote: targetFromFirstArg,
   remove: targetFromFirstArg,
+  maintain: ({ action }) => action,
   copy: ({ to }) => to,
 }
 
@@ -93,6 +105,28 @@ const HEALTH: LoopbackRequest = {
 }
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
+
+const MAINTENANCE_TIMEOUT_MS = 600_000
+/** Longer than etcd waits for a quorum. */
+const WRITE_TIMEOUT_MS = 20_000
+
+/** Builds a maintenance request, which must not be sent through the read-only host interface. */
+export const etcdMaintenanceRequest = (request: EtcdMaintenance): LoopbackRequest => {
+  if (request.action === 'defragment')
+    return gatewayRequest('/v3/maintenance/defragment', {}, MAINTENANCE_TIMEOUT_MS)
+  if (request.action === 'disarm') {
+    const alarm = { action: 'DEACTIVATE', alarm: 'NOSPACE', memberID: request.member }
+    return gatewayRequest('/v3/maintenance/alarm', alarm, WRITE_TIMEOUT_MS)
+  }
+  const revision = String(request.revision)
+  return request.action === 'compact'
+    ? gatewayRequest('/v3/kv/compaction', { revision, physical: true }, MAINTENANCE_TIMEOUT_MS)
+    : gatewayRequest(
+        '/v3/kv/put',
+        { key: encoded('compact_rev_key'), value: encoded(revision) },
+        WRITE_TIMEOUT_MS,
+      )
+}
 
 /** Builds the key range for a prefix. The prefix must not end in byte 255. */
 const prefixRange = (prefix: string): object => {

@@ -25,7 +25,7 @@ const findingsFor = (
         raftIndex: 1,
         members: null,
       }
-      const facts = { seenAt: NOW - ago, value: { facts: { etcd: { ...etcd, space }, peers: null } } }
+      const facts = { seenAt: NOW - ago, value: { facts: { etcd: { ...etcd, space }, etcdFull: null } } }
       state.hosts.set(id, { id, name: id, facts } as unknown as HostRow)
       state.live.set(id, { online: true } as never)
       return [id, 'server']

@@ -1,6 +1,7 @@
 import { quorumOf } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { type BlockedCheck, blocked } from '../shared/step.ts'
+import { isQuotaBeingRaised } from './etcd-space.ts'
 
 /**
  * The quorum check is skipped below this many voters: every restart then loses quorum, and the plan has
@@ -12,9 +13,10 @@ const MIN_VOTERS = 3
  * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but the
  * step may run much later, as after a power cut, and another server may have failed since.
  */
-export const checkQuorumForRestart = async ({
-  etcd,
-}: Pick<HostReader, 'etcd'>): Promise<BlockedCheck | null> => {
+export const checkQuorumForRestart = async (
+  host: Pick<HostReader, 'etcd' | 'files'>,
+): Promise<BlockedCheck | null> => {
+  const { etcd } = host
   const [status, members] = await Promise.all([etcd.status(), etcd.members()])
   const voters = (members ?? []).filter(({ learner }) => !learner)
   // Allow the restart if etcd has no leader: it accepts no writes anyway, and the restart may fix that.
@@ -23,7 +25,7 @@ export const checkQuorumForRestart = async ({
   const reachable = await Promise.all(others.map(({ peer }) => etcd.canReachPeer(peer)))
   const unreachable = others.filter((_, at) => reachable[at] === false).map(({ name }) => name)
   const [left, quorum] = [others.length - unreachable.length, quorumOf(voters.length)]
-  return left >= quorum
+  return left >= quorum || (await isQuotaBeingRaised(host))
     ? null
     : blocked(
         'k3s.vote-needed',

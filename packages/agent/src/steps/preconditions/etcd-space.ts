@@ -1,14 +1,24 @@
+import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import { type BlockedCheck, blocked } from '../shared/step.ts'
 import { MIB } from '../../core/disk-space.ts'
 import type { HostReader } from '../../host/host.ts'
+import { readFullEtcd } from '../../host/read/etcd-quota.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 
 /** At startup, k3s defragments etcd's file if it has at least this much free space inside. */
 const DEFRAG_THRESHOLD_BYTES = 100 * MIB
 
-/** The etcd quota that the next start will use, in bytes. 0 means that it isn't raised. */
-const nextQuota = async (host: HostReader): Promise<number> =>
-  Number(/\bquota-backend-bytes=(\d+)/.exec((await host.files.text(HOST_PATHS.dropIn)) ?? '')?.[1] ?? 0)
+const nextQuotaMb = async ({ files }: Pick<HostReader, 'files'>): Promise<number> =>
+  parseEtcdQuotaMb((await files.text(HOST_PATHS.dropIn)) ?? '')
+
+/**
+ * True if this member is full, and its next start has a quota that gives it room. Each full member must
+ * restart so before etcd accepts writes again, so nothing may hold that restart back.
+ */
+export const isQuotaBeingRaised = async (host: Pick<HostReader, 'files' | 'etcd'>): Promise<boolean> => {
+  const full = await readFullEtcd(host)
+  return full !== null && (await nextQuotaMb(host)) > Math.max(full.sizeMb, full.quotaMb)
+}
 
 /**
  * Blocks a restart while etcd is full, because a k3s server exits if it can't write at startup. The restart
@@ -17,10 +27,10 @@ const nextQuota = async (host: HostReader): Promise<number> =>
  */
 export const checkEtcdSpaceForRestart = async (host: HostReader): Promise<BlockedCheck | null> => {
   const status = await host.etcd.status()
-  if (status === null || status.space.full.length === 0) return null
+  if (status === null || status.space.full.length === 0 || (await isQuotaBeingRaised(host))) return null
   const { used, disk, full } = status.space
   const isOnlyFullMember = full.every((id) => id === status.id)
-  if (isOnlyFullMember && (disk - used >= DEFRAG_THRESHOLD_BYTES || (await nextQuota(host)) > disk))
+  if (isOnlyFullMember && (disk - used >= DEFRAG_THRESHOLD_BYTES || (await nextQuotaMb(host)) * MIB > disk))
     return null
   const mb = (bytes: number): string => String(Math.round(bytes / MIB))
   return blocked(

@@ -1,0 +1,34 @@
+import { STEPS, type StepResult } from '@drover/protocol'
+import type { HostWriter } from '../host/host.ts'
+import {
+  checkMaintenanceClaim,
+  sizesOf,
+  tryCompaction,
+  tryMaintenance,
+  whenEtcdResponds,
+} from './etcd/maintenance.ts'
+import type { StepModule } from './shared/step.ts'
+
+const compactTo = async (host: HostWriter, revision: number): Promise<StepResult<'etcd.compact'> | null> => {
+  const isCompacted =
+    (await tryMaintenance(host, { action: 'record-compaction', revision }, /database space exceeded/)) &&
+    // etcd counts freed pages only at its next commit, and a full one has no writes that would cause it.
+    (await tryCompaction(host, Math.max(1, revision - 1))) &&
+    (await tryCompaction(host, revision))
+  const status = isCompacted ? await host.etcd.status() : null
+  return status === null ? null : { revision, usedMb: (await sizesOf(host, status)).usedMb }
+}
+
+/** Compacts the history of all members to the current revision, and reports how much data is left. */
+export const etcdCompactStep: StepModule<'etcd.compact'> = {
+  kind: 'etcd.compact',
+  check: async (host, { params }) =>
+    (await checkMaintenanceClaim(host, params)) ?? { is: 'needed', said: 'there may be history to discard' },
+  note: async () => null,
+  apply: (host, context) =>
+    whenEtcdResponds(host, context, async ({ leader, revision }) =>
+      leader === null ? null : compactTo(host, revision),
+    ),
+  verify: async (_host, _context, receipt) => STEPS['etcd.compact'].result.parse(receipt),
+  undo: 'irreversible',
+}

@@ -1,0 +1,160 @@
+import { type EtcdDefrag, type EtcdStatusResponse, MIN_DEFRAG_GAIN_MB } from '@drover/protocol/etcd'
+import { formatDuration } from '@drover/protocol/summary'
+import { YES_OPTION } from '../actions/execute-plan.ts'
+import { CliError, isNotFoundError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import { nameArgument, outputOption } from '../input/arguments.ts'
+import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import {
+  describeDefragResult,
+  describeMemberResult,
+  nextStepOf,
+  renderDefragPreview,
+  renderEtcdStatus,
+  renderSqliteAnswer,
+} from '../render/resources/etcd-space.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+
+type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
+
+const POLL_INTERVAL_MS = 1000
+const REPEAT_PROGRESS_MS = 15_000
+/** A coordinator that restarts goes on with the defragmentation. */
+const MAX_FAILED_POLLS = 60
+
+const DEFRAG_HELP = `
+Members with nothing to gain are skipped. It also works while etcd is full and k3s keeps restarting.
+Example: drover etcd defrag home --dry-run`
+
+const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> =>
+  io
+    .client()
+    .call('etcd.read', { params: { name } })
+    .catch(async (error: unknown) => {
+      if (!isNotFoundError(error)) throw error
+      // Throws if the cluster is unknown.
+      await io.client().call('cluster.read', { params: { name } })
+      throw new CliError(1, 'the coordinator is too old for drover etcd', {
+        remedy: 'Upgrade it to Drover 0.8.0 or later.',
+      })
+    })
+
+const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
+  for (let failed = 0; ; failed += 1) {
+    await io.sleep(POLL_INTERVAL_MS)
+    try {
+      return await io.client().call('etcd.read-defrag', { params: { name } })
+    } catch (error) {
+      if (!(error instanceof CliError) || error.code !== null || failed >= MAX_FAILED_POLLS) throw error
+      if (failed === 0) io.err("  the coordinator isn't responding; trying again\n")
+    }
+  }
+}
+
+/** Prints the progress and each member's sizes until the defragmentation ends. */
+const follow = async (io: Io, name: string, started: EtcdDefrag): Promise<EtcdDefrag> => {
+  let [printed, shown, shownAt] = [0, 'starting', io.now()]
+  for (let defrag = started; ; defrag = await pollDefrag(io, name)) {
+    const finished = defrag.members.filter(({ state }) => state !== 'pending')
+    for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))
+    printed = finished.length
+    if (defrag.progress === null) return defrag
+    if (defrag.progress === shown && io.now() - shownAt < REPEAT_PROGRESS_MS) continue
+    const elapsed =
+      defrag.progress === shown ? ` (${formatDuration(io.now() - defrag.startedAt)} in all)` : ''
+    io.err(sanitizeText(`  ${defrag.progress}${elapsed}\n`))
+    shown = defrag.progress
+    shownAt = io.now()
+  }
+}
+
+const confirm = async (io: Io, name: string): Promise<void> => {
+  const answer = await io.ask(`\nDefragment etcd of ${name}? [y/N] `)
+  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  throw new CliError(3, 'this needs your confirmation; nothing was changed', {
+    remedy: `To go ahead: drover etcd defrag ${name} --yes --wait`,
+  })
+}
+
+/** Compacting can't help a database that is smaller than the least gain. */
+const isTooSmall = ({ members, alarms }: EtcdStatusResponse): boolean =>
+  alarms.length === 0 && members.every(({ sizeMb }) => sizeMb !== null && sizeMb < MIN_DEFRAG_GAIN_MB)
+
+/** Shows what would happen. Returns true if there is something to do, and throws if that is refused. */
+const preview = (io: Io, status: EtcdStatusResponse): boolean => {
+  const { cluster, datastore, refusal } = status
+  if (refusal !== null)
+    throw new CliError(3, `${refusal.message}; nothing was changed`, { remedy: nextStepOf(refusal) })
+  if (datastore === 'sqlite') io.out(renderSqliteAnswer(cluster))
+  else if (isTooSmall(status))
+    io.out(
+      `There is nothing to gain: each etcd database of ${cluster} is smaller than ${String(MIN_DEFRAG_GAIN_MB)} MB.\n`,
+    )
+  else io.out(sanitizeText(renderDefragPreview(status)))
+  return datastore === 'etcd' && !isTooSmall(status)
+}
+
+/** Returns the defragmentation to follow, or null if none is started. */
+const start = async (
+  io: Io,
+  status: EtcdStatusResponse,
+  options: DefragOptions,
+): Promise<EtcdDefrag | null> => {
+  const { cluster: name, defrag } = status
+  if (defrag?.state === 'running') {
+    io.out(`etcd of ${name} is already being defragmented.\n`)
+    return options.dryRun === true ? null : defrag
+  }
+  if (!preview(io, status)) return null
+  if (options.dryRun === true) {
+    io.out('This was a dry run: nothing was changed.\n')
+    return null
+  }
+  if (options.yes !== true) await confirm(io, name)
+  return io.client().call('etcd.defrag', { params: { name } })
+}
+
+const defragment = async (io: Io, name: string, options: DefragOptions): Promise<void> => {
+  const before = await fetchStatus(io, name)
+  printResult(io, { before, defrag: null })
+  const started = await start(io, before, options)
+  if (started === null) return
+  printResult(io, { before, defrag: started })
+  if (options.wait !== true && !io.isTerminal)
+    return io.out(`It runs in the background; to see its result: drover etcd status ${name}\n`)
+  io.out('\n')
+  const defrag = await follow(io, name, started)
+  printResult(io, { before, defrag })
+  if (defrag.failure !== null)
+    throw new CliError(1, defrag.failure.message, { remedy: nextStepOf(defrag.failure) })
+  io.out(`${describeDefragResult(name, defrag)}\n`)
+}
+
+/** `drover etcd status CLUSTER` and `drover etcd defrag CLUSTER` */
+export const etcd: CliCommand = (program, io) => {
+  const group = program
+    .command('etcd')
+    .description("show how much space a cluster's etcd uses, and free it")
+    .addHelpText('after', '\nExample: drover etcd status home')
+  group
+    .command('status')
+    .description("show etcd's members, leader, sizes, quota and alarms")
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .addOption(outputOption())
+    .addHelpText('after', '\nExample: drover etcd status home')
+    .action(async (name: string) => {
+      const status = await fetchStatus(io, name)
+      printResult(io, status, sanitizeText(renderEtcdStatus(status, io.now())))
+    })
+  group
+    .command('defrag')
+    .description('compact etcd, defragment its members one at a time, and clear a NOSPACE alarm')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .option('--dry-run', 'only show what it would do')
+    .option(...YES_OPTION)
+    .option('--wait', 'follow it until it ends (the default on a terminal)')
+    .addOption(outputOption())
+    .addHelpText('after', DEFRAG_HELP)
+    .action((name: string, options: DefragOptions) => defragment(io, name, options))
+}

@@ -1,0 +1,148 @@
+// A defragmentation compacts once, gives each member its turn, and clears the NOSPACE alarm. It is no run, so
+// that it also works while a run has stopped or k3s keeps exiting. Its progress comes from the steps' results.
+import {
+  type ClusterSpec,
+  createMessage,
+  formatMessage,
+  type HostId,
+  type Message,
+  type StepResult,
+} from '@drover/protocol'
+import {
+  type EtcdDefrag,
+  type EtcdDefragMember,
+  type EtcdProblem,
+  hasRoomToDisarm,
+} from '@drover/protocol/etcd'
+import type { EtcdCluster } from './servers.ts'
+
+export type DefragStep = {
+  readonly kind: 'etcd.compact' | 'etcd.defrag' | 'etcd.disarm'
+  readonly host: HostId
+}
+
+type Member = EtcdDefragMember & { readonly hostId: HostId }
+
+/** The stored state of a cluster's running or last defragmentation. */
+export type Defrag = Omit<EtcdDefrag, 'members' | 'progress'> & {
+  /** The cluster's UID and incarnation when it started. */
+  readonly uid: string
+  readonly incarnation: number
+  readonly members: readonly Member[]
+  readonly compacted: StepResult<'etcd.compact'> | null
+  readonly isDisarmed: boolean
+  /** The step in flight. */
+  readonly step: (DefragStep & { readonly order: string }) | null
+}
+
+type Start = Pick<Defrag, 'id' | 'uid' | 'incarnation' | 'trigger' | 'requestedBy' | 'startedAt'>
+
+export const newDefrag = ({ servers, isFull }: EtcdCluster, start: Start): Defrag => ({
+  ...start,
+  state: 'running',
+  endedAt: null,
+  wasFull: isFull,
+  failure: null,
+  members: servers.map(({ host, hostId, sizeMb, quotaMb }) => ({
+    host,
+    hostId,
+    state: 'pending',
+    sizeBeforeMb: sizeMb,
+    sizeAfterMb: null,
+    quotaMb,
+  })),
+  compacted: null,
+  isDisarmed: false,
+  step: null,
+})
+
+/** Returns a member that is still too large for the alarm to be cleared. */
+export const overfullMemberOf = ({
+  members,
+}: Defrag): { host: string; size: number; quota: number } | undefined =>
+  members
+    .map(({ host, sizeAfterMb, quotaMb }) => ({ host, size: sizeAfterMb ?? 0, quota: quotaMb ?? Infinity }))
+    .find(({ size, quota }) => !hasRoomToDisarm({ sizeMb: size, quotaMb: quota }))
+
+const MAX_QUOTA_GB = 8
+
+/** Says how to raise a quota in this spec, or returns null if there is no larger one. */
+export const describeQuotaChange = (
+  { options, servers, nodes }: ClusterSpec,
+  quotaMb: number,
+): string | null => {
+  if (quotaMb >= MAX_QUOTA_GB * 1024) return null
+  const isOption = JSON.stringify([options, servers, nodes]).includes('quota-backend-bytes')
+  const next = Math.min(MAX_QUOTA_GB, Math.max(2, Math.ceil(quotaMb / 512)))
+  return formatMessage(createMessage(isOption ? 'etcd.quota.option' : 'etcd.quota.field', { next }))
+}
+
+const liveDataProblem = (
+  spec: ClusterSpec,
+  member: { host: string; size: number; quota: number },
+): EtcdProblem => {
+  const change = describeQuotaChange(spec, member.quota)
+  const remedy = change === null ? 'etcd.remedy.data-max' : 'etcd.remedy.data'
+  return {
+    message: formatMessage(createMessage('etcd.problem.data', member)),
+    remedy: formatMessage(createMessage(remedy, { cluster: spec.cluster, change: change ?? '' })),
+  }
+}
+
+/** The API servers compact every five minutes, which is enough unless a user is waiting or etcd is full. */
+const needsCompaction = ({ compacted, trigger, wasFull }: Defrag): boolean =>
+  compacted === null && (trigger === 'request' || wasFull)
+
+/**
+ * Returns the next step, or how the defragmentation ends. The leader goes last, in case its pause causes an
+ * election.
+ */
+export const nextDefragStep = (
+  defrag: Defrag,
+  { servers }: EtcdCluster,
+  spec: ClusterSpec,
+): DefragStep | { readonly failure: EtcdProblem | null } => {
+  const leader = servers.find((server) => server.leader)?.hostId
+  const members = defrag.members
+    .filter(({ hostId }) => servers.some((server) => server.hostId === hostId))
+    .toSorted((a, b) => Number(a.hostId === leader) - Number(b.hostId === leader))
+  const [first, pending] = [members[0], members.find(({ state }) => state === 'pending')]
+  if (first === undefined) return { failure: null }
+  if (needsCompaction(defrag)) return { kind: 'etcd.compact', host: first.hostId }
+  if (pending !== undefined) return { kind: 'etcd.defrag', host: pending.hostId }
+  if (!defrag.wasFull || defrag.isDisarmed) return { failure: null }
+  const overfull = overfullMemberOf(defrag)
+  return overfull === undefined
+    ? { kind: 'etcd.disarm', host: first.hostId }
+    : { failure: liveDataProblem(spec, overfull) }
+}
+
+/** Records a member's turn. A k3s that restarted may have defragmented it before the step looked. */
+export const withMemberResult = (defrag: Defrag, host: HostId, result: StepResult<'etcd.defrag'>): Defrag => {
+  const finish = (member: Member): Member => {
+    const sizeBeforeMb = Math.max(result.sizeBeforeMb, member.sizeBeforeMb ?? 0)
+    const state = result.sizeMb < sizeBeforeMb ? 'defragmented' : 'skipped'
+    return { ...member, state, sizeBeforeMb, sizeAfterMb: result.sizeMb, quotaMb: result.quotaMb }
+  }
+  const others = defrag.members.filter(({ hostId }) => hostId !== host)
+  return {
+    ...defrag,
+    wasFull: defrag.wasFull || result.alarm,
+    members: [
+      ...others.filter(({ state }) => state !== 'pending'),
+      ...defrag.members.filter(({ hostId }) => hostId === host).map(finish),
+      ...others.filter(({ state }) => state === 'pending'),
+    ],
+  }
+}
+
+/** Returns the event for a defragmentation that has ended. */
+export const describeDefragOutcome = (cluster: string, { failure, members, wasFull }: Defrag): Message => {
+  if (failure !== null) return createMessage('etcd.defrag.failed', { cluster, reason: failure.message })
+  const before = Math.max(0, ...members.map(({ sizeBeforeMb }) => sizeBeforeMb ?? 0))
+  const after = Math.max(0, ...members.map(({ sizeAfterMb }) => sizeAfterMb ?? 0))
+  if (wasFull) return createMessage('etcd.defrag.cleared', { cluster, after })
+  return members.some(({ state }) => state === 'defragmented')
+    ? createMessage('etcd.defrag.done', { cluster, before, after })
+    : createMessage('etcd.defrag.no-gain', { cluster })
+}

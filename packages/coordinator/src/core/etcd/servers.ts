@@ -1,0 +1,55 @@
+import { Capability, createMessage, formatMessage, type HostId, remedyFor } from '@drover/protocol'
+import type { EtcdProblem, EtcdStatusResponse } from '@drover/protocol/etcd'
+
+/** What a server has reported about its etcd member. */
+export type EtcdServer = Omit<EtcdStatusResponse['members'][number], 'diskFreeMb'> & {
+  readonly hostId: HostId
+  readonly capability: number
+}
+
+/** A cluster's etcd, as far as its space and defragmentation are concerned. */
+export type EtcdCluster = {
+  readonly name: string
+  readonly servers: readonly EtcdServer[]
+  /** How many members etcd lists. 0 if no server says. */
+  readonly listed: number
+  /** etcd refuses writes for lack of space. */
+  readonly isFull: boolean
+  readonly isCorrupt: boolean
+  /** A run is changing the cluster. One that has stopped or is stalled doesn't count. */
+  readonly isChanging: boolean
+}
+
+type ProblemName = 'unreachable' | 'stopped' | 'unhealthy' | 'foreign' | 'corrupt' | 'busy' | 'superseded'
+
+export const etcdProblem = (name: ProblemName, args: Readonly<Record<string, string>>): EtcdProblem => ({
+  message: formatMessage(createMessage(`etcd.problem.${name}`, args)),
+  remedy: formatMessage(createMessage(`etcd.remedy.${name}`, args)),
+})
+
+const agentTooOld = (host: string): EtcdProblem => {
+  const what = formatMessage(createMessage('agent-too-old.defrag'))
+  const message = createMessage('finding.agent-too-old', { host, what })
+  return { message: formatMessage(message), remedy: remedyFor(message) ?? '' }
+}
+
+/** A full etcd makes k3s exit again and again, so its members count as up while systemd restarts them. */
+const serverProblem = (
+  { name: cluster, isFull }: EtcdCluster,
+  { host, state, capability }: EtcdServer,
+): EtcdProblem | null => {
+  if (state === 'unreachable') return etcdProblem('unreachable', { cluster, host })
+  if (capability < Capability.etcdMaintenance) return agentTooOld(host)
+  if (state === 'down') return etcdProblem('stopped', { cluster, host })
+  const isUp = state === 'healthy' || (isFull && state !== 'learner')
+  return isUp ? null : etcdProblem('unhealthy', { cluster, host })
+}
+
+/** Returns why etcd mustn't be defragmented now, or null. No run holds it back while etcd is full. */
+export const findDefragRefusal = (etcd: EtcdCluster): EtcdProblem | null => {
+  const args = { cluster: etcd.name }
+  if (etcd.isCorrupt) return etcdProblem('corrupt', args)
+  if (etcd.isChanging && !etcd.isFull) return etcdProblem('busy', args)
+  const problem = etcd.servers.map((server) => serverProblem(etcd, server)).find((one) => one !== null)
+  return problem ?? (etcd.listed > etcd.servers.length ? etcdProblem('foreign', args) : null)
+}

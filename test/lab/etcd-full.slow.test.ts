@@ -1,0 +1,108 @@
+import { type EtcdStatusResponse, EtcdStatusSchema } from '@drover/protocol/etcd'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { readStatusLine } from './drover/health.ts'
+import { openSite, type Site } from './drover/site.ts'
+import { type Fault, faultScript } from './faults/fault.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const QUOTA_MB = 64
+const SMALL_QUOTA = `, etcd-arg: [quota-backend-bytes=${String(QUOTA_MB * 2 ** 20)}]`
+const LONG_TIMEOUT = { timeoutMs: 280_000 }
+const DEFRAG = ['etcd', 'defrag', 'home', '--yes', '--wait']
+
+const specOf = (servers: readonly string[], quota: string): string => `cluster: home
+k3s: { version: VERSION }
+servers: { names: [${servers.join(', ')}] }
+datastore: etcd
+etcd: { defrag: false }
+network: { node: 10.0.0.0/24 }
+snapshots: false
+options: { disable: [traefik, servicelb, metrics-server, local-storage, coredns]${quota} }
+`
+
+/** Writes values of 750 kB until etcd refuses or `count` are written. A key with `$i` makes them live data. */
+const fillScript = (
+  key: string,
+  count: number,
+): string => `head -c 750000 /dev/urandom | base64 -w0 >/root/value
+for i in $(seq ${String(count)}); do
+  printf '{"key":"%s","value":"%s"}' "$(printf ${key} | base64)" "$(cat /root/value)" >/root/put
+  etcd kv/put @/root/put >/dev/null || break
+done`
+
+describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a full etcd on %j', (servers) => {
+  let site: Site
+  const onFirst = (script: string): Promise<string> =>
+    site.lab.host('one').must(faultScript({ unit: 'k3s' } as Fault, script), LONG_TIMEOUT)
+  const status = async (): Promise<EtcdStatusResponse> =>
+    EtcdStatusSchema.parse(JSON.parse(await site.must(['etcd', 'status', 'home', '-o', 'json'])))
+  const apply = (quota: string): Promise<string> =>
+    site.must(['apply', '-f', site.spec('home', specOf(servers, quota)), '--yes', '--wait'], LONG_TIMEOUT)
+  const untilStatusSays = (text: string): Promise<unknown> =>
+    until(`the status to say "${text}"`, async () => (await readStatusLine(site)).includes(text) || null, {
+      limitMs: 90_000,
+      saw: () => readStatusLine(site),
+    })
+
+  /** Restarts k3s on all servers under the alarm, and waits until it has failed to start on each. */
+  const restartAll = (): Promise<unknown> =>
+    Promise.all(
+      servers.map((name) =>
+        site.lab.host(name).must(
+          `since=$(date +%s); systemctl restart --no-block k3s
+          until journalctl -u k3s --since @$since | grep -q 'failed to save bootstrap data'; do sleep 1; done`,
+          LONG_TIMEOUT,
+        ),
+      ),
+    )
+
+  const expectWritesOnEveryServer = async (name: string): Promise<void> => {
+    for (const server of servers) {
+      const create = `k3s kubectl create configmap ${name}-${server}-$(date +%s) -n default --from-literal=a=b`
+      const write = async () => (await site.lab.host(server).exec(['sh', '-c', create])).code === 0 || null
+      await until(`a write on ${server}`, write, { limitMs: 120_000, everyMs: 1000 })
+    }
+    const isHealthy = async () => (await status()).members.every(({ state }) => state === 'healthy') || null
+    await until('healthy members', isHealthy, { limitMs: 60_000 })
+    expect((await status()).alarms).toEqual([])
+  }
+
+  beforeAll(async () => {
+    site = await openSite({
+      name: 'etcd-full',
+      hosts: Object.fromEntries(servers.map((name) => [name, 'server'])),
+    })
+    await apply(SMALL_QUOTA)
+  })
+  afterAll(() => site.close())
+
+  test("history is compacted and defragmented with the leader last, and the API servers' key records it", async () => {
+    await onFirst(fillScript('history', 40))
+    const leader = (await status()).members.find((member) => member.leader)?.host
+    const output = await site.must(DEFRAG, LONG_TIMEOUT)
+    const turns = [...output.matchAll(/^(\w+): \d\d MB before, \d MB after$/gm)].map(([, host]) => host)
+    expect([turns.length, turns.at(-1)], output).toEqual([servers.length, leader])
+    expect(await onFirst(`etcd kv/range '{"key":"${btoa('compact_rev_key')}"}'`)).toContain('"count":"1"')
+    expect(await site.must(DEFRAG, LONG_TIMEOUT)).toContain('nothing to gain')
+  })
+
+  test('one command clears the alarm while k3s keeps exiting, and every server accepts writes', async () => {
+    await onFirst(fillScript('history', 200))
+    expect((await status()).alarms).toEqual(['NOSPACE'])
+    await restartAll()
+    await untilStatusSays('drover etcd defrag home')
+    expect(await site.must(DEFRAG, LONG_TIMEOUT)).toContain('The NOSPACE alarm is cleared')
+    await expectWritesOnEveryServer('cleared')
+  })
+
+  test('if live data fills the quota, the alarm stays until the spec raises the quota', async () => {
+    await onFirst(fillScript('live-$i', 200))
+    await restartAll()
+    const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/the live data fills etcd.*etcd\.quotaGb/s)])
+    await untilStatusSays('etcd.quotaGb')
+    await apply('')
+    await expectWritesOnEveryServer('raised')
+  })
+})
