@@ -73,7 +73,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "etcd on {{ $labels.host }} has used 80 % of its quota. Raise etcd.quotaGb in the spec of {{ $labels.cluster }}."
+          summary: "etcd on {{ $labels.host }} has used 80 % of its quota. Run drover etcd defrag {{ $labels.cluster }}, or raise etcd.quotaGb in its spec."
       - alert: DroverReceiverFailing
         expr: drover_receiver_failing == 1
         for: 30m

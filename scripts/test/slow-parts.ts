@@ -12,7 +12,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   install: [
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,up,agent-update}',
   ],
-  ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved}'],
+  ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full}'],
   'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],

@@ -23,6 +23,7 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     approve: 'approve a waiting plan or host',
     discard: 'discard a waiting plan',
     secret: 'store passwords and keys that specs refer to by name',
+    etcd: "show etcd's size and alarms, or defragment it",
     adopt: 'take over an existing k3s cluster',
     release: 'stop managing a cluster, and leave k3s running',
     delete: 'delete a cluster, host, token, secret or cached file',

@@ -6,6 +6,7 @@ import { API_ERRORS } from './errors/api.ts'
 import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
 import { SYSTEM_ERRORS } from './errors/systems.ts'
 import { DRILL_ERRORS } from './errors/drills.ts'
+import { ETCD_ERRORS } from './errors/etcd.ts'
 import { KUBECONFIG_ERRORS } from './errors/kubeconfigs.ts'
 import { MAINTENANCE_ERRORS } from './errors/maintenance.ts'
 import { OS_UPDATE_ERRORS } from './errors/os-updates.ts'
@@ -30,6 +31,7 @@ export const ERRORS = {
   ...STANDBY_ERRORS,
   ...DRILL_ERRORS,
   ...MAINTENANCE_ERRORS,
+  ...ETCD_ERRORS,
   ...SYSTEM_ERRORS,
   ...ACCESS_ERRORS,
   ...KUBECONFIG_ERRORS,

@@ -40,6 +40,7 @@ import { AGENT_STEP_PARAMS, AGENT_STEP_SETUP, fakeAgentDownload } from './agent-
 import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
 import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-cases.ts'
+import { ETCD_STEP_PARAMS, ETCD_STEP_PREREQUISITES, ETCD_STEP_SETUP } from './etcd-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
 
 /** The host that all step test cases run on. */
@@ -184,6 +185,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   },
   'packages.install': { addon: 'longhorn' },
   'packages.upgrade': { ...STEPS['packages.upgrade'].example, install: 'all' },
+  ...ETCD_STEP_PARAMS,
   ...CHART_STEP_PARAMS,
   'firewall.stage': { ...toRulesetParams(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
   'firewall.commit': { rules: rulesDigest(RULESET) },
@@ -260,6 +262,7 @@ const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'k3s.set-aside': RUNNING,
   'etcd.leave': RUNNING,
   'etcd.discard': RUNNING,
+  ...ETCD_STEP_PREREQUISITES,
   'snapshot.fetch': RUNNING,
   'backup.drill': ['binary.install', 'k3s.config'],
   'schedule.set': ['binary.install', 'k3s.config'],
@@ -381,6 +384,9 @@ const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
   'etcd.remove',
   'etcd.leave',
   'etcd.discard',
+  'etcd.compact',
+  'etcd.defrag',
+  'etcd.disarm',
   'k3s.set-aside',
   'snapshot.take on etcd',
 ])
@@ -405,6 +411,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
   ...COPY_STEP_SETUP,
   ...AGENT_STEP_SETUP,
+  ...ETCD_STEP_SETUP,
   ...CHART_STEP_SETUP,
   ...MAINTENANCE_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,

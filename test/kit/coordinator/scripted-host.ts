@@ -8,6 +8,7 @@ import {
   type HostId,
   HostIdSchema,
   type Inventory,
+  type Json,
   type Order,
   type OrderReport,
   type SelfReportedFacts,
@@ -60,6 +61,10 @@ export type ScriptedHost = {
   volumes?: readonly string[]
   /** Replaces the results of health checks, which otherwise pass while k3s is active. */
   health?: ReportedFacts['health']
+  /** The sizes that its etcd member reports. */
+  etcdSpace?: NonNullable<ReportedFacts['etcd']>['space']
+  /** Replaces the result of a step that succeeds. */
+  result?: (order: Order) => Json | undefined
   /** The IDs of the probes that the host has answered. */
   readonly probed: Set<string>
   /**
@@ -256,7 +261,7 @@ const snapshotOf = (
 })
 
 /** Member IDs are derived from addresses, and the member at 10.0.0.11 is the leader. */
-const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
+const etcdOf = (member: EtcdMember, { ip, etcdSpace: space }: ScriptedHost): ReportedFacts['etcd'] => {
   if (member === 'none') return null
   const role = member === 'learner' ? 'learner' : 'voter'
   return {
@@ -266,6 +271,7 @@ const etcdOf = (member: EtcdMember, ip: string): ReportedFacts['etcd'] => {
     leader: member === 'unhealthy' ? null : '100011',
     raftIndex: 1,
     members: null,
+    ...(space === undefined ? {} : { space }),
   }
 }
 
@@ -301,7 +307,7 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
       )
       .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),
     schedule: schedule === null ? null : { text: schedule, fired: {} },
-    etcd: etcdOf(etcd, host.ip),
+    etcd: etcdOf(etcd, host),
     osUpdates: scriptedOsUpdatesOf(host),
     health: scriptedHealthOf(
       k3s,

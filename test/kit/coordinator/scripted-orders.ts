@@ -104,7 +104,7 @@ export const executeScriptedOrder = (host: ScriptedHost, order: Order, nodes: Sc
     order: order.id,
     attempt: order.attempt,
     state: 'done',
-    result: resultOf(order),
+    result: host.result?.(order) ?? resultOf(order),
     recovered: false,
     elapsedMs: 5,
   })

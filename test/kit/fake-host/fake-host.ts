@@ -34,6 +34,7 @@ import {
 import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
 import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
+import { maintainSimEtcd } from './sim-etcd-space.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
 import { runSimDrill } from './sim-drill.ts'
 import { changeSimObject, readSimObject } from './sim-objects.ts'
@@ -228,6 +229,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       canReachPeer: async () => true,
       promote: async (id) => (isUp(root) ? promoteSimLearner(root, id) : null),
       remove: async (id) => (isUp(root) ? removeSimMember(root, id) : null),
+      maintain: async (request) => (isUp(root) ? maintainSimEtcd(root, request) : null),
       copy: async (wanted) => saveSimEtcdSnapshot(root, wanted),
     },
     kube: {

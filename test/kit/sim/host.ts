@@ -194,6 +194,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       canReachPeer: async (peer) => canReachPeer(sim, machine, peer),
       promote: async (id) => change(sim, machine, { how: tryPromoteLearner, id, by }),
       remove: async (id) => change(sim, machine, { how: tryRemoveMember, id, by }),
+      maintain: notSimulated,
       copy: (copy) => copyEtcd({ state: sim, machine, caller }, copy),
     },
     kube: {

@@ -62,7 +62,7 @@ export const injectAndDiagnose = async (site: Site, fault: Fault, hurry = false)
 /** Runs a command as printed, adding only the flags that answer its questions and wait for its run. */
 const runPrinted = async (site: Site, command: string): Promise<string> => {
   const args = command.split(' ').slice(1)
-  const help = await site.must([...args.slice(0, 1), '--help'])
+  const help = await site.must([...args, '--help'])
   const flags = ['--yes', '--wait'].filter(
     (flag) => new RegExp(`^  (-., )?${flag} `, 'm').test(help) && !args.includes(flag),
   )

@@ -156,8 +156,12 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   }
 }
 
+/** The steps that make room in a full etcd mustn't wait behind one that needs the API. */
+const isEtcdRescue = ({ kind, params }: Order): boolean =>
+  kind.startsWith('etcd.') && (params as { readonly full?: unknown } | null)?.full === true
+
 const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
-  (order?.cluster === NO_CLUSTER && order.kind !== 'agent.update') || order?.kind === 'backup.drill'
+  order !== null && order.kind !== 'agent.update' && (order.cluster === NO_CLUSTER || order.kind === 'backup.drill' || isEtcdRescue(order))
     ? sideQueue
     : queue
 

@@ -53,6 +53,9 @@ import { packagesInstallStep } from './packages-install.ts'
 import { packagesUpgradeStep } from './packages-upgrade.ts'
 import { vipSetStep } from './vip-set.ts'
 import { withRepairs } from './drift/with-repairs.ts'
+import { etcdCompactStep } from './etcd-compact.ts'
+import { etcdDefragStep } from './etcd-defrag.ts'
+import { etcdDisarmStep } from './etcd-disarm.ts'
 import { etcdDiscardStep } from './etcd-discard.ts'
 
 /** The implementation of every step kind. */
@@ -75,6 +78,9 @@ const STEP_MODULES = {
   'node.delete': nodeDeleteStep,
   'etcd.remove': etcdRemoveStep,
   'etcd.discard': etcdDiscardStep,
+  'etcd.compact': etcdCompactStep,
+  'etcd.defrag': etcdDefragStep,
+  'etcd.disarm': etcdDisarmStep,
   'etcd.leave': etcdLeaveStep,
   'kubeconfig.read': kubeconfigReadStep,
   'tokens.read': tokensReadStep,

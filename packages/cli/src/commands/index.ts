@@ -14,6 +14,7 @@ import { context } from './context.ts'
 import { describe } from './describe.ts'
 import { discard } from './discard.ts'
 import { doctor } from './doctor.ts'
+import { etcd } from './etcd.ts'
 import { get } from './get.ts'
 import { init, login } from './init.ts'
 import { joinCommand } from './join-command.ts'
@@ -68,6 +69,7 @@ export const COMMANDS: readonly CliCommand[] = [
   discard,
   status,
   doctor,
+  etcd,
   mute,
   unmute,
   open,

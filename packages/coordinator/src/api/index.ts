@@ -11,6 +11,7 @@ import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups.ts'
 import { backupTargetHandlers } from './routes/backup-targets.ts'
 import { drillHandlers } from './routes/drills.ts'
+import { etcdHandlers } from './routes/etcd.ts'
 import { retentionHandlers } from './routes/retention.ts'
 import { backupStatusHandlers } from './routes/backup-status.ts'
 import { eventHandlers } from './routes/events.ts'
@@ -66,6 +67,7 @@ export const HANDLERS: Handlers<string> = {
   ...backupHostHandlers,
   ...backupTargetHandlers,
   ...drillHandlers,
+  ...etcdHandlers,
   ...findingHandlers,
   ...recoveryHandlers,
   ...eventHandlers,

@@ -55,6 +55,8 @@ const hostFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
   outageOf(verdicts) ?? [verdicts.NodeReady].find(isFalse)
 
 const apiCauseOf = ({ EtcdQuorum: quorum, APIAvailable: api, EtcdAlarmsClear }: ClusterVerdicts) => {
+  // A full etcd makes k3s exit, which also ends the quorum.
+  if (EtcdAlarmsClear.reason === 'EtcdFull') return EtcdAlarmsClear
   if (quorum.reason === 'QuorumLost') return quorum
   return isTrue(api) || api.reason === 'EndpointServerDown' ? [EtcdAlarmsClear].find(isFalse) : api
 }

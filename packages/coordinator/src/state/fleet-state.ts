@@ -33,6 +33,7 @@ import type { BackupDelays } from './backup-delays.ts'
 import type { BackupIndex } from './backup-index.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import { type DrillState, emptyDrillState } from './drills.ts'
+import type { EtcdDefrags } from './etcd-defrags.ts'
 import type { KubeconfigRecord } from './kubeconfigs.ts'
 import type { Mute } from './mutes.ts'
 import type { FreeSpaceSample } from './free-space.ts'
@@ -140,6 +141,7 @@ export type FleetState = {
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
   readonly unflushedHosts: Set<HostId>
   readonly drills: DrillState
+  readonly etcdDefrags: EtcdDefrags
   readonly recovery: RecoveryState
   /** By ID, the active one first. Empty on SQLite. */
   readonly coordinators: Map<string, KnownCoordinator>
@@ -230,6 +232,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   recovery: emptyRecoveryState(),
   coordinators: new Map(),
   drills: emptyDrillState(),
+  etcdDefrags: new Map(),
   disk: { isFull: false },
   webTls: { served: null, problem: null },
   plans: new Map(),

@@ -10,6 +10,7 @@ import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
 import { loadDrillRecords } from './drills.ts'
+import { loadEtcdDefrags } from './etcd-defrags.ts'
 import { readKubeconfigRecords } from './kubeconfigs.ts'
 import { readMutes } from './mutes.ts'
 import { readFreeSpaceSamples } from './free-space.ts'
@@ -77,6 +78,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   for (const [uid, records] of await readKubeconfigRecords(db)) state.kubeconfigs.set(uid, records)
   for (const rollout of await readOpenRollouts(db)) state.rollouts.set(rollout.id, rollout)
   await loadDrillRecords(db, state.drills)
+  await loadEtcdDefrags(db, state)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   for (const { cluster, key, since } of await readWaits(db)) {
     state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))

@@ -7,6 +7,7 @@ import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
 import { currentConditions } from '../conditions/current.ts'
 import { DRILL_TASK } from '../drills/drill-task.ts'
+import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../kubeconfigs/remove-bindings.ts'
 import { expireOrders } from '../orders/expire-orders.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
@@ -38,6 +39,8 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...createAgentUpdateTasks(),
   createUploadTask(),
   DRILL_TASK,
+  AUTOMATIC_DEFRAG_TASK,
+  DEFRAG_TASK,
   KUBECONFIG_TASK,
   ROLLOUT_TASK,
   {

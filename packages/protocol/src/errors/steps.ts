@@ -115,8 +115,7 @@ export const STEP_ERRORS = {
     retryable: true,
     cause:
       'etcd is full: it accepts no new data, so a k3s that is restarted now exits again as soon as it writes.',
-    remedy:
-      'Leave k3s running and make room as docs/guides/troubleshooting.md says under "etcd is full"; then run `drover retry RUN`.',
+    remedy: 'Make room with `drover etcd defrag CLUSTER`, then run `drover retry RUN`.',
   },
   'k3s.start': {
     status: 500,

@@ -7,6 +7,7 @@ import { clusterClaimFact } from './claim.ts'
 import { k3sConfigFact } from './config.ts'
 import { deniedOptionsFact } from './denied-options.ts'
 import { etcdFact } from './etcd.ts'
+import { etcdFullFact } from './etcd-full.ts'
 import { firewallFact } from './firewall.ts'
 import { k3sFoldersFact } from './folders.ts'
 import { healthFact } from './health.ts'
@@ -45,6 +46,7 @@ export const HOST_FACTS = {
   manifests: manifestsFact,
   firewall: firewallFact,
   etcd: etcdFact,
+  etcdFull: etcdFullFact,
   peers: etcdPeersFact,
   trust: trustedCaFact,
   relabels: canRelabelNodeFact,

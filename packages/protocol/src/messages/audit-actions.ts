@@ -80,6 +80,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'recovery.announce': null,
   'recovery.lost': 'declare servers lost',
   'drill.start': 'start a restore drill of #',
+  'etcd.defrag': 'defragment etcd of #',
   'recovery.confirm': 'confirm the restore of the coordinator',
   'receiver.add': 'add the notification channel #',
   'receiver.test': 'test the notification channel #',

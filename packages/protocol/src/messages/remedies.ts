@@ -14,6 +14,7 @@ import { CNI_FIXES } from './catalog/cni-messages.ts'
 import { COMPATIBILITY_FIXES } from './catalog/compatibility-messages.ts'
 import { DRIFT_FIXES } from './catalog/drift-messages.ts'
 import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
+import { ETCD_FIXES } from './catalog/etcd-messages.ts'
 import { FILE_FIXES } from './catalog/file-messages.ts'
 import { MAINTENANCE_FIXES } from './catalog/maintenance-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
@@ -48,6 +49,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...COMPATIBILITY_FIXES,
   ...DRIFT_FIXES,
   ...ENROLMENT_FIXES,
+  ...ETCD_FIXES,
   ...CNI_FIXES,
   ...FILE_FIXES,
   ...NETWORK_FIXES,
@@ -284,10 +286,6 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'see which probe fails with kubectl describe pod {pod} -n {namespace}, and correct it; the log is deleted when the pod is replaced',
   'finding.old-issuer': 'run drover rotate certificates {cluster}',
   'finding.dead-nodes': 'if their machines are permanently lost, run kubectl delete node {nodes}',
-  'finding.etcd-fills':
-    'set a larger etcd.quotaGb (at most 8) in the spec of {cluster} and apply it, or delete what fills it: docs/guides/troubleshooting.md, "etcd is full"',
-  'finding.etcd-full':
-    'do not restart k3s: it may not come up again. Make room as in docs/guides/troubleshooting.md, "etcd is full"',
   'finding.line-ends': 'set k3s.version to {next} in the spec of {cluster} and apply it',
   'finding.token-ends': 'create the next one with drover token create --name {name} --role {role}',
   'finding.cluster-token-ends':

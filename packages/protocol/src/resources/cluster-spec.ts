@@ -169,9 +169,14 @@ export const ClusterSpecSchema = z
           .int()
           .min(2)
           .max(8)
+          .default(2)
           .describe(
             'the size quota of etcd on each server, in GB; a change restarts the servers one at a time',
           ),
+        defrag: z
+          .boolean()
+          .optional()
+          .describe('false: defragment only on request; default: also automatically, when it is worth it'),
       })
       .optional()
       .describe('settings of the embedded etcd; default: a quota of 2 GB'),

@@ -9,6 +9,7 @@ import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
 import { DRILL_ROUTES } from './drill-routes.ts'
+import { ETCD_ROUTES } from './etcd-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
 import { HOST_LABEL_ROUTES } from './host-label-routes.ts'
 import { HOST_ROUTES } from './host-routes.ts'
@@ -48,6 +49,7 @@ const TABLE = {
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,
   ...DRILL_ROUTES,
+  ...ETCD_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,
   ...MONITORING_ROUTES,

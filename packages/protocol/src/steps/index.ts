@@ -10,6 +10,7 @@ import { binaryInstallStep } from './binary-install.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
 import { etcdRemoveStep } from './etcd-remove.ts'
+import { etcdCompactStep, etcdDefragStep, etcdDisarmStep } from './etcd-upkeep.ts'
 import { foldersLinkStep } from './folders-link.ts'
 import { firewallCommitStep } from './firewall-commit.ts'
 import { firewallMembersStep } from './firewall-members.ts'
@@ -99,6 +100,9 @@ export const STEPS = {
   'firewall.replace': firewallReplaceStep,
   'tokens.read': tokensReadStep,
   'etcd.discard': etcdDiscardStep,
+  'etcd.compact': etcdCompactStep,
+  'etcd.defrag': etcdDefragStep,
+  'etcd.disarm': etcdDisarmStep,
   'copies.store': copiesStoreStep,
   'copies.read': copiesReadStep,
   'archive.read': archiveReadStep,

@@ -12,6 +12,7 @@ import { readImageArchives } from './images.ts'
 import { createK3sReader, readK3sFact } from './k3s.ts'
 import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
+import { readFullEtcd } from '../../host/read/etcd-quota.ts'
 import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
 import { readNodePassword } from '../../host/read/node-password.ts'
 import { readInstallablePackages } from '../../host/read/packages.ts'
@@ -46,6 +47,7 @@ export const FACT_READERS: FactReaders = {
   manifests: readManifests,
   firewall: readFirewall,
   etcd: readEtcdMemberFact,
+  etcdFull: readFullEtcd,
   peers: readReachableEtcdPeers,
   trust: readClusterCaHashes,
   relabels: readCanUpdateNodeLabels,

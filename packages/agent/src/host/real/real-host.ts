@@ -2,7 +2,12 @@ import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { K3S_LAYOUT } from '@drover/protocol'
-import { createEtcdReader, etcdMemberRequest, ETCD_SNAPSHOT_REQUEST } from '../etcd.ts'
+import {
+  createEtcdReader,
+  etcdMaintenanceRequest,
+  etcdMemberRequest,
+  ETCD_SNAPSHOT_REQUEST,
+} from '../etcd.ts'
 import { createHostFromSubsystems, type HostWriter } from '../host.ts'
 import { createKubeReader, buildChangeRequest, buildSupervisorRequest } from '../kube.ts'
 import type { LoopbackClient, LoopbackRequest } from '../loopback.ts'
@@ -71,6 +76,7 @@ export const createRealHost = (
       canReachPeer: (peer) => probeEtcdPeer(peer),
       promote: (id) => loopback(etcdMemberRequest('promote', id)),
       remove: (id) => loopback(etcdMemberRequest('remove', id)),
+      maintain: (request) => loopback(etcdMaintenanceRequest(request)),
       copy: (wanted) => saveEtcdSnapshot(ETCD_SNAPSHOT_REQUEST, wanted, signal),
     },
     kube: {

@@ -23,6 +23,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['backup verify', 'drill.start'],
   ['cancel', 'run.cancel'],
   ['describe cluster', 'cluster.read'],
+  ['etcd defrag', 'etcd.defrag'],
   ['get backups', 'backup-status.list'],
   ['get members', 'cluster.members'],
   ['get snapshots', 'snapshot.list'],

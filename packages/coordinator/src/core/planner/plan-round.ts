@@ -11,6 +11,7 @@ import { awaitQuorum } from './membership/await-quorum.ts'
 import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
 import { changeRoles } from './membership/change-roles.ts'
 import { withoutWaitsBehindCni } from './cni/await-cni.ts'
+import { raiseEtcdQuota, serversAwaitingQuota } from './etcd/raise-quota.ts'
 import { commitFirewall } from './firewall/commit-firewall.ts'
 import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
 import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
@@ -130,6 +131,8 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
   if (restoreRequestOf(input) !== undefined && !isSnapshotRestored(input))
     return [repairAdoptedSettings, restoreSnapshotRule]
+  // The other rules wait for an API that can't come up before this is done.
+  if (serversAwaitingQuota(input).length > 0) return [raiseEtcdQuota, takeSnapshots, serveKubeconfig]
   return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES
 }
 

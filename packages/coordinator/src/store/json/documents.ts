@@ -148,6 +148,13 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
       unresolved: drillResult.optional(),
     }),
   ),
+  'etcd-defrag': z.looseObject({
+    id: text,
+    uid: text,
+    state: text,
+    members: z.array(z.looseObject({ hostId: text, state: text })),
+    step: z.looseObject({ kind: text, host: text, order: text }).nullable(),
+  }),
   'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
   takeover: z.looseObject({
     at: number,

@@ -12,6 +12,7 @@ import { CNI_MESSAGES } from './cni-messages.ts'
 import { COMPATIBILITY_MESSAGES } from './compatibility-messages.ts'
 import { DRIFT_MESSAGES } from './drift-messages.ts'
 import { DRILL_MESSAGES } from './drill-messages.ts'
+import { ETCD_MESSAGES } from './etcd-messages.ts'
 import { ENROLMENT_MESSAGES } from './enrolment-messages.ts'
 import { EVENT_MESSAGES } from './event-messages.ts'
 import { FILE_MESSAGES } from './file-messages.ts'
@@ -61,6 +62,7 @@ export const MESSAGES = {
   ...AGENT_UPDATE_MESSAGES,
   ...DRIFT_MESSAGES,
   ...DRILL_MESSAGES,
+  ...ETCD_MESSAGES,
   ...FILE_MESSAGES,
   ...NETWORK_MESSAGES,
   ...ADDRESS_MESSAGES,

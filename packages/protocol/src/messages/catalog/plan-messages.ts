@@ -143,10 +143,6 @@ export const PLAN_MESSAGES = {
     "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
   'finding.dead-nodes':
     "Kubernetes still has Nodes in cluster {cluster} that aren't ready and belong to no host of it: {nodes}",
-  'finding.etcd-fills':
-    'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
-  'finding.etcd-full':
-    "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
   'finding.line-ends':
     'cluster {cluster} runs k3s {line}, which Kubernetes supports until {date}; after that only {next} and later get security fixes',
   'finding.token-ends': 'API token {id} of {name} (role {role}) expires on {date}',

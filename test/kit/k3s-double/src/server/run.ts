@@ -6,6 +6,7 @@ import { caHashOf } from '../config/token.ts'
 import type { K3sOptions } from '../config/options.ts'
 import { saveBootstrap } from '../datastore/bootstrap.ts'
 import { migrateToEtcd } from '../datastore/migrate.ts'
+import { clearOwnAlarmOrExit } from '../etcd/alarms.ts'
 import type { EtcdServer } from '../etcd/server.ts'
 import { runLearnerPromotion } from '../etcd/promote.ts'
 import { chooseNodeIp } from '../kubelet/addresses.ts'
@@ -121,6 +122,7 @@ async function openDatastore(state: ServerState, secrets: ServerSecrets, fresh: 
   }
   writeCredentials(state, secrets)
   await runEtcd(state.context, state.etcd)
+  if (!fresh) await clearOwnAlarmOrExit(state.etcd)
   if (fresh) await migrateToEtcd(state.context, state.store)
   state.context.reached('datastore-made')
   await save(state, fresh)

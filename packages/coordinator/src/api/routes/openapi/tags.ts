@@ -30,6 +30,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
   'os-update': CLUSTERS,
+  etcd: CLUSTERS,
   secret: CLUSTERS,
   certificate: CLUSTERS,
   version: CLUSTERS,

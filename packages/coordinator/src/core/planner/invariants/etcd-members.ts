@@ -78,6 +78,10 @@ const isAlreadyRemoved = (input: PlannerInput, { kind, host }: Action): boolean 
   input.settled.leaving?.includes(host) === true &&
   input.view.hosts[host]?.external.listed === 'none'
 
+/** A full etcd accepts no writes anyway, and each of its members must restart to get a larger quota. */
+const restartsFullMember = ({ view }: PlannerInput, { kind, host, params }: Action): boolean =>
+  kind === 'k3s.start' && params.noWait === true && (view.hosts[host]?.own.etcdFull ?? null) !== null
+
 /** No action may stop a member whose vote is needed for quorum, except in an approved deletion or restore. */
 const checkQuorumKept = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   if (deletionRequestOf(input) !== undefined || restoreRequestOf(input) !== undefined) return []
@@ -88,6 +92,7 @@ const checkQuorumKept = (input: PlannerInput, actions: readonly Action[]): reado
     .filter(
       (action) =>
         stopsServer(action) &&
+        !restartsFullMember(input, action) &&
         isVoting(input, action.host) &&
         !isAlreadyRemoved(input, action) &&
         voting - 1 < (action.kind === 'k3s.uninstall' ? quorumOf(voters) : votersNeeded(voters)),
