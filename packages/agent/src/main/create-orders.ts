@@ -1,4 +1,3 @@
-import process from 'node:process'
 import type { OrderReport } from '@drover/protocol'
 import { hostIdOf } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'

@@ -161,7 +161,9 @@ const isEtcdRescue = ({ kind, params }: Order): boolean =>
   kind.startsWith('etcd.') && (params as { readonly full?: unknown } | null)?.full === true
 
 const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
-  order !== null && order.kind !== 'agent.update' && (order.cluster === NO_CLUSTER || order.kind === 'backup.drill' || isEtcdRescue(order))
+  order !== null &&
+  order.kind !== 'agent.update' &&
+  (order.cluster === NO_CLUSTER || order.kind === 'backup.drill' || isEtcdRescue(order))
     ? sideQueue
     : queue
 
