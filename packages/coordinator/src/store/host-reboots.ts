@@ -8,7 +8,7 @@ export const readLastHostReboot = async (db: Db, host: HostId, since: Time): Pro
     .selectFrom('orders')
     .selectAll()
     .where('run_id', 'is', null)
-    .where('host', '=', host)
+    .where('host_id', '=', host)
     .where('kind', '=', 'host.reboot')
     .where('created_at', '>=', since)
     .orderBy('created_at', 'desc')

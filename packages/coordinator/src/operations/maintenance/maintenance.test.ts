@@ -4,6 +4,7 @@ import {
   enrolThreeServersAndWorker,
   LARGE_SPEC,
   runStateOf,
+  SMALL_SPEC,
 } from '../../../../../test/kit/coordinator/drive.ts'
 import { maintenanceSiteOf } from '../../../../../test/kit/coordinator/maintenance-site.ts'
 import { disconnectHost } from '../../../../../test/kit/coordinator/scripted-host.ts'
@@ -11,6 +12,8 @@ import { useHealth } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../rollouts/advance-rollouts.ts'
 import { isRepairDue } from '../policies/auto-repair.ts'
+
+const SPEC_WITH_REPAIR = `${SMALL_SPEC.replace('server } }', 'server }, count: 3 }')}repair: { after: 15m }\n`
 
 const cycleOf = (host: string): string[] => [`drain ${host}`, `reboot ${host}`, `uncordon ${host}`]
 const flat = (text: string): string => text.replaceAll(/\s+/g, ' ')
@@ -27,7 +30,7 @@ describe('three servers and an agent', () => {
     host(name).facts = { ...facts, etcd, k3s: facts.k3s && { ...facts.k3s, state } }
   }
   beforeEach(async () => {
-    await fixture.approve(await fixture.forecast(`${LARGE_SPEC}repair: { after: 15m }\n`))
+    await fixture.approve(await fixture.forecast(SPEC_WITH_REPAIR))
     await fixture.until('done')
     site = maintenanceSiteOf(fixture)
     await site.pass()

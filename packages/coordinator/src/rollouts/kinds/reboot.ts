@@ -64,7 +64,7 @@ const hostProgress = async (context: Context, rollout: Rollout, item: RolloutIte
 }
 
 /** Reboots each cluster in a run of its own, and each host that is in no cluster with a single order. */
-export const rebootKind: RolloutKind = {
+export const REBOOT_KIND: RolloutKind = {
   start: (context, rollout, item) =>
     (item.cluster === null ? startHost : startCluster)(context, rollout, item),
   progress: (context, rollout, item) =>
