@@ -27,6 +27,9 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   await awaitIdlePackageManager(host, context.reportProgress)
+  // That may have taken minutes, in which another server may have failed.
+  const refusal = await checkQuorumForRestart(host)
+  if (refusal !== null) throw new DroverError(refusal.code, refusal.said)
   const { code, stderr } = await host.tools.change('systemctl', ['reboot'])
   // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
   if (code !== 0 && code !== null && !(await isShuttingDown(host)))

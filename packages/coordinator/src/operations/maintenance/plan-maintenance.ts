@@ -69,11 +69,17 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
     if (cluster === undefined)
       throw new DroverError('resource.unknown', `there is no cluster called ${found.name}`)
     assertNoActiveRun(context, cluster)
-    const { name, spec, settled } = cluster
+    // A drain that was forced in an earlier, unfinished run isn't forced in this one.
+    const { forced: _forced, ...settled } = cluster.settled
+    const { name, spec } = cluster
     const input = buildPlannerInput(context, name, { spec, settled, hosts: 'members', requests: [] })
     const { params, findings } = choose(withMaintenanceFacts(context.state, input, context.now()))
     const all = [...findings, ...(params.hosts.length === 0 ? [] : checkUnfinishedRun(context, cluster))]
-    return storeAndPlanRequest(context, cluster, { kind, params, by, findings: all, isDryRun: dryRun })
+    return storeAndPlanRequest(
+      context,
+      { ...cluster, settled },
+      { kind, params, by, findings: all, isDryRun: dryRun },
+    )
   })
 }
 
