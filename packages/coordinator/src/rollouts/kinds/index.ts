@@ -6,9 +6,11 @@ import { commonObstacleOf } from '../obstacles.ts'
 import { AGENT_UPDATE_KIND } from './agent-update.ts'
 import { APPLY_KIND } from './apply.ts'
 import type { RolloutKind } from './kind.ts'
+import { REBOOT_KIND } from './reboot.ts'
 
 const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
   apply: APPLY_KIND,
+  reboot: REBOOT_KIND,
   'agent-update': AGENT_UPDATE_KIND,
 }
 
