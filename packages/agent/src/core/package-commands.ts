@@ -70,6 +70,7 @@ export const LIST_INSTALLED: Readonly<Record<UpdatingManager, readonly string[]>
 /** Lists the updates that apt would install. It respects holds and pins, and never removes a package. */
 export const SIMULATE_APT_UPGRADE = [APT_GET, '--simulate', '--with-new-pkgs', 'upgrade'] as const
 export const APT_POLICY = ['/usr/bin/apt-cache', 'policy'] as const
+export const APT_MARK = '/usr/bin/apt-mark'
 
 /** Upgrades these packages. Null if that leaves nothing to do. */
 export const aptUpgradeCommand = (packages: readonly string[]): PackageCommand | null => {

@@ -1,6 +1,7 @@
 import { DroverError, type ErrorCode } from '@drover/protocol'
 import type { OsUpdateScope } from '@drover/protocol/maintenance'
 import {
+  APT_MARK,
   APT_POLICY,
   aptUpgradeCommand,
   CONFIGURE_PENDING,
@@ -62,8 +63,12 @@ const updateWithApt = async (update: Update): Promise<void> => {
   await runOrThrow(update, FIX_DEPENDENCIES, null)
   const all = parseAptUpgrades(await runUnconfined(host.tools, SIMULATE_APT_UPGRADE))
   const command = aptUpgradeCommand(install === 'all' ? all : await selectSecurityUpdates(host, all))
+  const automatic = new Set((await runUnconfined(host.tools, [APT_MARK, 'showauto'])).split('\n'))
   // A newer version may repair a package that can't be configured. Without one, that is a failure.
   await runOrThrow(update, command ?? FIX_DEPENDENCIES, 'packages.upgrade')
+  // Naming a package that nothing depends on marks it as manually installed, which hides it from autoremove.
+  const named = all.filter((name) => automatic.has(name))
+  if (named.length > 0) await runUnconfined(host.tools, [APT_MARK, 'auto', ...named])
 }
 
 const updateWithDnf = async (update: Update): Promise<void> => {

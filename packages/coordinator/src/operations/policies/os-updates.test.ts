@@ -30,6 +30,8 @@ const createCluster = async (osUpdates = '{ install: security, reboot: if-needed
 
 /** Lets time pass and runs the policy. Returns who approved the cluster's latest run. */
 const runPolicyAfter = async (seconds: number): Promise<string | undefined> => {
+  // The admin's token lasts a day.
+  fixture.admin = await fixture.coordinator.token('admin', { expiresAt: Date.UTC(2100, 0) })
   await pass(seconds)
   await runTask(fixture.coordinator.context, OS_UPDATES_TASK)
   return fixture.coordinator.context.state.runs.get('home')?.approvedBy
