@@ -1,5 +1,7 @@
 import type { Browser, Page } from 'puppeteer-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { maintenanceSiteOf } from '../kit/coordinator/maintenance-site.ts'
+import type { SiteFixture } from '../kit/coordinator/use-site.ts'
 import { hasNoBrowser, openBrowser, pageTextOf, tabToAndPress, waitForText } from '../kit/page/browser.ts'
 import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
 
@@ -18,7 +20,9 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
   const approve = async (): Promise<void> => {
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /steps? (?:is|are) done/)
-    await site.until()
+    await maintenanceSiteOf({ coordinator: site.coordinator, site } as unknown as SiteFixture).untilRun(
+      'done',
+    )
   }
   const stepsOn = (name: string): readonly string[] =>
     site.hosts.find((host) => host.name === name)?.ledger.map(({ kind }) => kind) ?? []

@@ -1,5 +1,6 @@
 import { formatMessage } from '@drover/protocol'
 import { connectAllHosts, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
 import {
   disconnectHost,
   enrolHost,
@@ -55,12 +56,13 @@ describe("the spec's osUpdates", () => {
     await fixture.until('done')
     expect(await events()).toContain('2 packages updated on node-2: curl, libc6')
     // Another run in between doesn't make the policy forget its own.
-    await fixture.approve(await planNow({ hosts: ['node-2'] }))
+    const { drover, untilRun } = maintenanceSiteOf(fixture)
+    expect(await drover('upgrade os home --host node-2 --install all --yes')).toMatchObject({ code: 0 })
     await fixture.until('done')
     expect(await runPolicyAfter(5)).toBe('admin-person')
     needReboot('node-2')
     expect(await runPolicyAfter(5)).toBe('osUpdates.reboot in the spec')
-    await fixture.until('done')
+    await untilRun('done')
     await runPolicyAfter(5)
     expect(runStateOf(fixture.coordinator)).toBe('done')
     expect(fixture.ledger().filter((line) => line.includes('reboot'))).toEqual(['node-2 host.reboot'])
@@ -169,6 +171,12 @@ it('a pending reboot shows in the host, the cluster and the metrics, and sends n
   })
   expect((await api('GET /api/v1/clusters/home')).text).toContain('drover reboot home --if-needed')
   const { text } = await api('GET /metrics')
+  const { drover } = maintenanceSiteOf(fixture)
+  const outputOf = async (line: string): Promise<string> => JSON.stringify(await drover(line))
+  expect(await outputOf('get hosts')).toMatch(/REBOOT.*node-2.* pending/)
+  expect(await outputOf('get os-updates home')).toMatch(/node-2 +home +never +- +- +pending/)
+  expect(await outputOf('describe host node-2')).toContain('reboot pending: libc6 was updated')
+  expect(await outputOf('status home')).toMatch(/home is healthy.*a reboot is pending in home on node-2/)
   expect(text).toContain('drover_hosts_reboot_pending{cluster="home"} 1')
   expect(text).toContain('drover_cluster_healthy{cluster="home"} 1')
   expect(await alerts()).toEqual([])
