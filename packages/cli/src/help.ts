@@ -42,7 +42,7 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     drain: 'move the pods off a host, and keep new ones away',
     uncordon: 'let a drained host accept pods again',
     reboot: 'reboot hosts or clusters without losing a quorum',
-    upgrade: 'update the Drover agents',
+    upgrade: "update the Drover agents, or hosts' OS packages",
     'release-key': 'manage the key that signs updates of the Drover agent',
     replace: 'replace a permanently lost host',
   },

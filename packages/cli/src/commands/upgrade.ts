@@ -9,6 +9,7 @@ import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { addUpgradeOs } from './upgrade-os.ts'
 
 const DAY_MINUTES = 1440
 
@@ -84,12 +85,13 @@ const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: nu
 export const upgrade: CliCommand = (program, io) => {
   const group = program
     .command('upgrade')
-    .description('update the Drover agents')
+    .description("update the Drover agents, or hosts' OS packages")
     .addHelpText(
       'after',
       '\nTo upgrade k3s, change k3s.version in the spec and apply it.\nExample: drover upgrade agents --dry-run',
     )
   addAgentsCommand(group, io)
+  addUpgradeOs(group, io)
   group
     .command('policy')
     .description('show or set whether hosts get the signed Drover agent automatically')
