@@ -21,15 +21,27 @@ snapshots: false
 options: { disable: [traefik, servicelb, metrics-server, local-storage, coredns]${quota} }
 `
 
-/** Writes values of 750 kB until etcd refuses or `count` are written. A key with `$i` makes them live data. */
-const fillScript = (
-  key: string,
-  count: number,
-): string => `head -c 750000 /dev/urandom | base64 -w0 >/root/value
+/** Writes values until etcd refuses or `count` are written. A key with `$i` makes them live data. */
+const writeScript = (key: string, bytes: number, count = 1000): string => `
+value=$(head -c ${String(bytes)} /dev/urandom | base64 -w0)
 for i in $(seq ${String(count)}); do
-  printf '{"key":"%s","value":"%s"}' "$(printf ${key} | base64)" "$(cat /root/value)" >/root/put
+  printf '{"key":"%s","value":"%s"}' "$(printf ${key} | base64)" "$value" >/root/put
   etcd kv/put @/root/put >/dev/null || break
 done`
+
+const DISARM = `
+for id in $(etcd maintenance/alarm {} | grep -o 'memberID":"[0-9]*' | grep -o '[0-9]*'); do
+  etcd maintenance/alarm '{"action":"DEACTIVATE","alarm":"NOSPACE","memberID":"'$id'"}'
+done`
+
+/**
+ * Fills etcd until even the smallest write is refused, because a restart of k3s clears an alarm that only a
+ * large one has raised. A snapshot that nobody reads keeps etcd from reusing pages, which makes that quick.
+ */
+const fillScript = (key: string): string => `${writeScript(key, 400_000)}
+etcd maintenance/snapshot {} | sleep 60 >/dev/null 2>&1 &
+${DISARM}${writeScript(`${key}-small`, 30_000)}${DISARM}${writeScript(`${key}-tiny`, 100)}
+kill $! || true`
 
 describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a full etcd on %j', (servers) => {
   let site: Site
@@ -45,17 +57,19 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
       saw: () => readStatusLine(site),
     })
 
-  /** Restarts k3s on all servers under the alarm, and waits until it has failed to start on each. */
-  const restartAll = (): Promise<unknown> =>
-    Promise.all(
-      servers.map((name) =>
-        site.lab.host(name).must(
-          `since=$(date +%s); systemctl restart --no-block k3s
-          until journalctl -u k3s --since @$since | grep -q 'failed to save bootstrap data'; do sleep 1; done`,
-          LONG_TIMEOUT,
-        ),
-      ),
-    )
+  /** Restarts k3s on all servers under the alarm, and waits until it has failed to start on one of them. */
+  const restartAll = async (): Promise<void> => {
+    const [hosts, since] = [servers.map((name) => site.lab.host(name)), Math.floor(Date.now() / 1000)]
+    await Promise.all(hosts.map((host) => host.must('systemctl restart --no-block k3s')))
+    const grep = [
+      'sh',
+      '-c',
+      `journalctl -u k3s --since @${String(since)} | grep -q 'failed to save bootstrap'`,
+    ]
+    const hasFailed = async () =>
+      (await Promise.all(hosts.map((host) => host.exec(grep)))).some(({ code }) => code === 0) || null
+    await until('k3s to exit at startup', hasFailed, { limitMs: 120_000, everyMs: 1000 })
+  }
 
   const expectWritesOnEveryServer = async (name: string): Promise<void> => {
     for (const server of servers) {
@@ -78,7 +92,7 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   afterAll(() => site.close())
 
   test("history is compacted and defragmented with the leader last, and the API servers' key records it", async () => {
-    await onFirst(fillScript('history', 40))
+    await onFirst(writeScript('history', 750_000, 30))
     const leader = (await status()).members.find((member) => member.leader)?.host
     const output = await site.must(DEFRAG, LONG_TIMEOUT)
     const turns = [...output.matchAll(/^(\w+): \d\d MB before, \d MB after$/gm)].map(([, host]) => host)
@@ -88,8 +102,8 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   })
 
   test('one command clears the alarm while k3s keeps exiting, and every server accepts writes', async () => {
-    await onFirst(fillScript('history', 200))
-    expect((await status()).alarms).toEqual(['NOSPACE'])
+    await onFirst(fillScript('history'))
+    await until('the alarm', async () => (await status()).alarms.includes('NOSPACE') || null)
     await restartAll()
     await untilStatusSays('drover etcd defrag home')
     expect(await site.must(DEFRAG, LONG_TIMEOUT)).toContain('The NOSPACE alarm is cleared')
@@ -97,7 +111,7 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   })
 
   test('if live data fills the quota, the alarm stays until the spec raises the quota', async () => {
-    await onFirst(fillScript('live-$i', 200))
+    await onFirst(fillScript('live-$i'))
     await restartAll()
     const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)
     expect([code, stderr]).toEqual([1, expect.stringMatching(/the live data fills etcd.*etcd\.quotaGb/s)])

@@ -9,9 +9,14 @@ import {
 } from './etcd/maintenance.ts'
 import type { StepModule } from './shared/step.ts'
 
-const compactTo = async (host: HostWriter, revision: number): Promise<StepResult<'etcd.compact'> | null> => {
+const compactTo = async (
+  host: HostWriter,
+  revision: number,
+  full: boolean,
+): Promise<StepResult<'etcd.compact'> | null> => {
   const isCompacted =
-    (await tryMaintenance(host, { action: 'record-compaction', revision }, /database space exceeded/)) &&
+    // A full etcd can't record it until `etcd.disarm`, and may be up for less than a second.
+    (full || (await tryMaintenance(host, { action: 'record-compaction', revision }, /space exceeded/))) &&
     // etcd counts freed pages only at its next commit, and a full one has no writes that would cause it.
     (await tryCompaction(host, Math.max(1, revision - 1))) &&
     (await tryCompaction(host, revision))
@@ -27,7 +32,7 @@ export const etcdCompactStep: StepModule<'etcd.compact'> = {
   note: async () => null,
   apply: (host, context) =>
     whenEtcdResponds(host, context, async ({ leader, revision }) =>
-      leader === null ? null : compactTo(host, revision),
+      leader === null ? null : compactTo(host, revision, context.params.full),
     ),
   verify: async (_host, _context, receipt) => STEPS['etcd.compact'].result.parse(receipt),
   undo: 'irreversible',

@@ -21,7 +21,8 @@ import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from './tasks.ts'
 const PATH = '/api/v1/clusters/home/etcd'
 const fixture = useSite(enrolThreeServersAndWorker)
 const context = () => fixture.coordinator.context
-const api = (route: string) => callApi(fixture.coordinator, route, { token: fixture.admin })
+const api = (route: `${'GET' | 'POST'} ${string}`) =>
+  callApi(fixture.coordinator, route, { token: fixture.admin })
 const servers = (): ScriptedHost[] => fixture.site.hosts.filter(({ name }) => name !== 'node-2')
 const server = (at: number) => servers()[at] as ScriptedHost
 const second = () => advanceOneSecond(fixture.coordinator, fixture.site)
@@ -43,7 +44,7 @@ const fill = (liveMb: number, full: boolean): Promise<void> => {
 
 /** Lets the hosts work until the defragmentation has ended. */
 const finish = async (afterEachTick: () => unknown = () => undefined): Promise<EtcdDefrag> => {
-  for (let tick = 0; tick < 8; tick += 1) {
+  for (let tick = 0; tick < 7 && context().state.etcdDefrags.get('home')?.state === 'running'; tick += 1) {
     await runTask(context(), DEFRAG_TASK)
     await afterEachTick()
     await second()
@@ -75,6 +76,7 @@ it('compacts once and defragments the leader last, sending each step once across
 
 it('clears the alarm after the last member, also while k3s keeps exiting and a run is open', async () => {
   await fill(50, true)
+  const working = servers().map(({ facts }) => facts)
   for (const host of servers()) {
     const k3s = host.facts.k3s && { ...host.facts.k3s, state: 'starting' as const }
     host.facts = { ...host.facts, k3s, etcd: 'none', etcdFull: { sizeMb: 2060, quotaMb: 2048 } }
@@ -84,7 +86,9 @@ it('clears the alarm after the last member, also while k3s keeps exiting and a r
   await second()
   const status = (await api(`GET ${PATH}`)).json as EtcdStatusResponse
   expect([status.alarms, status.members[0]?.state, status.refusal]).toEqual([['NOSPACE'], 'restarting', null])
-  expect(await defragment()).toMatchObject({ state: 'done', wasFull: true })
+  expect((await defragment()).progress).toContain("k3s on node-1 isn't running steadily yet")
+  for (const [at, facts] of working.entries()) server(at).facts = { ...facts, etcd: 'voter' }
+  expect(await finish()).toMatchObject({ state: 'done', wasFull: true })
   expect(steps.map((step) => step.slice(5, 11))).toEqual(['compac', 'defrag', 'defrag', 'defrag', 'disarm'])
 })
 
@@ -123,7 +127,7 @@ it('refuses while a member is unhealthy, stopped, too old or unreachable, and gi
   expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is too old')
   await disconnectHost(fixture.coordinator, host)
   await runTask(context(), DEFRAG_TASK)
-  fixture.coordinator.clock.advance(120_000)
+  fixture.coordinator.clock.advance(180_000)
   await second()
   expect([(await finish()).failure?.message, steps]).toEqual([
     expect.stringContaining('node-4 is unreachable'),

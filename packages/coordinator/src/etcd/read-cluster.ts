@@ -52,6 +52,7 @@ const serverOf = (host: HostRow, isFresh: boolean): EtcdServer => {
     id,
     state: isFresh ? memberStateOf(facts) : 'unreachable',
     leader: isFresh && id !== null && leader === id,
+    isK3sUp: facts.k3s?.state === 'active' && facts.health?.k3s?.status !== 'failed',
     ...sizesOf(facts),
   }
 }

@@ -10,7 +10,7 @@ import {
   nextDefragStep,
   withMemberResult,
 } from '../core/etcd/defrag.ts'
-import { type EtcdCluster, etcdProblem, findDefragRefusal } from '../core/etcd/servers.ts'
+import { type EtcdCluster, etcdProblem, findDefragRefusal, findServerNotUp } from '../core/etcd/servers.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../core/run/order.ts'
 import { createOrders, sendNewOrders } from '../orders/dispatch.ts'
@@ -31,7 +31,7 @@ type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 export const DEFRAG_TASK_NAME = 'defragment-etcd'
 
 /** A member may look unhealthy just after its turn, and hosts need time to reconnect to a coordinator. */
-const MAX_WAIT_MS = 120_000
+const MAX_WAIT_MS = 180_000
 
 /** Since when each defragmentation has been held up. Any progress replaces the key, and ends the wait. */
 const heldSince = memoizeByIdentity((_defrag: Defrag): { at: Time | null } => ({ at: null }))
@@ -144,22 +144,37 @@ const collectResult = async (
   return { ...(next ?? { ...defrag, failure: failureOf(outcome, names) }), step: null }
 }
 
+/** Keeps the progress so far, and ends the defragmentation with `failure` once it has waited too long. */
+const wait = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { defrag, failure }: { readonly defrag: Defrag; readonly failure: EtcdProblem | null },
+): Promise<void> => {
+  if (defrag !== context.state.etcdDefrags.get(cluster.name)) await save(context, cluster, { defrag })
+  const held = heldSince(defrag)
+  held.at ??= context.now()
+  if (context.now() - held.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
+}
+
+/** Returns what a running defragmentation has to wait for between two steps, or null. */
+export const holdOf = (
+  state: FleetState,
+  etcd: EtcdCluster,
+  { wasFull, isDisarmed }: Defrag,
+): EtcdProblem | null =>
+  // k3s goes on restarting for a while after the members have shrunk.
+  isDisarmed ? findServerNotUp(etcd) : refusalOf(state, { ...etcd, isFull: etcd.isFull || wasFull })
+
 /** Takes a running defragmentation one step further, if it can. Call it while holding the lock. */
 export const advanceDefrag = async (context: Deps, cluster: ClusterRow, before: Defrag): Promise<void> => {
-  const defrag = await collectResult(context, cluster, before)
-  if (defrag === null) return
-  if (defrag.failure !== null) return end(context, cluster, defrag)
-  const now = context.now()
-  const seen = readEtcdCluster(context.state, cluster, now)
-  // k3s goes on restarting for a while after the members have shrunk.
-  const etcd = { ...seen, isFull: seen.isFull || defrag.wasFull }
-  const current = seen.isFull ? { ...defrag, wasFull: true } : defrag
-  const step = nextDefragStep(current, etcd, cluster.spec)
-  if ('failure' in step) return end(context, cluster, { ...current, ...step })
-  const failure = refusalOf(context.state, etcd)
-  if (failure === null) return send(context, cluster, { defrag: current, step })
-  if (defrag !== before) await save(context, cluster, { defrag })
-  const held = heldSince(defrag)
-  held.at ??= now
-  if (now - held.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
+  const collected = await collectResult(context, cluster, before)
+  if (collected === null) return
+  if (collected.failure !== null) return end(context, cluster, collected)
+  const etcd = readEtcdCluster(context.state, cluster, context.now())
+  const defrag = etcd.isFull && !collected.wasFull ? { ...collected, wasFull: true } : collected
+  const [step, hold] = [nextDefragStep(defrag, etcd, cluster.spec), holdOf(context.state, etcd, defrag)]
+  if ('failure' in step && (hold === null || !defrag.isDisarmed))
+    return end(context, cluster, { ...defrag, ...step })
+  if ('kind' in step && hold === null) return send(context, cluster, { defrag, step })
+  return wait(context, cluster, { defrag, failure: hold })
 }

@@ -10,7 +10,7 @@ import type { FleetState } from '../state/fleet-state.ts'
 import { hostNameOf } from '../state/host-name.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
-import { refusalOf } from './run-defrag.ts'
+import { holdOf, refusalOf } from './run-defrag.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'hub' | 'questions' | 'hostWaitTimeoutMs'>
 
@@ -25,11 +25,10 @@ const progressOf = (
   cluster: ClusterRow,
   defrag: Defrag,
 ): string => {
-  const { step, wasFull } = defrag
+  const { step } = defrag
   if (step === null) {
-    const etcd = readEtcdCluster(state, cluster, now())
-    const refusal = refusalOf(state, { ...etcd, isFull: etcd.isFull || wasFull })
-    return refusal === null ? 'starting' : `waiting: ${refusal.message}`
+    const hold = holdOf(state, readEtcdCluster(state, cluster, now()), defrag)
+    return hold === null ? 'starting' : `waiting: ${hold.message}`
   }
   const host = hostNameOf(state, step.host)
   const action = formatMessage(createMessage(PROGRESS[step.kind], { host }))
@@ -83,7 +82,7 @@ export const readEtcdStatus = async (context: Deps, cluster: ClusterRow): Promis
   return {
     ...none,
     datastore: 'etcd',
-    members: etcd.servers.map(({ hostId, capability: _capability, ...member }) => {
+    members: etcd.servers.map(({ hostId, capability: _capability, isK3sUp: _isUp, ...member }) => {
       const usage = usages[hosts.findIndex(({ id }) => id === hostId)] ?? null
       return { ...member, diskFreeMb: usage === null ? null : Math.max(0, usage.diskMb - usage.diskUsedMb) }
     }),

@@ -1,5 +1,6 @@
 import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import { MIB } from '../../core/disk-space.ts'
+import type { EtcdStatus } from '../../core/parse/etcd/status.ts'
 import type { HostReader } from '../host.ts'
 import { joinPath } from '../path.ts'
 import { DATASTORE_PATHS } from './datastore.ts'
@@ -17,6 +18,12 @@ const MAX_REQUEST_MB = 2
 export const readEtcdQuotaMb = async ({ files }: Host): Promise<number> =>
   parseEtcdQuotaMb((await files.text(ETCD_CONFIG)) ?? '')
 
+const acceptsWrites = (status: EtcdStatus | null, quotaMb: number): boolean =>
+  status !== null &&
+  status.leader !== null &&
+  status.space.full.length === 0 &&
+  status.space.disk < quotaMb * MIB
+
 /**
  * Returns the member's size and quota if it has reached that quota, and otherwise null. The file is up to 16
  * MB larger than the size that counts, so etcd's own figure is used when it responds.
@@ -25,8 +32,11 @@ export const readFullEtcd = async (host: Host): Promise<{ sizeMb: number; quotaM
   const file = await host.files.stat(ETCD_DATABASE)
   if (file === null) return null
   const quotaMb = await readEtcdQuotaMb(host)
-  const isFull = (bytes: number): boolean => bytes / MIB >= quotaMb - MAX_REQUEST_MB
-  if (!isFull(file.bytes)) return null
-  const bytes = (await host.etcd.status())?.space.disk ?? file.bytes
-  return isFull(bytes) ? { sizeMb: Math.round(bytes / MIB), quotaMb } : null
+  const isAtQuota = (bytes: number): boolean => bytes / MIB >= quotaMb - MAX_REQUEST_MB
+  if (!isAtQuota(file.bytes)) return null
+  const status = await host.etcd.status()
+  const bytes = status?.space.disk ?? file.bytes
+  return isAtQuota(bytes) && !acceptsWrites(status, quotaMb)
+    ? { sizeMb: Math.round(bytes / MIB), quotaMb }
+    : null
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { EtcdReader } from '../../host/etcd.ts'
+import type { HostReader } from '../../host/host.ts'
 import { checkQuorumForRestart } from './etcd-quorum.ts'
 
 /** Runs the check on the first of a space-separated list of member states, and returns its refusal message. */
@@ -12,7 +13,8 @@ const refusalFor = async (members: string, leader: string | null = '0'): Promise
     members: async () => listed,
     canReachPeer: async (peer: string) => peer !== 'down',
   } as unknown as EtcdReader
-  return (await checkQuorumForRestart({ etcd }))?.said ?? null
+  const files = { stat: async () => null } as unknown as HostReader['files']
+  return (await checkQuorumForRestart({ etcd, files }))?.said ?? null
 }
 
 it.each(['up', 'up up', 'up up up', 'up up up up down'])(

@@ -60,8 +60,7 @@ const freedOf = ({ members }: EtcdDefrag): number =>
 export const describeDefragResult = (cluster: string, defrag: EtcdDefrag): string => {
   const freed = freedOf(defrag)
   const gain = freed === 0 ? '' : `Freed ${mb(freed)} in all. `
-  if (defrag.wasFull)
-    return `${gain}The NOSPACE alarm is cleared, and etcd accepts writes again. A k3s that had exited returns by itself; to check: drover status ${cluster}`
+  if (defrag.wasFull) return `${gain}The NOSPACE alarm is cleared, and ${cluster} accepts writes again.`
   return freed === 0 ? 'There was nothing to gain, so no member was paused.' : gain.trim()
 }
 
@@ -125,8 +124,8 @@ export const renderDefragPreview = (status: EtcdStatusResponse): string => {
     `Compact etcd's history, then defragment ${names}${order.length > 1 ? ', one at a time' : ''}.`,
     describePause(status),
     gain === 0
-      ? 'There is nothing to gain unless compacting frees space. A member with nothing to gain is skipped.'
-      : `That frees up to ${mb(gain)} on each member, and whatever the history takes.`,
+      ? 'The gain is known only after compacting. A member with nothing to gain is skipped.'
+      : `That frees about ${mb(gain)} on each member, plus the space of the history.`,
     ...members.flatMap(warnOfDiskSpace),
   ])}`
 }

@@ -117,10 +117,14 @@ export const nextDefragStep = (
     : { failure: liveDataProblem(spec, overfull) }
 }
 
+/** The size of a member that wasn't responding is that of its file, which etcd grows ahead of need. */
+const FILE_SLACK_MB = 17
+
 /** Records a member's turn. A k3s that restarted may have defragmented it before the step looked. */
 export const withMemberResult = (defrag: Defrag, host: HostId, result: StepResult<'etcd.defrag'>): Defrag => {
   const finish = (member: Member): Member => {
-    const sizeBeforeMb = Math.max(result.sizeBeforeMb, member.sizeBeforeMb ?? 0)
+    const reported = member.sizeBeforeMb ?? 0
+    const sizeBeforeMb = reported > result.sizeBeforeMb + FILE_SLACK_MB ? reported : result.sizeBeforeMb
     const state = result.sizeMb < sizeBeforeMb ? 'defragmented' : 'skipped'
     return { ...member, state, sizeBeforeMb, sizeAfterMb: result.sizeMb, quotaMb: result.quotaMb }
   }

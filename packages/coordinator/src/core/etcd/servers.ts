@@ -5,6 +5,8 @@ import type { EtcdProblem, EtcdStatusResponse } from '@drover/protocol/etcd'
 export type EtcdServer = Omit<EtcdStatusResponse['members'][number], 'diskFreeMb'> & {
   readonly hostId: HostId
   readonly capability: number
+  /** k3s is up, and no longer counts as crash-looping. */
+  readonly isK3sUp: boolean
 }
 
 /** A cluster's etcd, as far as its space and defragmentation are concerned. */
@@ -20,7 +22,15 @@ export type EtcdCluster = {
   readonly isChanging: boolean
 }
 
-type ProblemName = 'unreachable' | 'stopped' | 'unhealthy' | 'foreign' | 'corrupt' | 'busy' | 'superseded'
+type ProblemName =
+  | 'unreachable'
+  | 'stopped'
+  | 'unhealthy'
+  | 'foreign'
+  | 'corrupt'
+  | 'busy'
+  | 'not-up'
+  | 'superseded'
 
 export const etcdProblem = (name: ProblemName, args: Readonly<Record<string, string>>): EtcdProblem => ({
   message: formatMessage(createMessage(`etcd.problem.${name}`, args)),
@@ -52,4 +62,10 @@ export const findDefragRefusal = (etcd: EtcdCluster): EtcdProblem | null => {
   if (etcd.isChanging && !etcd.isFull) return etcdProblem('busy', args)
   const problem = etcd.servers.map((server) => serverProblem(etcd, server)).find((one) => one !== null)
   return problem ?? (etcd.listed > etcd.servers.length ? etcdProblem('foreign', args) : null)
+}
+
+/** Returns the first server whose k3s hasn't returned yet from the exits that a full etcd caused, or null. */
+export const findServerNotUp = ({ name: cluster, servers }: EtcdCluster): EtcdProblem | null => {
+  const host = servers.find(({ state, isK3sUp }) => state !== 'healthy' || !isK3sUp)?.host
+  return host === undefined ? null : etcdProblem('not-up', { cluster, host })
 }

@@ -50,6 +50,8 @@ export const ETCD_MESSAGES = {
   'etcd.problem.corrupt': 'etcd has a CORRUPT alarm',
   'etcd.remedy.corrupt':
     'restore a snapshot from before the alarm; drover get snapshots {cluster} lists them',
+  'etcd.problem.not-up': "the NOSPACE alarm is cleared, but k3s on {host} isn't running steadily yet",
+  'etcd.remedy.not-up': 'find the cause with drover doctor {cluster}',
   'etcd.problem.busy': 'a run is changing {cluster}',
   'etcd.remedy.busy': `follow it with drover status {cluster} until it ends, ${AGAIN}`,
   'etcd.problem.superseded': 'another coordinator has taken over',
