@@ -1,0 +1,167 @@
+import { describe, expect, it } from 'vitest'
+import { createMessage } from '@drover/protocol'
+import type { StrategyRequest } from '@drover/protocol/rollouts'
+import { emptyRollout } from '../../rollouts/create-rollout.ts'
+import { cancelled, paused, resumed, withoutItems } from './control.ts'
+import { decideRollout, itemsToObserve, withObstacles, withProgress } from './decide.ts'
+import { type Fault, UNKNOWN_LIMIT_MS } from './health-gate.ts'
+import { mapItems, newItem, type Obstacle, type Rollout } from './rollout.ts'
+
+const ALICE = { by: 'alice', now: 0 }
+const OFFLINE: Obstacle = {
+  state: 'postponed',
+  message: createMessage('rollout.item.offline', { hosts: 'h' }),
+}
+const BUSY: Obstacle = { state: 'pending', message: createMessage('rollout.item.busy', { run: 'r' }) }
+
+const fault = (type: string, status: Fault['status'] = 'False', reason = 'Broken'): Fault => ({
+  type,
+  host: 'h',
+  status,
+  reason,
+  isEffect: false,
+  text: `${type} is broken`,
+})
+
+const rolloutOf = (names: string, strategy: StrategyRequest = {}): Rollout => ({
+  ...emptyRollout(
+    { kind: 'apply', params: null, by: 'alice', strategy: { waveSize: 2, waveWaitSeconds: 60, ...strategy } },
+    0,
+  ),
+  state: 'running',
+  items: names.split(' ').map((name) => newItem({ name, cluster: name })),
+})
+
+type Fleet = {
+  readonly now?: number
+  readonly startedAt?: number
+  readonly faults?: Readonly<Record<string, readonly Fault[]>>
+  readonly obstacles?: Readonly<Record<string, Obstacle>>
+  readonly hasJustConnected?: boolean
+}
+
+const pass = (before: Rollout, fleet: Fleet = {}): Rollout => {
+  const { now = 0, startedAt = 0, faults = {}, obstacles = {}, hasJustConnected = false } = fleet
+  const rollout = withObstacles(before, ({ name }) => obstacles[name] ?? null, now)
+  const health = itemsToObserve(rollout, now).map(
+    ({ name }) => [name, { faults: faults[name] ?? [], hasJustConnected }] as const,
+  )
+  return decideRollout(rollout, { now, startedAt, health: new Map(health) })
+}
+
+const finish = (rollout: Rollout, now = 0): Rollout =>
+  mapItems(rollout, (item) => (item.state === 'starting' ? withProgress(item, { state: 'done' }, now) : item))
+
+/** Completes the current wave and its waiting time. */
+const nextWave = (rollout: Rollout, fleet: Fleet = {}): Rollout => {
+  const waiting = pass(finish(rollout), fleet)
+  return waiting.waitEndsAt === null ? waiting : pass(waiting, { ...fleet, now: waiting.waitEndsAt })
+}
+
+const starting = ({ items }: Rollout): string =>
+  items.flatMap(({ name, state }) => (state === 'starting' ? name : [])).join(' ')
+
+const wavesOf = (first: Rollout, fleet: Fleet = {}): readonly string[] => {
+  const waves: string[] = []
+  for (let rollout = pass(first, fleet); starting(rollout) !== ''; rollout = nextWave(rollout, fleet))
+    waves.push(starting(rollout))
+  return waves
+}
+
+describe('the order of a rollout', () => {
+  it.each<[string, StrategyRequest, Fleet, string[]]>([
+    ['one canary, then waves', {}, {}, ['a', 'b c', 'd e']],
+    ['no canary, and a share', { canary: 0, waveSize: '50%' }, {}, ['a b c', 'd e']],
+    ['named canaries', { canary: ['c', 'e'] }, {}, ['c e', 'a b', 'd']],
+    ['an offline cluster is left out', {}, { obstacles: { a: OFFLINE } }, ['b', 'c d', 'e']],
+    ['others go ahead of a busy cluster', {}, { obstacles: { b: BUSY } }, ['a', 'c d', 'e']],
+    ['all wait for a busy named canary', { canary: ['b'] }, { obstacles: { b: BUSY } }, []],
+    ['an unhealthy cluster goes last', {}, { faults: { a: [fault('DNS')] } }, ['b', 'c d', 'a e']],
+    [
+      'a booting cluster is given time',
+      {},
+      { faults: { a: [fault('DNS')] }, hasJustConnected: true },
+      ['b', 'c d', 'e'],
+    ],
+  ])('%s', (_title, strategy, fleet, waves) => {
+    expect(wavesOf(rolloutOf('a b c d e', strategy), fleet)).toEqual(waves)
+  })
+
+  it('the next wave starts only when the waiting time is over, and the last wave has none', () => {
+    const waiting = pass(finish(pass(rolloutOf('a b'))), { now: 1_000 })
+    expect(starting(pass(waiting, { now: 60_999 }))).toBe('')
+    const last = pass(waiting, { now: 61_000 })
+    expect([starting(last), pass(finish(last), { now: 61_000 }).state]).toEqual(['b', 'done'])
+  })
+
+  it('skipping the canary makes the next cluster the canary', () => {
+    const rollout = pass(withoutItems(pass(rolloutOf('a b c')), ['a'], ALICE))
+    expect([starting(rollout), rollout.items[1]?.isCanary]).toEqual(['b', true])
+  })
+
+  it('a named canary that is offline stops the rollout before anything starts', () => {
+    const rollout = pass(rolloutOf('a b', { canary: ['b'] }), { obstacles: { b: OFFLINE } })
+    expect([rollout.state, rollout.message?.args['name'], starting(rollout)]).toEqual(['stopped', 'b', ''])
+  })
+
+  it('a postponed cluster starts when it returns, whatever has happened to the others since', () => {
+    const offline = { obstacles: { b: OFFLINE } }
+    const rollout = nextWave(pass(rolloutOf('a b'), offline), offline)
+    expect([rollout.state, starting(pass(rollout, { faults: { a: [fault('DNS')] } }))]).toEqual([
+      'postponed',
+      'b',
+    ])
+  })
+})
+
+describe('the health gate', () => {
+  const changed = (faults: readonly Fault[] = []): Rollout =>
+    finish(pass(rolloutOf('a b c d', { canary: ['a'] }), { faults: { a: faults } }))
+
+  it('a fault during the waiting time stops the rollout, and names the cluster and the fault', () => {
+    const { state, message } = pass(pass(changed()), { now: 30_000, faults: { a: [fault('DNS')] } })
+    expect([state, message?.args['name'], message?.args['why']]).toEqual([
+      'stopped',
+      'a',
+      'it is unhealthy after its change: DNS is broken',
+    ])
+  })
+
+  it('only a fault that the cluster lacked before its change counts', () => {
+    const rollout = changed([fault('Disk'), fault('DNS', 'Unknown', 'Checking')])
+    expect(pass(rollout, { faults: { a: [fault('Disk')] } }).items[0]?.state).toBe('watching')
+    expect(pass(rollout, { faults: { a: [fault('Disk'), fault('DNS')] } }).state).toBe('stopped')
+  })
+
+  it('unknown health holds the next wave, and fails after a limit that starts anew with the coordinator', () => {
+    const faults = { a: [fault('K3s', 'Unknown', 'RunInProgress')] }
+    const [rollout, now] = [changed(faults.a), UNKNOWN_LIMIT_MS]
+    expect(pass(rollout, { faults, now, startedAt: 1 })).toMatchObject({ state: 'running', waitEndsAt: null })
+    expect(pass(rollout, { faults, now }).state).toBe('stopped')
+  })
+
+  it('a late fault of the canary stops a later wave, unless the canary is merely offline', () => {
+    const second = nextWave(changed())
+    expect(nextWave(second, { faults: { a: [fault('DNS')] } }).state).toBe('stopped')
+    expect(starting(nextWave(second, { faults: { a: [fault('Reachable')] } }))).toBe('d')
+  })
+
+  it('resuming tries the failed cluster again, and still holds its new fault against it', () => {
+    const faults = { a: [fault('DNS')] }
+    const again = resumed(pass(changed(), { faults }))
+    expect([starting(again), again.items[0]?.attempt]).toEqual(['a', 2])
+    expect(pass(finish(again), { faults }).state).toBe('stopped')
+  })
+})
+
+it('a paused rollout starts no wave until it is resumed', () => {
+  const rollout = pass(paused(pass(finish(pass(rolloutOf('a b')))), ALICE), { now: 99_000 })
+  expect([starting(rollout), starting(pass(resumed(rollout), { now: 99_000 }))]).toEqual(['', 'b'])
+})
+
+it('a cancelled rollout ends once the changes that it has started are complete', () => {
+  const rollout = pass(cancelled(pass(rolloutOf('a b')), ALICE))
+  const { endedAt, items } = pass(finish(rollout), { now: 5 })
+  expect([rollout.endedAt, endedAt, items.map(({ state }) => state)]).toEqual([null, 5, ['done', 'skipped']])
+  expect(() => resumed(rollout)).toThrow('is cancelled')
+})
