@@ -25,8 +25,8 @@ describe.skipIf(skipOrFail())('rebooting a cluster whose only server also runs t
     const before = [one, two].map(readBootCount)
     // The reboot may end the command that started it, so its output is read from a file.
     await one.sh('drover reboot home --yes >/root/reboot.txt 2>&1')
-    await until('the reboot of the agent', () => readBootCount(two) > (before[1] ?? 0) || null, {
-      limitMs: 300_000,
+    await until('the reboot of the server', () => readBootCount(one) > (before[0] ?? 0) || null, {
+      limitMs: 180_000,
     })
     const plan = (await one.readFile('/root/reboot.txt')).replaceAll(/\s+/g, ' ')
     expect(plan).toContain('home has one server, so its API is unavailable while one reboots')
@@ -34,7 +34,9 @@ describe.skipIf(skipOrFail())('rebooting a cluster whose only server also runs t
     const ended = await until(
       'the end of the run',
       async () => {
-        const [run] = z.array(RunResponseSchema).parse(JSON.parse(await one.must('drover get runs -o json')))
+        const { code, stdout } = await one.sh('drover get runs -o json')
+        if (code !== 0) return null
+        const [run] = z.array(RunResponseSchema).parse(JSON.parse(stdout))
         return run?.state === 'running' || run?.state === 'waiting' ? null : run
       },
       { limitMs: 300_000, everyMs: 1_000 },

@@ -11,14 +11,18 @@ import { fakeHostAt, orderForCase } from './step-case.ts'
 const fresh = createPreparedHostFactory()
 const order = orderForCase('host.reboot')
 
-it.each([
-  ['has another boot ID', (root: string) => writeFileSync(`${root}/proc/sys/kernel/random/boot_id`, 'abc\n')],
-  ['is a container that has restarted', (root: string) => rmSync(`${root}/run/drover/agent-state.json.boot`)],
-])("a host that %s, and whose boot isn't counted yet, doesn't reboot again", async (_how, restart) => {
+it("a host that has restarted doesn't reboot again, even before its Drover agent has counted the boot", async () => {
   const root = await fresh('host.reboot')
-  restart(root)
+  rmSync(`${root}/run/drover/agent-state.json.boot`)
   expect(await executeStepOnFakeHost({ root, order })).toMatchObject({ type: 'DONE' })
   expect(readK3sEventLog(root)).toEqual([])
+})
+
+it('a container reboots although its steps see another boot ID than its Drover agent', async () => {
+  const root = await fresh('host.reboot')
+  writeFileSync(`${root}/proc/sys/kernel/random/boot_id`, 'abc\n')
+  await executeStepOnFakeHost({ root, order })
+  expect(readK3sEventLog(root)).toEqual(['reboot'])
 })
 
 it("a host whose Drover agent is disabled isn't rebooted", async () => {

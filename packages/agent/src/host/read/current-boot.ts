@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError } from '@drover/protocol'
+import { DROVER_LAYOUT } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader } from '../host.ts'
@@ -11,13 +11,14 @@ const BOOT_MARKER = absolutePath('/run/drover/agent-state.json.boot')
 const BootCountSchema = z.object({ bootId: z.string(), count: z.int() })
 
 /**
- * Returns this boot as the coordinator knows it: the kernel's boot ID and the Drover agent's boot count. A
- * boot that `countBoot` hasn't recorded, as on a full disk, has the next count.
+ * Returns this boot as the Drover agent reports it: a boot ID and its boot count. The agent's record comes
+ * first, because in a container, its sandbox sees another boot ID than a step does. A boot that `countBoot`
+ * hasn't recorded, as on a full disk, has the next count.
  */
 export const readCurrentBoot = async ({ files }: Pick<HostReader, 'files'>): Promise<string> => {
-  const bootId = (await files.text(KERNEL_BOOT_ID))?.trim() ?? ''
-  if (bootId === '') throw new DroverError('step.tool', `${KERNEL_BOOT_ID} can't be read`)
+  const isCounted = await files.has(BOOT_MARKER)
   const last = parseJsonAs(BootCountSchema, (await files.text(BOOT_COUNT)) ?? '')
-  const isCounted = last?.bootId === bootId && (await files.has(BOOT_MARKER))
-  return `${bootId} ${String((last?.count ?? 0) + (isCounted ? 0 : 1))}`
+  if (isCounted && last !== null) return `${last.bootId} ${String(last.count)}`
+  const bootId = (await files.text(KERNEL_BOOT_ID)) ?? ''
+  return `${bootId.trim()} ${String((last?.count ?? 0) + 1)}`
 }
