@@ -96,7 +96,10 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
     const leader = (await status()).members.find((member) => member.leader)?.host
     const output = await site.must(DEFRAG, LONG_TIMEOUT)
     const turns = [...output.matchAll(/^(\w+): \d\d MB before, \d MB after$/gm)].map(([, host]) => host)
-    expect([turns.length, turns.at(-1)], output).toEqual([servers.length, leader])
+    expect({ output, turns: turns.length, last: turns.at(-1) }).toMatchObject({
+      turns: servers.length,
+      last: leader,
+    })
     expect(await onFirst(`etcd kv/range '{"key":"${btoa('compact_rev_key')}"}'`)).toContain('"count":"1"')
     expect(await site.must(DEFRAG, LONG_TIMEOUT)).toContain('nothing to gain')
   })

@@ -3,6 +3,7 @@ import type { EtcdDefrag, EtcdStatusResponse } from '@drover/protocol/etcd'
 import type { Context } from '../context/context.ts'
 import { waitUntil } from '../context/wait-until.ts'
 import type { Defrag } from '../core/etcd/defrag.ts'
+import type { EtcdCluster } from '../core/etcd/servers.ts'
 import { isRunActive } from '../core/run/run.ts'
 import { readUsage } from '../sessions/read-usage.ts'
 import { defragOf } from '../state/etcd-defrags.ts'
@@ -66,7 +67,15 @@ export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Pr
     session.send('observe', { everyMs: 1000, forMs: 10_000 }).catch(() => undefined)
     return [hostId]
   })
-  await waitUntil(context, () => asked.every((id) => hasReportedSince(state, id, askedAt)))
+  // A k3s that a full etcd makes exit looks stopped for a moment before systemd restarts it.
+  const mayBeExiting = ({ isFull, servers }: EtcdCluster): boolean =>
+    isFull && servers.some((one) => one.state === 'down')
+  await waitUntil(
+    context,
+    () =>
+      asked.every((id) => hasReportedSince(state, id, askedAt)) &&
+      !mayBeExiting(readEtcdCluster(state, cluster, context.now())),
+  )
 }
 
 /** Builds the status of a cluster's etcd from new reports of its servers. */

@@ -1,5 +1,6 @@
 import type { Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
+import type { Defrag } from '../core/etcd/defrag.ts'
 import { automaticDefragTrigger } from '../core/etcd/trigger.ts'
 import { defragOf } from '../state/etcd-defrags.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -42,6 +43,10 @@ export const DEFRAG_TASK: Task = {
   run: advanceAll,
 }
 
+/** An etcd that has filled up since a defragmentation that succeeded doesn't wait for the interval. */
+const mayRepeat = (last: Defrag | undefined, isFull: boolean, now: Time): boolean =>
+  last === undefined || (isFull && last.state === 'done') || now - (last.endedAt ?? now) >= MIN_INTERVAL_MS
+
 /** Returns the trigger of a defragmentation that may start now, or null. */
 const dueTrigger = (
   { state, now }: Context,
@@ -53,10 +58,8 @@ const dueTrigger = (
   const since = seen.get(cluster.name) ?? now()
   if (trigger === null) seen.delete(cluster.name)
   else seen.set(cluster.name, since)
-  const last = defragOf(state, cluster)
-  const hasFilledSince = trigger === 'full' && last?.state === 'done'
-  const isRested = hasFilledSince || now() - (last?.endedAt ?? -Infinity) >= MIN_INTERVAL_MS
-  return now() - since >= SETTLE_MS && isRested && refusalOf(state, etcd) === null ? trigger : null
+  const isDue = now() - since >= SETTLE_MS && mayRepeat(defragOf(state, cluster), etcd.isFull, now())
+  return isDue && !etcd.isChanging && refusalOf(state, etcd) === null ? trigger : null
 }
 
 export const AUTOMATIC_DEFRAG_TASK: Task = {

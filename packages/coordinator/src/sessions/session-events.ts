@@ -83,7 +83,8 @@ const handleClose = async (context: Deps, session: HubSession, code: number): Pr
   if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true) return
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())
-  if (!isRebootExpected(context.state, id, now) && !updatingHosts(context.state).has(id)) recordDisconnect(context.state, id, now)
+  if (!isRebootExpected(context.state, id, now) && !updatingHosts(context.state).has(id))
+    recordDisconnect(context.state, id, now)
   context.state.live.set(id, {
     online: false,
     onlineAt: now,

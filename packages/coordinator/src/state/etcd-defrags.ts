@@ -1,29 +1,16 @@
 import type { Defrag } from '../core/etcd/defrag.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { Db } from '../store/db.ts'
-import { readSetting, type Setting } from '../store/settings.ts'
+import { readEtcdDefrags } from '../store/etcd-defrags.ts'
 
 /** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
 export type EtcdDefrags = Map<string, Defrag>
 
-const keyOf = (cluster: string): string => `etcd-defrag/${cluster}`
-
-export const defragSetting = (cluster: string, defrag: Defrag): Setting => ({
-  key: keyOf(cluster),
-  value: defrag,
-})
-
 export const loadEtcdDefrags = async (
   db: Db,
-  {
-    clusters,
-    etcdDefrags,
-  }: { readonly clusters: ReadonlyMap<string, unknown>; readonly etcdDefrags: EtcdDefrags },
+  { etcdDefrags }: { readonly etcdDefrags: EtcdDefrags },
 ): Promise<void> => {
-  for (const name of clusters.keys()) {
-    const defrag = await readSetting<Defrag>(db, keyOf(name))
-    if (defrag !== null) etcdDefrags.set(name, defrag)
-  }
+  for (const [cluster, defrag] of await readEtcdDefrags(db)) etcdDefrags.set(cluster, defrag)
 }
 
 /** Ignores what an earlier cluster of the same name has left, and what was begun before a restore. */

@@ -38,7 +38,9 @@ export const isCoordinatorHost = ({ addresses }: CoordinatorAddress, host: HostV
  * null.
  */
 const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
-  (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find((one) => isCoordinatorHost(one, host))?.port ?? null
+  (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find((one) =>
+    isCoordinatorHost(one, host),
+  )?.port ?? null
 
 type HostFirewallConfig = ResolvedFirewall['hosts'][HostId]
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node' | 'external'>
