@@ -70,7 +70,8 @@ export const testCommands = (): void => {
     expect(await readApiTokens(db)).toHaveLength(1)
     expect([await readSetting(db, 'epoch'), await readSetting(db, IS_BACKUP_SETTING)]).toEqual([1, true])
     const kept = await openSqlite(globSync(`${dataDir.database}.before-restore-*`).join(), { now: 3 })
-    expect(await readApiTokens(kept.db).finally(kept.close)).toHaveLength(2)
+    onTestFinished(kept.close)
+    expect(await readApiTokens(kept.db)).toHaveLength(2)
     expect(existsSync(dataDir.database)).toBe(false)
   })
 

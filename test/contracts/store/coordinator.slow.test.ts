@@ -6,5 +6,19 @@ import { NEEDS_POSTGRES, repeatTestFiles, usePostgres } from '../../kit/postgres
 
 describe.skipIf(!hasPostgres)(`the coordinator on PostgreSQL${NEEDS_POSTGRES}`, () => {
   usePostgres()
-  repeatTestFiles(['reconciler/*'])
+  repeatTestFiles([
+    'tasks/{coordinator-backups,prune-history}',
+    'commands/promote',
+    'enrolment/restored-database',
+    'api/middleware/{audit-log,idempotency}',
+    'api/routes/{access,artifacts,events,recreated-cluster,secrets,web-sessions}',
+    'context/commit',
+    'operations/database-restore*',
+    'operations/plans/approve-plan',
+    'operations/requests/*',
+    'notify/send-alerts',
+    'reconciler/runs',
+    'state/load',
+    'takeover/takeover',
+  ])
 })

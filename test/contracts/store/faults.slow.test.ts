@@ -15,8 +15,8 @@ import { NEEDS_POSTGRES, usePostgres } from '../../kit/postgres/repeat-on-postgr
 import { createTestDatabase } from '../../kit/postgres/test-databases.ts'
 import { createTestCa } from '../../kit/tls/test-ca.ts'
 import { contend, forkHolder } from './holders.ts'
-import { expectTakeover } from './lock-cases.ts'
-import { expectRefusal } from './opening-cases.ts'
+import { outcomeOf, TAKEN_OVER } from './lock-cases.ts'
+import { refusalOf } from './opening-cases.ts'
 
 const BY_OLD = { key: 'by', value: 'old' }
 const hasPgBouncer = spawnSync('pgbouncer', ['--version']).status === 0
@@ -79,7 +79,9 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
 
   it.each(['frozen while idle', 'frozen while sending a query'] as const)(
     'loses it when %s',
-    async (trouble) => expectTakeover({ url: await createTestDatabase(), trouble }),
+    async (trouble) => {
+      expect(await outcomeOf({ url: await createTestDatabase(), trouble })).toEqual(TAKEN_OVER)
+    },
   )
 
   it('keeps it while its event loop is blocked for longer than a frozen holder may be silent', async () => {
@@ -94,12 +96,15 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
     expect(await readSetting((await standby.opening).db, 'by')).toBe('old')
   })
 
-  it('loses it when its event loop stays blocked', async () =>
-    expectTakeover({
-      url: await createTestDatabase(),
-      trouble: 'busy in a transaction',
-      timing: { maxStallMs: 2_000 },
-    }))
+  it('loses it when its event loop stays blocked', async () => {
+    expect(
+      await outcomeOf({
+        url: await createTestDatabase(),
+        trouble: 'busy in a transaction',
+        timing: { maxStallMs: 2_000 },
+      }),
+    ).toEqual(TAKEN_OVER)
+  })
 
   it.each([
     ['isCut', null],
@@ -135,43 +140,38 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
 describe.skipIf(!hasPostgres)(`kinds of PostgreSQL servers${NEEDS_POSTGRES}`, () => {
   const postgres = usePostgres()
 
-  describe.skipIf(!hasPgBouncer)(
-    hasPgBouncer ? 'PgBouncer' : "PgBouncer (skipped: it isn't installed)",
-    () => {
-      it.each([
-        'pool_mode = transaction',
-        'pool_mode = transaction\nserver_round_robin = 1\nmin_pool_size = 2',
-        'pool_mode = transaction\ndefault_pool_size = 1',
-        'pool_mode = statement',
-      ])('is refused with %j', async (settings) =>
-        expectRefusal(
-          await startPooler(await createTestDatabase(), settings, postgres.server),
-          /behind a pooler/,
-        ),
-      )
+  describe.skipIf(!hasPgBouncer)(`PgBouncer${hasPgBouncer ? '' : " (skipped: it isn't installed)"}`, () => {
+    it.each([
+      'pool_mode = transaction',
+      'pool_mode = transaction\nserver_round_robin = 1\nmin_pool_size = 2',
+      'pool_mode = transaction\ndefault_pool_size = 1',
+      'pool_mode = statement',
+    ])('is refused with %j', async (settings) => {
+      expect(
+        await refusalOf(await startPooler(await createTestDatabase(), settings, postgres.server)),
+      ).toMatch(/behind a pooler/)
+    })
 
-      it('works in session mode', async () => {
-        const url = await startPooler(await createTestDatabase(), 'pool_mode = session', postgres.server)
-        await expectTakeover({ url, trouble: 'frozen in a transaction' })
-      })
-    },
-  )
+    it('works in session mode', async () => {
+      const url = await startPooler(await createTestDatabase(), 'pool_mode = session', postgres.server)
+      expect(await outcomeOf({ url, trouble: 'frozen in a transaction' })).toEqual(TAKEN_OVER)
+    })
+  })
 
   it('refuses an encoding that lacks characters, and a database with tables of the same names', async () => {
-    await expectRefusal(
-      await postgres.server.createDatabase("encoding 'LATIN1' template template0"),
-      /ENCODING 'UTF8'/,
-    )
+    expect(
+      await refusalOf(await postgres.server.createDatabase("encoding 'LATIN1' template template0")),
+    ).toMatch(/ENCODING 'UTF8'/)
     const url = await postgres.server.createDatabase()
     await postgres.server.admin('create table host (id int)', url)
-    await expectRefusal(url, /another program's tables/)
+    expect(await refusalOf(url)).toMatch(/another program's tables/)
   })
 
   it('refuses a read-only replica', async () => {
     const replica = await startPostgres()
     onTestFinished(replica.stop)
     await replica.restart({ whileDown: () => writeFileSync(join(replica.folder, 'standby.signal'), '') })
-    await expectRefusal(replica.url, /is a read-only replica.\nUse the primary's address/)
+    expect(await refusalOf(replica.url)).toMatch(/is a read-only replica.\nUse the primary's address/)
   })
 
   it('verifies a certificate as sslmode asks', async () => {
@@ -189,8 +189,10 @@ describe.skipIf(!hasPostgres)(`kinds of PostgreSQL servers${NEEDS_POSTGRES}`, ()
     await server.restart()
     for (const query of ['', '?sslmode=require', `?sslmode=verify-ca&sslrootcert=${caFile}`])
       await (await connectPostgres(server.url + query)).close()
-    await expectRefusal(`${server.url}?sslmode=verify-full`, /can't be verified.*\n.*sslrootcert=/)
-    await expectRefusal(`${server.url}?sslrootcert=${caFile}`, /isn't for 127.0.0.1/)
-    await expectRefusal(`${server.url}?sslmode=disable`, /refuses the login.*\n.*pg_hba.conf/)
+    expect(await refusalOf(`${server.url}?sslmode=verify-full`)).toMatch(
+      /can't be verified.*\n.*sslrootcert=/,
+    )
+    expect(await refusalOf(`${server.url}?sslrootcert=${caFile}`)).toMatch(/isn't for 127.0.0.1/)
+    expect(await refusalOf(`${server.url}?sslmode=disable`)).toMatch(/refuses the login.*\n.*pg_hba.conf/)
   })
 })

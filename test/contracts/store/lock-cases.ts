@@ -9,28 +9,33 @@ import { contend, forkHolder } from './holders.ts'
 
 const BY_OLD = { key: 'by', value: 'old' }
 
-/** Lets a holder in another process get into trouble while a standby waits, and checks that the standby wins. */
-export const expectTakeover = async (input: HolderInput): Promise<void> => {
+export const TAKEN_OVER = { inherited: null, reports: ['active', 'lost', 'refused'], stored: 'new' }
+
+/** Lets a holder in another process get into trouble while a standby waits. Returns what happened. */
+export const outcomeOf = async (input: HolderInput): Promise<object> => {
   const { child, reports } = forkHolder(input)
   await expect.poll(() => reports).toEqual(['active'])
   const standby = contend(input.url)
   await expect.poll(() => standby.seen).toEqual(['standby'])
   child.send('go')
   const { db } = await standby.opening
-  expect(await readSetting(db, 'by')).toBeNull()
+  const inherited = await readSetting(db, 'by')
   await writeSetting(db, { key: 'by', value: 'new' })
   child.kill('SIGCONT')
-  await expect.poll(() => reports).toEqual(['active', 'lost', 'refused'])
-  expect(await readSetting(db, 'by')).toBe('new')
+  await expect.poll(() => reports).toHaveLength(3)
+  return { inherited, reports, stored: await readSetting(db, 'by') }
 }
 
 export const testLock = (postgres: { readonly server: TestPostgres }): void => {
-  it('a holder that is frozen in a transaction loses the lock, and stores nothing when it continues', async () =>
-    expectTakeover({
-      url: await createTestDatabase(),
-      trouble: 'frozen in a transaction',
-      timing: { everyMs: 100, silenceMs: 1_500 },
-    }))
+  it('a holder that is frozen in a transaction loses the lock, and stores nothing when it continues', async () => {
+    expect(
+      await outcomeOf({
+        url: await createTestDatabase(),
+        trouble: 'frozen in a transaction',
+        timing: { everyMs: 100, silenceMs: 1_500 },
+      }),
+    ).toEqual(TAKEN_OVER)
+  })
 
   it('a standby waits through a restart of PostgreSQL, which the holder reports once', async () => {
     const url = await createTestDatabase()

@@ -11,6 +11,7 @@ import { connectPostgres } from '../../../packages/coordinator/src/store/postgre
 import { MIGRATIONS } from '../../../packages/coordinator/src/store/sqlite/migrations/index.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { freePort } from '../../kit/free-port.ts'
+import { packagesLoadedBy } from '../../kit/loaded-packages.ts'
 import type { TestPostgres } from '../../kit/postgres/index.ts'
 import { createTestDatabase } from '../../kit/postgres/test-databases.ts'
 import { contend } from './holders.ts'
@@ -49,11 +50,11 @@ const describeSchema = async (db: Db, query: typeof SQLITE_SCHEMA): Promise<stri
     .toSorted()
 }
 
-/** Checks that a waiting coordinator gives up too, and that no part of the error has the password. */
-export const expectRefusal = async (url: string, text: RegExp): Promise<void> => {
+/** Returns the error with which even a waiting coordinator gives up. No part of it may have the password. */
+export const refusalOf = async (url: string): Promise<string> => {
   const error = await contend(url).opening.catch((thrown: unknown) => thrown)
-  expect(String(error)).toMatch(text)
   expect(inspect(error, { showHidden: true })).not.toContain(new URL(url).password || 'no password')
+  return String(error)
 }
 
 export const testOpening = (postgres: { readonly server: TestPostgres }): void => {
@@ -77,14 +78,19 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
     [/$/, '?sslmode=require', /doesn't offer TLS.*\nSet ssl = on/],
     [/$/, '?options=-c%20default_transaction_read_only%3Don', /is read-only.\nCheck/],
     [/$/, '?options=-c%20search_path%3Dpg_catalog', /enough rights.*\n.*ALTER DATABASE/],
-  ])('refuses a URL with %s changed to %s, and names the next step', (part, changed, text) =>
-    expectRefusal(postgres.server.url.replace(part, changed), text),
-  )
+  ])('refuses a URL with %s changed to %s, and names the next step', async (part, changed, text) => {
+    expect(await refusalOf(postgres.server.url.replace(part, changed))).toMatch(text)
+  })
+
+  it("pg isn't loaded until a connection is opened", () => {
+    const module = new URL('../../../packages/coordinator/src/startup/open-database.ts', import.meta.url)
+    expect(packagesLoadedBy(module).filter((name) => /^(?:pg|kysely)$/.test(name))).toEqual(['kysely'])
+  })
 
   it('refuses a newer schema', async () => {
     const url = await createTestDatabase()
     await postgres.server.admin('update drover_schema set version = version + 1', url)
-    await expectRefusal(url, /newer version of Drover.*\nInstall that version/)
+    expect(await refusalOf(url)).toMatch(/newer version of Drover.*\nInstall that version/)
     await expect(connectPostgres(url)).rejects.toThrow('newer version of Drover')
   })
 

@@ -9,7 +9,13 @@ import { testOpening } from './opening-cases.ts'
 describe.skipIf(!hasPostgres)(`on PostgreSQL${NEEDS_POSTGRES}`, () => {
   const postgres = usePostgres()
   repeatTestFiles(['store/*'])
-  describe('opening', () => testOpening(postgres))
-  describe('the lock', () => testLock(postgres))
-  describe('commands', testCommands)
+  describe('opening', () => {
+    testOpening(postgres)
+  })
+  describe('the lock', () => {
+    testLock(postgres)
+  })
+  describe('commands', () => {
+    testCommands()
+  })
 })

@@ -71,6 +71,9 @@ export type TestCoordinatorOptions = {
   readonly freeBytes?: Context['freeBytes']
 }
 
+/** On PostgreSQL, neither a starved machine nor fake timers may cost a test its lock. */
+const PATIENT_HEARTBEAT = { everyMs: 1_000, silenceMs: 600_000, answerMs: 600_000, maxStallMs: 600_000 }
+
 const DAY_MS = 86_400_000
 const UNLIMITED_BUDGET = { perSecond: 0, burst: 1_000_000, description: '' }
 const UNLIMITED: ApiLimits = {
@@ -121,6 +124,7 @@ export const startTestCoordinator = async (
     now: clock.now,
     wallTime: clock.wallTime,
     hostWaitTimeoutMs: 300,
+    lock: { timing: PATIENT_HEARTBEAT },
     ...(onCommit === undefined ? {} : { onCommit }),
     ...(freeBytes === undefined ? {} : { freeBytes }),
   })

@@ -8,16 +8,15 @@ import { readDatabaseUrl } from '../../../packages/coordinator/src/store/databas
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
-import { startTestCoordinator } from './coordinator.ts'
-import type { SiteFixture } from './use-site.ts'
+import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
+
+type Fixture = { coordinator: TestCoordinator }
 
 /**
  * Copies the database directly, so that nothing in the copy identifies it as one of Drover's own backups.
  * Returns the path.
  */
-export const copyDatabaseManually = async ({
-  coordinator: { root, context },
-}: SiteFixture): Promise<string> => {
+export const copyDatabaseManually = async ({ coordinator: { root, context } }: Fixture): Promise<string> => {
   const file = join(root, 'older.db')
   rmSync(file, { force: true })
   if (isPostgres(context.db)) {
@@ -32,7 +31,7 @@ export const copyDatabaseManually = async ({
  * connected.
  */
 export const restartCoordinatorWith = async (
-  fixture: SiteFixture,
+  fixture: Fixture,
   work: (root: string) => unknown = () => undefined,
 ): Promise<void> => {
   const { root, clock, stop } = fixture.coordinator
@@ -43,7 +42,7 @@ export const restartCoordinatorWith = async (
 }
 
 /** Runs `drover-coordinator restore FILE --yes` during a restart, and returns its output. */
-export const restoreDatabaseBackup = async (fixture: SiteFixture, file: string): Promise<string> => {
+export const restoreDatabaseBackup = async (fixture: Fixture, file: string): Promise<string> => {
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
   await restartCoordinatorWith(fixture, (root) =>
@@ -58,7 +57,7 @@ const overwritePostgres = async (url: string, file: string): Promise<void> => {
 }
 
 /** Overwrites the database during a restart, as when an operator copies back an older data directory. */
-export const replaceDatabaseManually = (fixture: SiteFixture, file: string): Promise<void> =>
+export const replaceDatabaseManually = (fixture: Fixture, file: string): Promise<void> =>
   restartCoordinatorWith(fixture, async (root) => {
     const url = readDatabaseUrl(dataDirAt(root))
     if (url !== undefined) return overwritePostgres(url, file)

@@ -1,5 +1,5 @@
-import { isOnPostgres, switchTestsToPostgres } from './test-databases.ts'
+import { hasTestServer, startTestServer } from './test-databases.ts'
 
 /** Vitest calls this for each project. They all share the first one's server. */
 export const setup = async (): Promise<() => Promise<void>> =>
-  isOnPostgres() ? async () => undefined : (await switchTestsToPostgres()).stop
+  hasTestServer() ? async () => undefined : (await startTestServer()).stop

@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs'
-import { afterAll, beforeAll, describe } from 'vitest'
+import { afterAll, beforeAll, describe, vi } from 'vitest'
 import { hasPostgres, type TestPostgres } from './server.ts'
-import { switchTestsToPostgres } from './test-databases.ts'
+import { startTestServer } from './test-databases.ts'
 
 const SOURCES = new URL('../../../packages/coordinator/src/', import.meta.url)
 
@@ -10,8 +10,14 @@ export const NEEDS_POSTGRES = hasPostgres ? '' : " (skipped: Debian's postgresql
 /** Runs the calling file's tests on one new server. Call it inside a `describe`. */
 export const usePostgres = (): { server: TestPostgres } => {
   const fixture = {} as { server: TestPostgres }
-  beforeAll(async () => void (fixture.server = await switchTestsToPostgres()))
-  afterAll(() => fixture.server.stop())
+  beforeAll(async () => {
+    fixture.server = await startTestServer()
+    vi.stubEnv('DROVER_TEST_DATABASE', 'postgres')
+  })
+  afterAll(async () => {
+    vi.unstubAllEnvs()
+    await fixture.server.stop()
+  })
   return fixture
 }
 
@@ -20,8 +26,13 @@ export const repeatTestFiles = (patterns: readonly string[]): void => {
   for (const pattern of patterns) {
     const files = globSync(`${pattern}.test.ts`, { cwd: SOURCES }).filter((file) => !file.includes('.slow.'))
     if (files.length === 0) throw new Error(`no test file matches ${pattern}`)
-    // The query makes Node evaluate a file that this process has already run on SQLite.
     for (const file of files.toSorted())
-      describe(`${file}:`, async () => void (await import(new URL(`${file}?postgres`, SOURCES).href)))
+      describe(`${file}:`, async () => {
+        // A file skips its tests for SQLite's own features while it is imported.
+        vi.stubEnv('DROVER_TEST_DATABASE', 'postgres')
+        // The query makes Node evaluate a file that this process has already run on SQLite.
+        await import(new URL(`${file}?postgres`, SOURCES).href)
+        vi.unstubAllEnvs()
+      })
   }
 }

@@ -1,4 +1,4 @@
-// While the variable below holds a test server's URL, `useTestDatabase` and the test coordinator use PostgreSQL.
+// With DROVER_TEST_DATABASE=postgres, `useTestDatabase` and the test coordinator use a throw-away PostgreSQL.
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
 import { createDatabaseBeside, queryAsAdmin, startPostgres, type TestPostgres } from './server.ts'
 
@@ -7,10 +7,12 @@ const TEMPLATE_VARIABLE = 'DROVER_TEST_POSTGRES_TEMPLATE'
 const templateUrl = (): string => process.env[TEMPLATE_VARIABLE] ?? ''
 const nameOf = (url: string): string => url.slice(url.lastIndexOf('/') + 1)
 
-export const isOnPostgres = (): boolean => templateUrl() !== ''
+export const isOnPostgres = (): boolean => process.env['DROVER_TEST_DATABASE'] === 'postgres'
 
-/** Starts a server, and switches the tests of this process and its children to it until it is stopped. */
-export const switchTestsToPostgres = async (): Promise<TestPostgres> => {
+export const hasTestServer = (): boolean => templateUrl() !== ''
+
+/** Starts a server, on which this process and its children create their test databases until it is stopped. */
+export const startTestServer = async (): Promise<TestPostgres> => {
   const [server, before] = [await startPostgres(), templateUrl()]
   const template = await server.createDatabase()
   await (await connectPostgres(template)).close()

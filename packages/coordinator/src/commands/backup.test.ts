@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { sql } from 'kysely'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runProgram, type ProgramEnvironment } from '../program.ts'
@@ -129,23 +130,26 @@ describe('on a full disk', () => {
     ])
   })
 
-  it("health is degraded as soon as the audit log can't be written, and ok again once it can", async () => {
-    const coordinator = await startTestCoordinator()
-    const [{ db }, token] = [coordinator.context, await coordinator.token('admin')]
-    const state = async () => [
-      (await callApi(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
-      (await callApi(coordinator, 'GET /api/v1/health')).json['status'],
-    ]
-    await sql`create trigger grow before insert on audit begin replace into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000)))); end`.execute(
-      db,
-    )
-    await sql`pragma max_page_count = 1`.execute(db)
-    const full = await state()
-    await sql`pragma max_page_count = 1000000`.execute(db)
-    expect([full, await state()]).toEqual([
-      [503, 'degraded'],
-      [201, 'ok'],
-    ])
-    await coordinator.remove()
-  })
+  it.skipIf(isOnPostgres())(
+    "health is degraded as soon as the audit log can't be written, and ok again once it can",
+    async () => {
+      const coordinator = await startTestCoordinator()
+      const [{ db }, token] = [coordinator.context, await coordinator.token('admin')]
+      const state = async () => [
+        (await callApi(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
+        (await callApi(coordinator, 'GET /api/v1/health')).json['status'],
+      ]
+      await sql`create trigger grow before insert on audit begin replace into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000)))); end`.execute(
+        db,
+      )
+      await sql`pragma max_page_count = 1`.execute(db)
+      const full = await state()
+      await sql`pragma max_page_count = 1000000`.execute(db)
+      expect([full, await state()]).toEqual([
+        [503, 'degraded'],
+        [201, 'ok'],
+      ])
+      await coordinator.remove()
+    },
+  )
 })

@@ -4,6 +4,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createMessage } from '@drover/protocol'
 import { commit, commitHostReport } from './commit.ts'
@@ -203,22 +204,25 @@ describe('commit', () => {
     expect(seen).toEqual([[last?.seq, 'node-1', { site: 'b' }]])
   })
 
-  it('on a full disk, commit sets the disk-full flag and host reports are still applied in memory', async () => {
-    const { context } = fixture.coordinator
-    const pages = async (pragma: string): Promise<unknown> =>
-      (await sql.raw(`PRAGMA ${pragma}`).execute(context.db)).rows
-    const [count] = (await pages('page_count')) as { page_count: number }[]
-    await pages(`max_page_count = ${String(count?.page_count)}`)
-    const full = { settings: [{ key: 'long', value: 'x'.repeat(1_000_000) }] }
-    await expect(change(full)).rejects.toMatchObject({ code: 'SQLITE_FULL' })
-    expect(context.state.disk.isFull).toBe(true)
-    const labels = { site: 'x'.repeat(1_000_000) }
-    await commitHostReport(context, { hosts: [{ ...fixture.host, labels }] })
-    expect(context.state.hosts.get(fixture.host.id)?.labels).toEqual(labels)
-    await pages('max_page_count = 1000000')
-    await change(full)
-    expect(context.state.disk.isFull).toBe(false)
-  })
+  it.skipIf(isOnPostgres())(
+    'on a full disk, commit sets the disk-full flag and host reports are still applied in memory',
+    async () => {
+      const { context } = fixture.coordinator
+      const pages = async (pragma: string): Promise<unknown> =>
+        (await sql.raw(`PRAGMA ${pragma}`).execute(context.db)).rows
+      const [count] = (await pages('page_count')) as { page_count: number }[]
+      await pages(`max_page_count = ${String(count?.page_count)}`)
+      const full = { settings: [{ key: 'long', value: 'x'.repeat(1_000_000) }] }
+      await expect(change(full)).rejects.toMatchObject({ code: 'SQLITE_FULL' })
+      expect(context.state.disk.isFull).toBe(true)
+      const labels = { site: 'x'.repeat(1_000_000) }
+      await commitHostReport(context, { hosts: [{ ...fixture.host, labels }] })
+      expect(context.state.hosts.get(fixture.host.id)?.labels).toEqual(labels)
+      await pages('max_page_count = 1000000')
+      await change(full)
+      expect(context.state.disk.isFull).toBe(false)
+    },
+  )
 
   it('a failed commit changes neither the database nor the in-memory state, and publishes no event', async () => {
     const { context } = fixture.coordinator

@@ -1,6 +1,7 @@
 import { sql } from 'kysely'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readHosts } from '../store/hosts.ts'
 import { flushHostReportsTask, flushHostReports } from './host-reports.ts'
@@ -49,7 +50,7 @@ describe('buffered host reports', () => {
     expect(await stored()).toEqual(inMemory())
   })
 
-  it('keeps reports queued until a full disk has space again', async () => {
+  it.skipIf(isOnPostgres())('keeps reports queued until a full disk has space again', async () => {
     const { context } = fixture.coordinator
     const pragma = (text: string): Promise<unknown> => sql.raw(`PRAGMA ${text}`).execute(context.db)
     const { rows } = (await pragma('page_count')) as { readonly rows: readonly { page_count: number }[] }

@@ -1,14 +1,12 @@
-import { copyFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import Database from 'better-sqlite3'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { type JoinTokenBody } from '@drover/protocol'
 import { type AdmissionDecision, parseToken, toBase64Url } from '@drover/protocol/node'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { copyDatabaseManually, replaceDatabaseManually } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts'
-import { writeSqliteBackup } from '../store/sqlite/backup.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; admin: string; id: string }
 beforeEach(async () => {
@@ -36,19 +34,9 @@ const reconnect = (host: TestHost, last: AdmissionDecision): Promise<AdmissionDe
   const claimed = { nodeId, serial, at, nodePub: toBase64Url(host.node.publicKey) }
   return fixture.coordinator.decide.resume({ ...buildAuthenticatedHello(host), claimed })
 }
-const backUpDatabase = async (): Promise<void> => {
-  const { root } = fixture.coordinator
-  const raw = new Database(join(root, 'drover.db'))
-  await writeSqliteBackup({ raw }, join(root, 'older.db'))
-  raw.close()
-}
-const restoreDatabase = async (): Promise<void> => {
-  const { root, clock, stop } = fixture.coordinator
-  await stop()
-  copyFileSync(join(root, 'older.db'), join(root, 'drover.db'))
-  for (const end of ['-wal', '-shm']) rmSync(join(root, `drover.db${end}`), { force: true })
-  fixture.coordinator = await startTestCoordinator({ root, clock })
-}
+const backUpDatabase = async (): Promise<void> => void (await copyDatabaseManually(fixture))
+const restoreDatabase = (): Promise<void> =>
+  replaceDatabaseManually(fixture, join(fixture.coordinator.root, 'older.db'))
 
 it('after a database restore, only active hosts with no role limit are readmitted without approval', async () => {
   await backUpDatabase()

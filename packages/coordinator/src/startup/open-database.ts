@@ -11,7 +11,7 @@ import { readSetting } from '../store/settings.ts'
 import { openSqlite, type OpenDatabaseOptions } from '../store/sqlite/open.ts'
 
 /** How to wait for PostgreSQL's lock, and what to do when it is lost. SQLite ignores it. */
-export type LockOptions = Pick<PostgresOptions, 'onWaiting' | 'onLost' | 'onWarning' | 'signal'>
+export type LockOptions = Pick<PostgresOptions, 'onWaiting' | 'onLost' | 'onWarning' | 'signal' | 'timing'>
 
 /**
  * Opens the coordinator's database, of the kind that its settings select. The coordinator itself passes
@@ -63,6 +63,15 @@ To start without hosts and clusters instead, move ${isOnSqlite ? `${database} an
   )
 }
 
+const assertNotOnPostgres = (home: DataDir): void => {
+  if (existsSync(home.sharedRevisions) && isMissingOrEmpty(home.database))
+    throw dataFileError(
+      home.root,
+      'belongs to an installation on PostgreSQL, but the database URL is missing',
+      `Set DROVER_DATABASE_URL again, or put {"url": "postgres://…"} into ${home.root}/database.json, with mode 0600.`,
+    )
+}
+
 /**
  * Opens the data directory's SQLite file. If it is damaged, the error names the database backup to restore. A
  * missing or empty file is also refused when backups exist, because SQLite would silently start a new
@@ -75,12 +84,7 @@ export const openSqliteDatabase = async (
   const { database, backups } = home
   const newest = newestBackupIn(backups)
   const restoreHint = `Restore a backup: sudo drover-coordinator restore ${newest ?? `${backups}/FILE`}`
-  if (existsSync(home.sharedRevisions) && isMissingOrEmpty(database))
-    throw dataFileError(
-      home.root,
-      'belongs to an installation on PostgreSQL, but the database URL is missing',
-      `Set DROVER_DATABASE_URL again, or put {"url": "postgres://…"} into ${home.root}/database.json, with mode 0600.`,
-    )
+  assertNotOnPostgres(home)
   if (newest !== null && isMissingOrEmpty(database) && isMissingOrEmpty(`${database}-wal`))
     throw dataFileError(
       database,

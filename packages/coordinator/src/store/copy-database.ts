@@ -33,7 +33,7 @@ async function* batchesOf(db: Db, table: Table): AsyncGenerator<Row[]> {
     const last = rows.at(-1)
     if (last === undefined) return
     after = last.copy_position
-    yield rows.map(({ copy_position: _, ...row }) => row as unknown as Row)
+    yield rows.map(({ copy_position: _position, ...row }) => row as unknown as Row)
     await yieldToEventLoop()
   }
 }

@@ -2,7 +2,12 @@ import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { databaseSettingsFileOf, readDatabaseUrl, writeDatabaseUrl } from './database-url.ts'
+import {
+  databaseSettingsFileOf,
+  databaseUrlFromEnv,
+  readDatabaseUrl,
+  writeDatabaseUrl,
+} from './database-url.ts'
 
 const newDataDir = () => {
   const root = mkdtempSync(join(tmpdir(), 'drover-url-'))
@@ -12,13 +17,15 @@ const newDataDir = () => {
 
 it('the variable comes before the private file, and without either there is no URL', () => {
   const dataDir = newDataDir()
-  expect(readDatabaseUrl(dataDir, { DROVER_DATABASE_URL: ' ' })).toBeUndefined()
+  const read = (DROVER_DATABASE_URL: string) =>
+    readDatabaseUrl({ ...dataDir, databaseUrl: databaseUrlFromEnv({ DROVER_DATABASE_URL }) })
+  expect(read(' ')).toBeUndefined()
   writeDatabaseUrl(dataDir, 'postgres://file')
   expect(statSync(dataDir.file).mode & 0o777).toBe(0o600)
-  expect(readDatabaseUrl(dataDir, {})).toBe('postgres://file')
-  expect(readDatabaseUrl(dataDir, { DROVER_DATABASE_URL: 'postgres://env\n' })).toBe('postgres://env')
+  expect(readDatabaseUrl(dataDir)).toBe('postgres://file')
+  expect(read('postgres://env\n')).toBe('postgres://env')
   chmodSync(dataDir.file, 0o640)
-  expect(() => readDatabaseUrl(dataDir, {})).toThrow(`sudo chmod 600 ${dataDir.file}`)
+  expect(() => readDatabaseUrl(dataDir)).toThrow(`sudo chmod 600 ${dataDir.file}`)
 })
 
 it.each([
@@ -30,5 +37,5 @@ it.each([
 ])('refuses the file %j without quoting it', (text) => {
   const dataDir = newDataDir()
   writeFileSync(dataDir.file, text, { mode: 0o600 })
-  expect(() => readDatabaseUrl(dataDir, {})).toThrow(/^(?![^]*hunter2).*is empty or invalid/)
+  expect(() => readDatabaseUrl(dataDir)).toThrow(/^(?![^]*hunter2).*(?:isn't valid JSON|has wrong fields)/)
 })

@@ -19,12 +19,16 @@ const DatabaseSettingsSchema = z.strictObject({ url: z.string().trim().min(1) })
 const HINT = 'It must hold {"url": "postgres://USER:PASSWORD@HOST:5432/DATABASE"}.'
 
 /** Returns DROVER_DATABASE_URL, unless it is unset or empty. */
-export const databaseUrlFromEnv = (env: Env = process.env): string | undefined =>
+export const databaseUrlFromEnv = (env: Env): string | undefined =>
   env['DROVER_DATABASE_URL']?.trim() || undefined
 
-/** Returns PostgreSQL's URL from DROVER_DATABASE_URL or else database.json, or undefined for SQLite. */
-export const readDatabaseUrl = (dataDir: Root, env?: Env): string | undefined =>
-  databaseUrlFromEnv(env) ?? readUrlFile(databaseSettingsFileOf(dataDir))
+/**
+ * Returns PostgreSQL's URL from the environment (`databaseUrl`) or else database.json, or undefined for
+ * SQLite.
+ */
+export const readDatabaseUrl = (
+  dataDir: Root & { readonly databaseUrl?: string | undefined },
+): string | undefined => dataDir.databaseUrl ?? readUrlFile(databaseSettingsFileOf(dataDir))
 
 const readUrlFile = (file: string): string | undefined => {
   if (!existsSync(file)) return undefined
@@ -36,9 +40,9 @@ const readUrlFile = (file: string): string | undefined => {
   const text = readFileSync(file, 'utf8').trim()
   try {
     return DatabaseSettingsSchema.parse(JSON.parse(text)).url
-  } catch {
+  } catch (error) {
     // The parsers' messages quote their input, which has the password.
-    throw dataFileError(file, 'is empty or invalid', HINT)
+    throw dataFileError(file, error instanceof SyntaxError ? "isn't valid JSON" : 'has wrong fields', HINT)
   }
 }
 

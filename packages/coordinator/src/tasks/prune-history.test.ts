@@ -1,5 +1,6 @@
 import { queryPlans } from '@drover/test/kit/coordinator/query-plans.ts'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
+import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import type { ClusterSpec, HostId, ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { deleteExpiredRows } from './prune-history.ts'
@@ -146,7 +147,7 @@ const MAY_SCAN = /^SCAN (?:cluster\b|event$|audit$|run USING INDEX runs_by_start
 const scans = (plans: readonly string[]): readonly string[] =>
   plans.filter((line) => line.startsWith('SCAN') && !MAY_SCAN.test(line))
 
-describe('history queries use indexes', () => {
+describe.skipIf(isOnPostgres())('history queries use indexes', () => {
   it.each(RETENTION_RULES.map((rule) => [rule.what, rule] as const))(
     'prunes %s without a full table scan',
     async (_what, rule) => {

@@ -2,6 +2,7 @@ import { AuditEntrySchema, findAuditChainBreak, ROUTES } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { signIn } from '@drover/test/kit/coordinator/sign-in.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
 import { pruneAuditLog } from '../../store/audit.ts'
@@ -39,15 +40,18 @@ it('the audit log records each request before it runs and its outcome afterwards
   expect(all.map((line, at) => findAuditChainBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
 })
 
-it("the API doesn't execute a request when its audit entry can't be written", async () => {
-  const plan = await fixture.forecast()
-  await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
-    fixture.coordinator.context.db,
-  )
-  expect([(await fixture.approve(plan)).status, fixture.coordinator.context.state.runs.size]).toEqual([
-    500, 0,
-  ])
-})
+it.skipIf(isOnPostgres())(
+  "the API doesn't execute a request when its audit entry can't be written",
+  async () => {
+    const plan = await fixture.forecast()
+    await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
+      fixture.coordinator.context.db,
+    )
+    expect([(await fixture.approve(plan)).status, fixture.coordinator.context.state.runs.size]).toEqual([
+      500, 0,
+    ])
+  },
+)
 
 it('pruning the audit log keeps the last entry before the cutoff', async () => {
   const { context, clock } = fixture.coordinator

@@ -7,6 +7,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
 import { commit } from '../../context/commit.ts'
+import { readTableNames } from '../../store/catalog.ts'
 import { readClusterSecrets } from '../../store/cluster-secrets.ts'
 
 const fixture = useSite()
@@ -74,9 +75,8 @@ const deliveredValues = async (): Promise<readonly (string | null)[]> => {
 
 const databaseText = async (): Promise<string> => {
   const { db } = fixture.coordinator.context
-  const tables = await sql<{ name: string }>`select name from sqlite_master where type = 'table'`.execute(db)
   const all = await Promise.all(
-    tables.rows.map(({ name }) => sql<object>`select * from ${sql.table(name)}`.execute(db)),
+    (await readTableNames(db)).map((name) => sql<object>`select * from ${sql.table(name)}`.execute(db)),
   )
   return all.flatMap(({ rows }) => rows.flatMap((row) => Object.values(row).map(String))).join('\n')
 }

@@ -35,7 +35,9 @@ const toResult = <R>({
   command,
 }: PgResult<Record<string, unknown>>): QueryResult<R> => ({
   // As in SQLite, `*` doesn't include the insertion order.
-  rows: (fields.some(({ name }) => name === 'rowid') ? rows.map(({ rowid: _, ...row }) => row) : rows) as R[],
+  rows: (fields.some(({ name }) => name === 'rowid')
+    ? rows.map(({ rowid: _rowid, ...row }) => row)
+    : rows) as R[],
   ...(command === 'SELECT' ? {} : { numAffectedRows: BigInt(rowCount ?? 0) }),
 })
 

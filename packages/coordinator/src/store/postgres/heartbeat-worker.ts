@@ -1,15 +1,14 @@
 // The worker thread of heartbeat.ts. It reports 'ready', and later why it has stopped.
 import { setTimeout as wait } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
-import type { QueryConfig } from 'pg'
+import type { Client, QueryConfig } from 'pg'
 import { connect } from './connect.ts'
 import type { HeartbeatInput, HeartbeatReport } from './heartbeat.ts'
 
 const { target, setUp, ticks, timing } = workerData as HeartbeatInput
 const report = (message: HeartbeatReport): void => parentPort?.postMessage(message)
 
-const beat = async (): Promise<never> => {
-  const client = await connect(target)
+const beat = async (client: Client): Promise<never> => {
   client.on('error', ({ message }) => report({ stopped: message }))
   const query = (text: string) => client.query({ text, query_timeout: timing.answerMs } as QueryConfig)
   await query(setUp)
@@ -23,8 +22,8 @@ const beat = async (): Promise<never> => {
   throw new Error(`the coordinator was unresponsive for ${String(timing.maxStallMs / 1000)} s`)
 }
 
-beat().catch(({ message, code = '' }: NodeJS.ErrnoException) => {
-  report({ stopped: message === 'Query read timeout' ? "it doesn't answer" : message || code })
-  // Ends only this thread, and with it the connection.
-  process.exit()
-})
+connect(target)
+  .then((client) => beat(client).finally(() => client.connection.stream.destroy()))
+  .catch(({ message, code = '' }: NodeJS.ErrnoException) =>
+    report({ stopped: message === 'Query read timeout' ? "it doesn't answer" : message || code }),
+  )

@@ -61,7 +61,7 @@ const takeLock = async (target: PostgresTarget, options: PostgresOptions): Promi
   const { onWaiting, signal, timing = HEARTBEAT_TIMING } = options
   const session = await openSession(target)
   let stopHeartbeat = async (): Promise<void> => undefined
-  const close = (): Promise<void> => session.close().finally(stopHeartbeat)
+  const close = (): Promise<void> => session.close().then(() => stopHeartbeat())
   try {
     await readSchemaVersion(session)
     stopHeartbeat = await startHeartbeat(session, await readBackendPid(session.client), timing)
