@@ -25,6 +25,7 @@ import { runWebTlsCommand } from './commands/web-tls.ts'
 import { machineNetwork } from './commands/recovery/choose-address.ts'
 import { readLocalAgent } from './commands/recovery/local-agent.ts'
 import { dataDirAt } from './system/data-dir.ts'
+import { databaseUrlFromEnv } from './store/database-url.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
 const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and monitors both.
@@ -99,7 +100,7 @@ const commandsOf = ({
   const { out } = terminal
   const native = join(here, `sqlite-linux-${process.arch}.node`)
   const target: DatabaseCommandContext = {
-    dataDir: dataDirAt(root),
+    dataDir: { ...dataDirAt(root), databaseUrl: databaseUrlFromEnv(env) },
     now: Date.now(),
     ...(existsSync(native) ? { nativeBinding: native } : {}),
   }

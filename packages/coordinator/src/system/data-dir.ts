@@ -48,7 +48,10 @@ export const SettingsSchema = z.strictObject({
 export type Settings = z.infer<typeof SettingsSchema>
 
 /** The paths of the files and folders in the coordinator's data directory. */
-export type DataDir = ReturnType<typeof dataDirAt>
+export type DataDir = ReturnType<typeof dataDirAt> & {
+  /** DROVER_DATABASE_URL, which takes the place of database.json. It can hold a password. */
+  readonly databaseUrl?: string | undefined
+}
 
 export const dataDirAt = (root: string) => ({
   root,
