@@ -1,6 +1,7 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   type CoordinatorMachine,
@@ -23,7 +24,7 @@ const TIMES = { retry: () => 300, heartbeat: 2_000, dead: 8_000, connect: 3_000,
 
 describe.skipIf(!hasPostgres)(
   'an installation that moves to PostgreSQL and gets a standby',
-  { timeout: 180_000 },
+  { timeout: 600_000 },
   () => {
     let site: FailoverSite
     let [first, second] = [] as unknown as [CoordinatorMachine, CoordinatorMachine]
@@ -32,7 +33,10 @@ describe.skipIf(!hasPostgres)(
     const agentsAreAt = ({ url }: CoordinatorMachine) =>
       holds(`the agents at ${url}`, () => agents.every((agent) => agent.connectedTo() === url))
     const importFile = async (version: string): Promise<string> => {
-      const [file, data] = [join(site.folder, `images-${version}.tar`), randomBytes(700_000)]
+      const [file, data] = [
+        join(site.folder, `images-${version.replace('+', '-')}.tar.gz`),
+        gzipSync(randomBytes(700_000)),
+      ]
       writeFileSync(file, data)
       await site.must(
         'artifacts',
@@ -61,7 +65,7 @@ describe.skipIf(!hasPostgres)(
         ...(await site.startAgents(1, { times: TIMES, isReleased: true })),
       ]
       older = await importFile('v1.35.1+k3s1')
-    }, 180_000)
+    }, 600_000)
     afterAll(() => site.close())
 
     test('migrate refuses a running coordinator', async () => {

@@ -26,7 +26,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a standby', () => {
   let [site, postgres, next] = [] as unknown as [Site, TestPostgres, K3sBinary]
   let [sockets, release, snapshot] = ['', '', '']
-  let second: ChildProcess
+  let second: ChildProcess | undefined
   const secondRoot = (): string => join(site.adminDir, 'standby')
   const coordinator = (root: string, args: readonly string[], stdin: string) =>
     site.lab.admin.exec(
@@ -85,17 +85,20 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.killCoordinator()
     const firstRoot = join(site.adminDir, 'coordinator')
-    expect(await coordinator(firstRoot, ['migrate'], url)).toMatchObject({ code: 0 })
+    expect(await coordinator(firstRoot, ['migrate'], url)).toMatchObject({ code: 0, stderr: '' })
     await site.startCoordinator()
     mkdirSync(secondRoot())
     const address = ['--advertise', site.url.replace(/8443$/, '8444'), '--listen', '0.0.0.0:8444']
     const kek = ['--kek-file', join(firstRoot, 'keys/kek')]
-    expect(await coordinator(secondRoot(), ['standby', ...address, ...kek], url)).toMatchObject({ code: 0 })
+    expect(await coordinator(secondRoot(), ['standby', ...address, ...kek], url)).toMatchObject({
+      code: 0,
+      stderr: '',
+    })
     startSecond()
     await awaitStates(/8443 active, 8444 standby/)
   }, 900_000)
   afterAll(async () => {
-    second.kill('SIGKILL')
+    second?.kill('SIGKILL')
     await site.close()
     await postgres.stop()
     rmSync(sockets, { recursive: true, force: true })
@@ -107,7 +110,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     await Promise.all([apply(site.k3s.version), crash])
     await expectEachStepOnce(since)
     if ((await awaitStates(/(844.) active, 844. standby/))[1] === '8443') return
-    second.kill('SIGKILL')
+    second?.kill('SIGKILL')
     await awaitStates(/8443 active/)
     startSecond()
     await awaitStates(/8443 active, 8444 standby/)
@@ -137,7 +140,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
     const since = Date.now()
     await site.must(['restore', 'home', '--snapshot', snapshot, '--confirm', 'home'], SLOW)
-    second.kill('SIGSTOP')
+    second?.kill('SIGSTOP')
     await awaitStates(/8443 active/)
     await until(
       'the restore',
@@ -147,7 +150,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
         saw: () => site.must(['status']),
       },
     )
-    second.kill('SIGCONT')
+    second?.kill('SIGCONT')
     await awaitStates(/8443 active, 8444 standby/)
     expect(stepsOf('one', 'k3s.restore', since)).toHaveLength(1)
     expect(readFileSync(join(site.adminDir, 'standby.log'), 'utf8')).toContain('restarting as a standby')

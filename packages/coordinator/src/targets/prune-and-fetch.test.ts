@@ -25,7 +25,7 @@ import { removeBackup } from '../backups/remove-backup.ts'
 import { verifyBackups } from '../backups/verify-backups.ts'
 import { runTask } from '../tasks/runner.ts'
 import type { OwnBackups } from './own-backups.ts'
-import { listTargets, PRUNE_TARGETS } from './prune-targets.ts'
+import { listTargets, PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { createUploadTask } from './upload-backups.ts'
 
@@ -136,6 +136,20 @@ describe('pruning', () => {
     await pruneTargets()
     await upload()
     expect([namesIn('nas'), onDisk()]).toEqual([['c'], ['a', 'b', 'c']])
+  })
+
+  it('a coordinator that loses its database in the middle of pruning deletes nothing more', async () => {
+    await addTarget('nas', 1)
+    await backUp(['a', 'b', 'c'])
+    const frozen = {
+      ...context(),
+      get db() {
+        if (namesIn('nas').length < 3) throw new Error('the connection was lost')
+        return context().db
+      },
+    }
+    await expect(pruneTarget(frozen, 'nas', { signal })).rejects.toThrow('the connection was lost')
+    expect(namesIn('nas')).toEqual(['b', 'c'])
   })
 
   it('a requested backup stays in a target until its snapshot is deleted, and is not fetched back then', async () => {

@@ -67,6 +67,14 @@ describe('the coordinator', () => {
     ])
   })
 
+  it("opens a standby's port on its host", () => {
+    const standbys = [{ addresses: ['10.0.0.12'], port: 9443 }]
+    const { settled } = resolved([{ name: 'one' }, two], {
+      coordinator: { addresses: [], port: 8443, standbys },
+    })
+    expect(settled.firewall?.hosts[TWO]?.coordinator).toBe(9443)
+  })
+
   it('the coordinator and non-member hosts probe the firewall if they are in an admin network', () => {
     const desk = { name: 'desk', ip: '198.51.100.7' }
     const far = { name: 'far', ip: '192.0.2.7' }
