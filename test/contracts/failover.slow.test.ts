@@ -78,6 +78,10 @@ describe.skipIf(!hasPostgres)(
       writeFileSync(file, await site.postgres.createDatabase())
       await other.run(['init', ...other.address, '--database-url-file', file])
       expect((await migrate(file)).stderr).toContain("already has a coordinator's data")
+      const used = await site.postgres.createDatabase()
+      await site.postgres.admin('create table invoices ()', used)
+      writeFileSync(file, used)
+      expect((await migrate(file)).stderr).toContain('already has the table "invoices"')
       await query(`create function refuse() returns event_trigger language plpgsql as $$ begin
       if to_regclass('host') is not null and not exists (select from pg_constraint where conname = 'refuse') then
         alter table host add constraint refuse check (false); end if; end $$;

@@ -1,5 +1,14 @@
 import type { ChildProcess } from 'node:child_process'
-import { closeSync, mkdirSync, mkdtempSync, chmodSync, openSync, readFileSync, rmSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  chmodSync,
+  openSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RunResponseSchema, SnapshotResponseSchema } from '@drover/protocol'
@@ -25,7 +34,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 
 describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a standby', () => {
   let [site, postgres, next] = [] as unknown as [Site, TestPostgres, K3sBinary]
-  let [sockets, release, snapshot] = ['', '', '']
+  let [sockets, release] = ['', '']
   let second: ChildProcess | undefined
   const secondRoot = (): string => join(site.adminDir, 'standby')
   const coordinator = (root: string, args: readonly string[], stdin: string) =>
@@ -118,7 +127,14 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
 
   test('the standby finishes an upgrade after a kill, while --wait goes on, and does nothing twice', async () => {
     await site.must(['artifacts', 'import', next.path, '--version', next.version], SLOW)
-    snapshot = (
+    const since = Date.now()
+    await Promise.all([apply(next.version), awaitStep('k3s.start', since).then(site.killCoordinator)])
+    await expectEachStepOnce(since)
+    expect(await states()).toBe('8444 active, 8443 offline')
+  })
+
+  test("a frozen coordinator's successor restores its backup, and the frozen one returns as a standby", async () => {
+    const snapshot = (
       JSON.parse(await site.must(['snapshot', 'create', 'home', '-o', 'json'], SLOW)) as { name: string }
     ).name
     await until(
@@ -128,13 +144,6 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
           ({ name, copied }) => name === snapshot && copied !== null,
         ) ?? null,
     )
-    const since = Date.now()
-    await Promise.all([apply(next.version), awaitStep('k3s.start', since).then(site.killCoordinator)])
-    await expectEachStepOnce(since)
-    expect(await states()).toBe('8444 active, 8443 offline')
-  })
-
-  test("a frozen coordinator's successor restores its backup, and the frozen one returns as a standby", async () => {
     await site.startCoordinator()
     await awaitStates(/8444 active, 8443 standby/)
     rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
@@ -154,5 +163,15 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     await awaitStates(/8443 active, 8444 standby/)
     expect(stepsOf('one', 'k3s.restore', since)).toHaveLength(1)
     expect(readFileSync(join(site.adminDir, 'standby.log'), 'utf8')).toContain('restarting as a standby')
+  })
+
+  test('hosts and the CLI follow keys that were rotated right before a failover', async () => {
+    await site.coordinatorCli('rotate', 'tls')
+    await site.coordinatorCli('rotate', 'signing', '--now')
+    await until('the new key on the standby', () => existsSync(join(secondRoot(), 'keys/next.key')) || null)
+    await site.killCoordinator()
+    await site.must(['snapshot', 'create', 'home'], SLOW)
+    expect(await states()).toBe('8444 active, 8443 offline')
+    expect(readFileSync(join(secondRoot(), 'keys/succession'), 'utf8')).not.toBe('')
   })
 })

@@ -41,6 +41,7 @@ const CONNECT_TIMEOUT_MS = { alone: 30_000, first: 3_000, later: 8_000 } as cons
 const PATIENCE_MS = { standby: 45_000, unreachable: 5_000 } as const
 const NOTICE_AFTER_MS = 2_000
 const PROBE_INTERVAL_MS = 5_000
+const MAX_PROBE_FAILURES = 2
 
 const urlsOf = ({ url, urls = [] }: Profile): readonly string[] => [...new Set([...urls, url])]
 
@@ -60,12 +61,14 @@ const rememberUrls = (session: Session, url: string, response: IncomingMessage):
 
 /** Ends a connection whose coordinator has frozen. A response may take long, but a TLS handshake never does. */
 const closeIfFrozen = (socket: TLSSocket, target: Profile): void => {
-  const probe = (): void =>
-    void connectTls(target, PROBE_INTERVAL_MS).then(
-      (other) => other.destroy(),
-      () => socket.destroy(new Error('it has stopped responding')),
-    )
-  const timer = setInterval(probe, PROBE_INTERVAL_MS).unref()
+  let failures = 0
+  const probe = async (): Promise<void> => {
+    const other = await connectTls(target, PROBE_INTERVAL_MS).catch(() => null)
+    other?.destroy()
+    failures = other === null ? failures + 1 : 0
+    if (failures === MAX_PROBE_FAILURES) socket.destroy(new Error('it has stopped responding'))
+  }
+  const timer = setInterval(() => void probe(), PROBE_INTERVAL_MS).unref()
   socket.once('close', () => clearInterval(timer))
 }
 

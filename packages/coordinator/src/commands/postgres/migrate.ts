@@ -9,7 +9,8 @@ import { openSqliteDatabase } from '../../startup/open-database.ts'
 import { copyDatabase, isEmptyDatabase } from '../../store/copy-database.ts'
 import { writeDatabaseUrl } from '../../store/database-url.ts'
 import type { Db } from '../../store/db.ts'
-import { openPostgres } from '../../store/postgres/open.ts'
+import { readForeignTables } from '../../store/postgres/foreign-tables.ts'
+import { LockHeldError, openPostgres } from '../../store/postgres/open.ts'
 import { parsePostgresUrl } from '../../store/postgres/parse-url.ts'
 import { deleteAllSharedFiles } from '../../store/postgres/shared-file-rows.ts'
 import { IS_BACKUP_SETTING, writeSetting } from '../../store/settings.ts'
@@ -94,12 +95,18 @@ const switchDatabase = async (deps: Deps, url: string): Promise<void> => {
 
 const move = async (deps: Deps, url: string): Promise<void> => {
   const { kek } = await readKeys(deps.dataDir)
-  const { db, close } = await openPostgres(url, { onWarning: (text) => deps.out(`Warning: ${text}\n`) })
+  const refuseUsed = (contents = "a coordinator's data"): never =>
+    refuseCommand(
+      `PostgreSQL at ${parsePostgresUrl(url).label} isn't empty: it already has ${contents}. Nothing was changed.\nCreate an empty database, and run this again with its URL.`,
+    )
+  const [table] = await readForeignTables(url)
+  if (table !== undefined) refuseUsed(`the table ${JSON.stringify(table)}`)
+  const onWarning = (text: string): void => deps.out(`Warning: ${text}\n`)
+  const { db, close } = await openPostgres(url, { onWarning }).catch((error: unknown) =>
+    error instanceof LockHeldError ? refuseUsed() : Promise.reject(error as Error),
+  )
   try {
-    if (!(await isEmptyDatabase(db)) || (await checkKek(db, kek)) !== 'none')
-      refuseCommand(
-        `PostgreSQL at ${parsePostgresUrl(url).label} already has a coordinator's data. Nothing was changed.\nCreate an empty database, and run this again with its URL.`,
-      )
+    if (!(await isEmptyDatabase(db)) || (await checkKek(db, kek)) !== 'none') refuseUsed()
     await copyEverything(deps, db)
     await switchDatabase(deps, url)
     // The keys come last, so that no standby can join a copy that the move has abandoned.

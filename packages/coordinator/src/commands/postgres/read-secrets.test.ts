@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest'
-import { askDatabaseUrl, askKek, type SecretSources } from './read-secrets.ts'
+import { askDatabaseUrl, askKek } from './read-secrets.ts'
 
 const URL = 'postgres://drover:s3cret@127.0.0.1/drover?sslmode=require'
 
-const piped = (input: string | Buffer): SecretSources => ({
+const piped = (input: string | Buffer) => ({
+  dataDir: { root: '/nonexistent' },
   env: {},
   askSecret: async () => null,
   readInput: async () => Buffer.from(input),

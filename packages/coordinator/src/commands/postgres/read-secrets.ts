@@ -1,7 +1,7 @@
 // The database URL and the key-encryption key never come from arguments, which every user of the machine can see.
 import { readFileSync, statSync } from 'node:fs'
 import { decodeText } from '@drover/protocol/node'
-import { databaseUrlFromEnv } from '../../store/database-url.ts'
+import { readDatabaseUrl } from '../../store/database-url.ts'
 import { parsePostgresUrl } from '../../store/postgres/parse-url.ts'
 import { fileErrorText } from '../../system/file-error-text.ts'
 import { refuseCommand } from '../arguments.ts'
@@ -48,10 +48,13 @@ export const readDatabaseUrlFile = async (file: string, sources: SecretSources):
   return url
 }
 
-/** Reads the URL from the file, the environment or the terminal. */
-export const askDatabaseUrl = async (file: string | undefined, sources: SecretSources): Promise<string> =>
+/** Reads the URL from the file, the coordinator's settings or the terminal. */
+export const askDatabaseUrl = async (
+  file: string | undefined,
+  sources: SecretSources & { readonly dataDir: { readonly root: string } },
+): Promise<string> =>
   file === undefined
-    ? (databaseUrlFromEnv(sources.env) ??
+    ? (readDatabaseUrl(sources.dataDir, sources.env) ??
       (
         await sources.askSecret('Database URL (postgres://USER:PASSWORD@HOST:5432/DATABASE): ', /./)
       )?.trim() ??

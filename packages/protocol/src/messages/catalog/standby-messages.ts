@@ -1,5 +1,5 @@
 export const STANDBY_MESSAGES = {
-  'finding.standby-offline': "the coordinator at {url} is offline, so it can't take over",
+  'finding.standby-offline': "coordinator {id} at {url} is offline, so it can't take over",
   'finding.standby-behind': "the standby at {url} can't copy a shared file: {reason}",
   'finding.standby-older':
     'the standby at {url} runs Drover {version}, which is older than the active coordinator, so it may be unable to take over',
