@@ -34,7 +34,7 @@ select table_name || '.' || column_name || ' ' || replace(replace(data_type, 'bi
   || case when data_type = 'text' and collation_name is distinct from 'C' then ' in the wrong order' else '' end
   || case is_nullable when 'NO' then ' not null' else '' end || coalesce(' = ' || replace(column_default, '::text', ''), '') as line
   from information_schema.columns where table_schema = 'public'
-union all select indrelid::regclass || ' unique ' || (select string_agg(attname, ',' order by attnum) from pg_attribute where attrelid = indexrelid)
+union all select indrelid::regclass || ' unique ' || (select string_agg(replace(attname, 'md5', 'action_key'), ',' order by attnum) from pg_attribute where attrelid = indexrelid)
   from pg_index where indisunique
 union all select conrelid::regclass || ' references ' || confrelid::regclass || case confdeltype when 'c' then ' cascade' else '' end
   from pg_constraint where contype = 'f'

@@ -78,7 +78,8 @@ const TABLES = Object.entries({
 
 const INDEXES = `
 CREATE UNIQUE INDEX one_open_run ON run(cluster) WHERE ended_at IS NULL;
-CREATE UNIQUE INDEX one_open_order ON orders(cluster, action_key) WHERE ended_at IS NULL;
+-- A key holds the params of its step, which can be too long for an index entry.
+CREATE UNIQUE INDEX one_open_order ON orders(cluster, md5(action_key)) WHERE ended_at IS NULL;
 CREATE INDEX orders_of_run ON orders(run_id);
 CREATE INDEX forecasts_of_cluster ON forecast(cluster, rowid);
 CREATE INDEX forecasts_not_approved ON forecast(created_at) WHERE approved_at IS NULL;
