@@ -11,9 +11,14 @@ import { simulateYearOfHistory } from '../test/kit/history/year.ts'
 import { stopProcess, readProcessMemory, pidOf, measureCpuPercent } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'
 import { connectHosts, reportFacts } from './sessions/connect-hosts.ts'
-import type { ApiTimingJob, EventLoopDelay, CoordinatorEndpoint, ResponseTimes } from './sessions/messages.ts'
+import type {
+  ApiTimingJob,
+  CoordinatorStatus,
+  CoordinatorEndpoint,
+  ResponseTimes,
+} from './sessions/messages.ts'
 import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
-import { startBundledCoordinator } from './sessions/bundled-coordinator.ts'
+import { bundleCoordinator } from './sessions/bundled-coordinator.ts'
 
 const CLUSTERS = 333
 /** The interval at which real agents report facts. */
@@ -44,8 +49,8 @@ const createYearOldFleet = async (): Promise<Fleet> => {
 }
 
 const longestEventLoopDelay = (coordinator: ChildProcess): Promise<number> => {
-  const answer = nextChildMessage<EventLoopDelay>(coordinator)
-  coordinator.send('held')
+  const answer = nextChildMessage<CoordinatorStatus>(coordinator)
+  coordinator.send({})
   return answer.then(({ heldMs }) => heldMs)
 }
 
@@ -88,7 +93,7 @@ const rowOf = async (parts: Processes, path: string): Promise<BenchRow> => {
 export const measureHistory = async (): Promise<readonly BenchRow[]> => {
   const { root, made } = await createYearOldFleet()
   const shipped = mkdtempSync(join(tmpdir(), 'drover-history-'))
-  const coordinator = await startBundledCoordinator(shipped, [root, '1000'])
+  const coordinator = (await bundleCoordinator(shipped))({ root, uses: 1_000 })
   const client = forkBenchProcess('ask', [])
   if (IS_ROOT) setPriority(HOSTS_NICENESS)
   const stop = new AbortController()

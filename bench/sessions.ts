@@ -1,80 +1,175 @@
 import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { DEFAULT_HUB_LIMITS } from '../packages/coordinator/src/hub/index.ts'
-import { cpuTimeMsOf, stopProcess, readProcessMemory, pidOf, measureCpuPercent } from './process-stats.ts'
-import { formatMegabytes, type BenchRow } from './row.ts'
-import type { SimulatedHostsStatus, CoordinatorEndpoint, SimulatedHostsCommand } from './sessions/messages.ts'
-import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
+import { freePort } from '../test/kit/free-port.ts'
+import { cpuTimeMsOf, measureCpuPercent, pidOf, readProcessMemory, stopProcess } from './process-stats.ts'
+import { type BenchOptions, type BenchRow, formatMegabytes } from './row.ts'
+import { bundleCoordinator } from './sessions/bundled-coordinator.ts'
+import { forkBenchProcess, nextChildMessage } from './sessions/child-process.ts'
+import type {
+  ApiTimingJob,
+  CoordinatorCommand,
+  CoordinatorEndpoint,
+  CoordinatorStatus,
+  ResponseTimes,
+} from './sessions/messages.ts'
+import { seedFleet } from './sessions/seed-fleet.ts'
+import { FACTS_EVERY_MS, type SimulatedHosts, simulateHosts } from './sessions/simulate-hosts.ts'
 
-const HOSTS = 1_000
-/**
- * How long to wait before measuring idle cost. Once the coordinator has sent a host nothing for
- * `DEFAULT_HUB_LIMITS.times.idle`, it treats the host as idle and reads its messages in batches.
- */
-const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 15_000
-const MINUTE_MS = 60_000
-const FACTS_EVERY_MS = 30_000
+/** After this long, the coordinator treats a host as idle and reads its messages in batches. */
+const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 2_000
+const MEASURE_MS = 2 * FACTS_EVERY_MS
+const MAX_RECONNECT_MS = 200_000
+const LISTS = [
+  { path: '/api/v1/live', times: 100 },
+  { path: '/api/v1/clusters', times: 100 },
+  { path: '/api/v1/hosts?limit=500', times: 100 },
+  { path: '/api/v1/hosts', times: 20 },
+  { path: '/metrics', times: 3 },
+] as const
 
-/**
- * Measures a full coordinator with 1,000 hosts over TLS on loopback: enrolment time, memory per session and
- * idle CPU use.
- */
-export const measureAgentSessions = async (): Promise<readonly BenchRow[]> => {
-  const root = mkdtempSync(join(tmpdir(), 'drover-bench-'))
-  const coordinator = forkBenchProcess('coordinator', [root, String(HOSTS)])
-  const endpoint = await nextChildMessage<CoordinatorEndpoint>(coordinator)
-  const hosts = forkBenchProcess('hosts', [String(HOSTS)])
+type Run = {
+  readonly start: () => ChildProcess
+  coordinator: ChildProcess
+  readonly endpoint: CoordinatorEndpoint
+  readonly fleet: SimulatedHosts
+  readonly size: { readonly hosts: number; readonly clusters: number }
+  /** Prints a row at once, because the run takes minutes. */
+  readonly add: (row: BenchRow) => void
+}
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
+const milliseconds = (ms = Number.NaN): string => `${ms.toFixed(0)} ms`
+
+const statusOf = ({ coordinator }: Run, command: CoordinatorCommand = {}): Promise<CoordinatorStatus> => {
+  const answer = nextChildMessage<CoordinatorStatus>(coordinator)
+  coordinator.send(command)
+  return answer
+}
+
+/** Returns the time from `since` until the condition holds, as text. */
+const timeUntil = async (since: number, isDone: () => Promise<boolean>): Promise<string> => {
+  while (!(await isDone())) {
+    if (performance.now() - since > MAX_RECONNECT_MS) return `over ${seconds(MAX_RECONNECT_MS)}`
+    await wait(1_000)
+  }
+  return seconds(performance.now() - since)
+}
+
+const isConnected = async (run: Run): Promise<boolean> =>
+  run.fleet.counts.open === run.size.hosts && (await statusOf(run)).online === run.size.hosts
+
+const measureRest = async (run: Run): Promise<void> => {
+  const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
+  await statusOf(run)
+  run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 30 %' })
+  run.add({
+    name: 'resident memory at rest',
+    value: formatMegabytes(readProcessMemory(pid).resident),
+    limit: '<= 700 MB',
+  })
+  const { healthy, heldMs } = await statusOf(run)
+  run.add({
+    name: 'healthy clusters, lost sessions, longest stall',
+    value: `${String(healthy)} of ${String(run.size.clusters)}, ${String(run.fleet.counts.lost - lost)}, ${milliseconds(heldMs)}`,
+  })
+}
+
+const measureLists = async (run: Run): Promise<void> => {
+  const [client, pid] = [forkBenchProcess('ask', []), pidOf(run.coordinator)]
   try {
-    await nextChildMessage<SimulatedHostsStatus>(hosts)
-    return await measure({ coordinator: pidOf(coordinator), hosts, place: endpoint })
+    for (const { path, times } of LISTS) {
+      const ask = (count: number): Promise<ResponseTimes> => {
+        client.send({ place: run.endpoint, path, times: count, pauseMs: 50 } satisfies ApiTimingJob)
+        return nextChildMessage<ResponseTimes>(client)
+      }
+      const [first] = (await ask(1)).ms
+      const { ms, bytes } = await ask(times)
+      const figures = [first, ms[Math.floor(times / 2)], ms[Math.ceil(times * 0.99) - 1]].map(milliseconds)
+      run.add({
+        name: `GET ${path}: first, median, p99; size`,
+        value: `${figures.join(', ')}; ${formatMegabytes(bytes / 1e6)}`,
+        ...(path === '/metrics' ? {} : { limit: 'p99 <= 100 ms' }),
+      })
+    }
+    const { resident, peak } = readProcessMemory(pid)
+    run.add({
+      name: 'resident memory after the lists; peak',
+      value: [resident, peak].map(formatMegabytes).join('; '),
+    })
   } finally {
-    await stopProcess(hosts)
-    await stopProcess(coordinator)
-    rmSync(root, { recursive: true, force: true })
+    await stopProcess(client)
   }
 }
 
-type Processes = {
-  readonly coordinator: number
-  readonly hosts: ChildProcess
-  readonly place: CoordinatorEndpoint
+const measureRestart = async (run: Run): Promise<void> => {
+  const since = performance.now()
+  await stopProcess(run.coordinator)
+  const stopped = seconds(performance.now() - since)
+  run.coordinator = run.start()
+  await nextChildMessage<CoordinatorEndpoint>(run.coordinator)
+  run.add({ name: 'restart: stopped, listening', value: `${stopped}, ${seconds(performance.now() - since)}` })
+  run.add({
+    name: 'restart: all hosts connected',
+    value: await timeUntil(since, () => isConnected(run)),
+    limit: '<= 180 s',
+  })
+  const healthy = await timeUntil(since, async () => (await statusOf(run)).healthy === run.size.clusters)
+  const pid = pidOf(run.coordinator)
+  run.add({
+    name: 'restart: all clusters healthy; CPU time and peak memory until then',
+    value: `${healthy}; ${seconds(cpuTimeMsOf(pid))}, ${formatMegabytes(readProcessMemory(pid).peak)}`,
+  })
 }
 
-const measure = async ({ coordinator, hosts, place: endpoint }: Processes): Promise<readonly BenchRow[]> => {
-  const send = (message: SimulatedHostsCommand): void => void hosts.send(message)
-  const before = { busy: cpuTimeMsOf(coordinator), memory: readProcessMemory(coordinator) }
-  const open = nextChildMessage<SimulatedHostsStatus>(hosts)
-  send({ do: 'enrol', place: endpoint })
-  const opened = await open
-  if (opened.is !== 'open') throw new Error('the hosts did not enrol')
-  const enrolling = cpuTimeMsOf(coordinator) - before.busy
-  await wait(SETTLE_MS)
-  const { resident } = readProcessMemory(coordinator)
-  const heartbeats = await measureCpuPercent(coordinator, MINUTE_MS)
-  send({ do: 'facts', everyMs: FACTS_EVERY_MS })
-  const all = await measureCpuPercent(coordinator, MINUTE_MS)
-  const each = ((resident - before.memory.resident) * 1000) / HOSTS
-  const beat = `${String(SESSION_TIMEOUTS_MS.heartbeat / 1000)} s`
-  return [
-    {
-      name: `${String(HOSTS)} hosts enrolled, coordinator's processor time`,
-      value: `${(opened.ms / 1000).toFixed(1)} s, ${(enrolling / 1000).toFixed(1)} s`,
-    },
-    { name: 'attempts of theirs that had to be repeated', value: String(opened.lost) },
-    {
-      name: `memory of the coordinator with ${String(HOSTS)} sessions, without`,
-      value: `${formatMegabytes(resident)}, ${formatMegabytes(before.memory.resident)}`,
-    },
-    { name: 'memory of a session', value: `${each.toFixed(0)} kB` },
-    {
-      name: `coordinator with ${String(HOSTS)} sessions, heartbeats every ${beat}`,
-      value: heartbeats,
-      limit: '<= 5 %',
-    },
-    { name: `the same and facts every ${String(FACTS_EVERY_MS / 1000)} s`, value: all },
-  ]
+/** Measures the bundled coordinator with a fleet of clusters whose hosts connect over TLS on loopback. */
+export const measureAgentSessions = async ({
+  hosts = 10_000,
+  clusterSize = 5,
+  profile,
+}: BenchOptions): Promise<readonly BenchRow[]> => {
+  const [began, rows] = [performance.now(), [] as BenchRow[]]
+  const add = (row: BenchRow): void => {
+    rows.push(row)
+    process.stdout.write(`${seconds(performance.now() - began).padStart(8)}  ${row.name}: ${row.value}\n`)
+  }
+  const [clusters, servers] = [Math.ceil(hosts / clusterSize), clusterSize < 3 ? 1 : 3]
+  const seeded = await seedFleet(clusters, { servers, agents: clusterSize - servers })
+  add({
+    name: 'fleet',
+    value: `${String(clusters)} clusters of ${String(servers)} + ${String(clusterSize - servers)}`,
+  })
+  const shipped = mkdtempSync(join(tmpdir(), 'drover-bench-'))
+  const [startBundle, port] = [await bundleCoordinator(shipped), await freePort()]
+  const start = (): ChildProcess => startBundle({ root: seeded.root, uses: 1, port, hasBackups: true })
+  const running: { coordinator: ChildProcess; fleet?: SimulatedHosts } = { coordinator: start() }
+  try {
+    const endpoint = await nextChildMessage<CoordinatorEndpoint>(running.coordinator)
+    const connectingAt = performance.now()
+    const fleet = await simulateHosts(seeded.hosts, endpoint)
+    const run: Run = Object.assign(running, {
+      start,
+      endpoint,
+      fleet,
+      add,
+      size: { hosts: seeded.hosts.length, clusters },
+    })
+    add({
+      name: 'first connection of all hosts',
+      value: await timeUntil(connectingAt, () => isConnected(run)),
+    })
+    await wait(SETTLE_MS)
+    await measureRest(run)
+    if (profile !== undefined) await statusOf(run, { profile: { file: resolve(profile), ms: MEASURE_MS } })
+    await measureLists(run)
+    await measureRestart(run)
+    return rows
+  } finally {
+    await running.fleet?.stop()
+    await stopProcess(running.coordinator)
+    for (const folder of [seeded.root, shipped]) rmSync(folder, { recursive: true, force: true })
+  }
 }

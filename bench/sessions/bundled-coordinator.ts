@@ -4,18 +4,18 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../scripts/bundle/bundle.ts'
 import { readUnitSettings } from '../read-unit.ts'
+import type { CoordinatorOptions } from './messages.ts'
 
 const here = fileURLToPath(new URL('.', import.meta.url))
 const PREBUILT = join(here, '../../packages/coordinator/node_modules/better-sqlite3/prebuilds')
 
 /**
- * Starts the benchmark's coordinator the way it ships: as one bundle, with the options and environment from
- * its systemd unit. The bundle is written to `folder`.
+ * Bundles the benchmark's coordinator into `folder`. Returns a function that starts it the way it ships, with
+ * the options and environment from its systemd unit.
  */
-export const startBundledCoordinator = async (
+export const bundleCoordinator = async (
   folder: string,
-  args: readonly string[],
-): Promise<ChildProcess> => {
+): Promise<(options: CoordinatorOptions) => ChildProcess> => {
   const outFile = join(folder, 'coordinator.mjs')
   const contents = readFileSync(join(here, 'coordinator.ts'), 'utf8')
   const stdin = { contents, resolveDir: here, loader: 'ts' } as const
@@ -23,9 +23,10 @@ export const startBundledCoordinator = async (
   const native = join(folder, 'sqlite.node')
   copyFileSync(join(PREBUILT, `linux-${process.arch}.node`), native)
   const unit = readUnitSettings('drover-coordinator')
-  return fork(outFile, [...args, native], {
-    execArgv: [...unit.options],
-    env: { ...process.env, ...unit.env },
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-  })
+  return (options) =>
+    fork(outFile, [JSON.stringify(options), native], {
+      execArgv: [...unit.options],
+      env: { ...process.env, ...unit.env },
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    })
 }

@@ -34,7 +34,7 @@ type Counts = { lost: number }
 /** A simulated host, with the Nodes of its cluster if it belongs to one. */
 export type BenchHost = { readonly host: ScriptedHost; readonly nodes?: ScriptedNodes }
 
-const parseCredentials = (endpoint: CoordinatorEndpoint): JoinCredentials => {
+export const parseCredentials = (endpoint: CoordinatorEndpoint): JoinCredentials => {
   const key = parsePublicKey(endpoint.key)
   const coordinator = key === null ? null : toVerifyKey(key)
   const read = parseToken('join', endpoint.token)
@@ -96,7 +96,7 @@ export type ConnectedHost = BenchHost & { readonly link: Link }
  * Ignores the error from a closed connection to the coordinator. The host reports its facts again after it
  * reconnects.
  */
-const ignoreLinkClosed = (error: unknown): void => {
+export const ignoreLinkClosed = (error: unknown): void => {
   if (!(error instanceof LinkClosed)) throw error
 }
 

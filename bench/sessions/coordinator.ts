@@ -1,6 +1,9 @@
 // Coordinator for the sessions benchmark. It runs in its own process, so its CPU time and memory can be
 // measured from outside.
+import { writeFileSync } from 'node:fs'
+import { Session } from 'node:inspector/promises'
 import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { formatPublicKey, generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
 import { API_LIMITS } from '../../packages/coordinator/src/api/middleware/limits.ts'
@@ -11,8 +14,17 @@ import { createLog } from '../../packages/coordinator/src/system/log.ts'
 import { start } from '../../packages/coordinator/src/start.ts'
 import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
 import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
-import type { EventLoopDelay, CoordinatorEndpoint } from './messages.ts'
+import type {
+  CoordinatorCommand,
+  CoordinatorEndpoint,
+  CoordinatorOptions,
+  CoordinatorStatus,
+} from './messages.ts'
 import { freePort } from '../../test/kit/free-port.ts'
+import { patchState } from '../../packages/coordinator/src/state/patch-state.ts'
+import { snapshotsOnHost } from '../../packages/coordinator/src/state/reported-snapshots.ts'
+import { overviewFeedOf } from '../../packages/coordinator/src/overview/feed.ts'
+import { CONVERT_BACKUPS_TASK } from '../../packages/coordinator/src/backups/convert-backups.ts'
 
 const DAY_MS = 86_400_000
 
@@ -44,47 +56,72 @@ const makeTokens = async (
   return { token: formatToken(join), api: formatToken(api) }
 }
 
-/**
- * Raises the per-IP rate limit on host connections (normally 20 a second) to the global limit, because all
- * simulated hosts connect from one IP address.
- */
-const policy = {
-  isKnownAddress: () => true,
-  signatures: { perAddress: { perSecond: 300, burst: 300 }, all: { perSecond: 300, burst: 300 } },
-}
-
 /** An API rate limit high enough for the benchmark, which sends far more requests than a user would. */
 const HIGH_RATE_LIMIT = { perSecond: 1_000, burst: 1_000_000, description: '' }
 
-/** Replies to each IPC message with the longest event-loop delay since the previous message. */
-const reportEventLoopDelay = (): void => {
-  const delay = monitorEventLoopDelay({ resolution: 5 })
-  delay.enable()
-  process.on('message', () => {
-    const held: EventLoopDelay = { heldMs: delay.max / 1e6 }
-    delay.reset()
-    process.send?.(held)
-  })
+const recordProfile = async ({ file, ms }: NonNullable<CoordinatorCommand['profile']>): Promise<void> => {
+  const session = new Session()
+  session.connect()
+  await session.post('Profiler.enable')
+  await session.post('Profiler.start')
+  await wait(ms)
+  writeFileSync(file, JSON.stringify((await session.post('Profiler.stop')).profile))
+  session.disconnect()
 }
 
-const serve = async (root: string, uses: number, nativeBinding?: string): Promise<void> => {
+const answerCommands = (context: Context): void => {
+  const delay = monitorEventLoopDelay({ resolution: 20 })
+  delay.enable()
+  const answer = async ({ profile }: CoordinatorCommand): Promise<void> => {
+    if (profile !== undefined) await recordProfile(profile)
+    const { clusters } = await overviewFeedOf(context).current()
+    const status: CoordinatorStatus = {
+      heldMs: delay.max / 1e6,
+      online: [...context.state.live.values()].filter(({ online }) => online).length,
+      healthy: clusters.filter(({ conditions }) => conditions?.length === 0).length,
+    }
+    delay.reset()
+    process.send?.(status)
+  }
+  process.on('message', (command: CoordinatorCommand) => void answer(command))
+}
+
+/** Lists the backups only in memory, after the checks at the start. The next check comes after the run. */
+const addBackups = async ({ state }: Context): Promise<void> => {
+  while (['check-backups', CONVERT_BACKUPS_TASK].some((name) => !state.tasks.get(name)?.lastRun))
+    await wait(10)
+  const backups = [...state.clusters.values()].flatMap(({ settled: { seed } }) =>
+    snapshotsOnHost(state, seed).map(({ opens: _opens, ...snapshot }) => ({
+      snapshot,
+      since: snapshot.at,
+      from: seed,
+      word: 'shared' as const,
+      checkedAt: Date.now(),
+    })),
+  )
+  patchState(state, { backups })
+}
+
+const serve = async (options: CoordinatorOptions, nativeBinding?: string): Promise<void> => {
+  const { root, uses, port = await freePort() } = options
   const dataDir = dataDirAt(root)
-  const port = await freePort()
   await initDataDir(dataDir, {
     version: 1,
     listen: { host: '127.0.0.1', port },
     advertise: [`https://127.0.0.1:${String(port)}`],
   })
-  const { context, url } = await start({
+  const { context, url, stop } = await start({
     dataDir,
     assetsFolder: join(root, 'assets'),
     version: '0.0.0',
     log: createLog('info'),
     ...(nativeBinding === undefined ? {} : { nativeBinding }),
-    policy,
     limits: { ...API_LIMITS, budgets: { ...API_LIMITS.budgets, general: HIGH_RATE_LIMIT } },
   })
-  reportEventLoopDelay()
+  process.once('SIGTERM', () => void stop().then(() => process.exit(0)))
+  process.once('disconnect', () => process.exit(1))
+  if (options.hasBackups === true) await addBackups(context)
+  answerCommands(context)
   const endpoint: CoordinatorEndpoint = {
     url,
     pin: context.keys.pin,
@@ -94,5 +131,5 @@ const serve = async (root: string, uses: number, nativeBinding?: string): Promis
   process.send?.(endpoint)
 }
 
-const [root = '', uses = '0', native] = process.argv.slice(2)
-await serve(root, Number(uses), native)
+const [options = '{}', native] = process.argv.slice(2)
+await serve(JSON.parse(options) as CoordinatorOptions, native)

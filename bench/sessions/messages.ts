@@ -10,31 +10,33 @@ export type CoordinatorEndpoint = {
   readonly api: string
 }
 
-/** Command for the simulated hosts' process: enrol all hosts, or start reporting facts every `everyMs`. */
-export type SimulatedHostsCommand =
-  | { readonly do: 'enrol'; readonly place: CoordinatorEndpoint }
-  | { readonly do: 'facts'; readonly everyMs: number }
+/** `port` defaults to a free one. With `hasBackups`, every reported snapshot counts as backed up. */
+export type CoordinatorOptions = {
+  readonly root: string
+  readonly uses: number
+  readonly port?: number
+  readonly hasBackups?: true
+}
+
+/** Every message is answered with the status. `profile` first records a CPU profile into a file. */
+export type CoordinatorCommand = { readonly profile?: { readonly file: string; readonly ms: number } }
 
 /**
- * Status from the simulated hosts' process: `ready` once the keys are generated, and `open` once all sessions
- * are open, with the time that took.
+ * The coordinator's state, and its longest event-loop delay since the previous query, in ms. `healthy` counts
+ * the clusters in the overview without a failing or unknown condition.
  */
-export type SimulatedHostsStatus =
-  | { readonly is: 'ready' }
-  | { readonly is: 'open'; readonly ms: number; readonly lost: number }
-
-/** The coordinator's longest event-loop delay since the previous query, in ms. */
-export type EventLoopDelay = { readonly heldMs: number }
+export type CoordinatorStatus = { readonly heldMs: number; readonly online: number; readonly healthy: number }
 
 /** Tells the API client process to request `path` sequentially, `times` times. */
 export type ApiTimingJob = {
   readonly place: CoordinatorEndpoint
   readonly path: string
   readonly times: number
+  readonly pauseMs?: number
 }
 
-/** Response times from the API client process, in ascending order. */
-export type ResponseTimes = { readonly ms: readonly number[] }
+/** Response times from the API client process, in ascending order, and the size of the last body. */
+export type ResponseTimes = { readonly ms: readonly number[]; readonly bytes: number }
 
 /** The event stream for the reader process to follow, and the request headers of each session. */
 export type EventStreamReaderJob = {

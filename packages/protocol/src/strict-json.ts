@@ -30,6 +30,8 @@ export const parseStrictJson = (
   text: string,
   limits: StrictJsonLimits = STRICT_JSON_LIMITS,
 ): StrictJsonResult => {
+  const compact = parseCompactJson(text, limits)
+  if (compact !== undefined) return { ok: true, value: compact }
   const reader: Reader = { text, at: 0, depth: 0, limits }
   try {
     if (text.startsWith('\uFEFF')) fail(reader, 'byte-order-mark')
@@ -41,6 +43,38 @@ export const parseStrictJson = (
     if (error instanceof ParseError) return { ok: false, reason: error.reason, at: error.at }
     throw error
   }
+}
+
+/**
+ * Parses text that is exactly what `JSON.stringify` writes, which rules out duplicate keys and other
+ * spellings of a number. The native parser is faster, and its strings don't keep the whole text in memory.
+ * Returns undefined for any other text, and for a value that breaks a rule.
+ */
+const parseCompactJson = (text: string, limits: StrictJsonLimits): unknown => {
+  try {
+    const value: unknown = JSON.parse(text)
+    return isAllowed(value, limits, 0) && JSON.stringify(value) === text ? value : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const isAllowedString = (text: string, limits: StrictJsonLimits): boolean =>
+  text.length <= limits.string && !LONE_SURROGATE.test(text)
+
+const isAllowed = (value: unknown, limits: StrictJsonLimits, depth: number): boolean => {
+  if (typeof value === 'string') return isAllowedString(value, limits)
+  if (typeof value === 'number') return Number.isSafeInteger(value)
+  if (typeof value !== 'object' || value === null) return true
+  if (depth >= limits.depth) return false
+  const isInnerAllowed = (inner: unknown): boolean => isAllowed(inner, limits, depth + 1)
+  if (Array.isArray(value)) return value.length <= limits.array && value.every(isInnerAllowed)
+  const keys = Object.keys(value)
+  return (
+    keys.length <= limits.keys &&
+    keys.every((key) => !FORBIDDEN_KEYS.has(key) && isAllowedString(key, limits)) &&
+    Object.values(value).every(isInnerAllowed)
+  )
 }
 
 type Reader = { readonly text: string; at: number; depth: number; readonly limits: StrictJsonLimits }

@@ -9,25 +9,31 @@ import {
   processOrders,
 } from '../coordinator/scripted-host.ts'
 
-const SERVERS = 3
 const MAX_SECONDS = 200
 
-/** A cluster of three scripted servers, with its Nodes once it is up. */
+export type ClusterShape = { readonly servers: number; readonly agents: number }
+
+/** A cluster of scripted hosts, servers first, with its Nodes once it is up. */
 export type FleetCluster = {
   readonly name: string
   readonly hosts: readonly ScriptedHost[]
+  readonly servers: number
   readonly nodes: ScriptedNodes
 }
 
-const specOf = ({ name, hosts }: FleetCluster): string => `cluster: ${name}
+const namesOf = (hosts: readonly ScriptedHost[]): string =>
+  `{ names: [${hosts.map((host) => host.name).join(', ')}] }`
+
+const specOf = ({ name, hosts, servers }: FleetCluster): string => `cluster: ${name}
 k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
-servers: { names: [${hosts.map((host) => host.name).join(', ')}] }
+servers: ${namesOf(hosts.slice(0, servers))}
+${hosts.length > servers ? `agents: ${namesOf(hosts.slice(servers))}` : ''}
 network: { node: 172.16.0.0/12 }
 `
 
-const hostsOf = (index: number): readonly ScriptedHost[] =>
-  Array.from({ length: SERVERS }, (_, offset) => {
-    const number = index * SERVERS + offset
+const hostsOf = (index: number, size: number): readonly ScriptedHost[] =>
+  Array.from({ length: size }, (_, offset) => {
+    const number = index * size + offset
     const ip = `172.16.${String(number >> 8)}.${String(number & 255)}`
     return makeScriptedHost({ name: `host-${String(number)}`, ip })
   })
@@ -73,11 +79,13 @@ const BATCH_SIZE = 20
 export const makeFleet = async (
   coordinator: TestCoordinator,
   clusters: number,
+  { servers, agents }: ClusterShape = { servers: 3, agents: 0 },
 ): Promise<readonly FleetCluster[]> => {
   const token = await coordinator.token('admin')
   const all = Array.from({ length: clusters }, (_, index) => ({
     name: `site-${String(index)}`,
-    hosts: hostsOf(index),
+    hosts: hostsOf(index, servers + agents),
+    servers,
     nodes: {},
   }))
   for (let from = 0; from < clusters; from += BATCH_SIZE) {

@@ -10,6 +10,7 @@ import { renderDiagnosis } from '../render/resources/conditions.ts'
 import { NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { requireNewFile, writeSupportBundle } from '../support-bundle/write-bundle.ts'
 import { printResult } from '../output.ts'
+import { requireFewClusters } from '../queries/large-fleet.ts'
 
 type Options = { readonly bundle?: string }
 
@@ -27,6 +28,7 @@ type Checked = {
 const runChecks = async (io: Io, cluster: string | undefined): Promise<Checked> => {
   const clusters = await fetchClusters(io, cluster).catch(asCliError)
   if (clusters instanceof CliError) return { clusters: [], reports: [], failure: clusters }
+  requireFewClusters(clusters, 'doctor')
   const hosts = pluralize(clusters.flatMap(({ members }) => members).length, 'host')
   if (clusters.length > 0)
     io.err(`Checking ${hosts} of ${formatNameList(clusters.map(({ name }) => name))}, for 20 s at most.\n`)

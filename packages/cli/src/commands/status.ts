@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import { formatNameList, type RouteResponse } from '@drover/protocol'
+import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -20,14 +20,19 @@ import { renderLines } from '../render/text/render-lines.ts'
 import { watchStatus } from '../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../queries/large-fleet.ts'
 
-const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> =>
+const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonly ClusterStatus[]> =>
   Promise.all(
-    (await fetchClusters(io, name)).map(async (cluster) => ({
-      cluster,
-      run: await fetchClusterRun(io.client(), cluster),
-    })),
+    clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io.client(), cluster) })),
   )
+
+const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> => {
+  const clusters = await fetchClusters(io, name)
+  const shown = clustersToShow(clusters, isLargeFleet(clusters) ? await fetchOverview(io) : null)
+  // The live view takes an empty list to mean that there is no cluster.
+  return withRuns(io, shown.length === 0 ? clusters.slice(0, 1) : shown)
+}
 
 /** A cluster exists only once its first plan is approved, so such a plan is shown here. */
 const noClustersText = async (io: Io): Promise<string> => {
@@ -42,14 +47,19 @@ const noClustersText = async (io: Io): Promise<string> => {
 }
 
 const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
-  const statuses = await fetchStatuses(io, name)
-  if (statuses.length === 0) return noClustersText(io)
+  const clusters = await fetchClusters(io, name)
+  if (clusters.length === 0) return noClustersText(io)
   const overview = await fetchOverview(io)
+  const statuses = await withRuns(io, clustersToShow(clusters, overview))
+  const others = clusters.length - statuses.length
   return [
     ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
     ...statuses.map(({ cluster, run }) =>
       renderClusterStatus(cluster, run, { now: io.now(), columns: io.columns }),
     ),
+    ...(others === 0
+      ? []
+      : [`${String(others)} clusters aren't shown. To list them all: drover get clusters\n`]),
   ].join('\n')
 }
 
@@ -93,14 +103,21 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
   )
 }
 
+/** Returns the clusters that aren't healthy, or null if there is no cluster. */
+const fetchUnhealthy = async (io: Io, name: string | undefined): Promise<readonly string[] | null> => {
+  const overview = name === undefined ? await fetchOverview(io) : null
+  if (overview !== null && isLargeFleet(overview.clusters)) return unhealthyClustersIn(overview)
+  const reports = await listConditions(io, name)
+  return reports.length === 0 ? null : reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
+}
+
 /** Having no cluster fails too, so that a check against the wrong coordinator doesn't pass. */
 const throwUnlessHealthy = async (io: Io, name: string | undefined): Promise<void> => {
-  const reports = await listConditions(io, name)
-  if (reports.length === 0)
+  const names = await fetchUnhealthy(io, name)
+  if (names === null)
     throw new CliError(3, 'there is no cluster to check', {
       remedy: 'To see which coordinator this is: drover version',
     })
-  const names = reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
   const [first] = names
   if (first !== undefined)
     throw new CliError(3, `${formatNameList(names)} ${names.length === 1 ? "isn't" : "aren't"} healthy`, {

@@ -1,6 +1,7 @@
 import type { ClusterConditions } from '@drover/protocol'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { requireFewClusters } from './large-fleet.ts'
 
 /** Fetches a cluster's conditions. Returns null if the cluster is unknown or the coordinator is too old. */
 export const fetchConditions = (io: Io, name: string): Promise<ClusterConditions | null> =>
@@ -20,12 +21,15 @@ export const explainNotFound = async (io: Io, name: string, error: unknown): Pro
 }
 
 /** Fetches the conditions of one cluster, or of all. */
-export const listConditions = async (io: Io, cluster: string | undefined): Promise<ClusterConditions[]> =>
-  Promise.all(
-    (cluster === undefined ? await io.client().call('cluster.list') : [{ name: cluster }]).map(({ name }) =>
+export const listConditions = async (io: Io, cluster: string | undefined): Promise<ClusterConditions[]> => {
+  const clusters = cluster === undefined ? await io.client().call('cluster.list') : [{ name: cluster }]
+  requireFewClusters(clusters, 'get conditions')
+  return Promise.all(
+    clusters.map(({ name }) =>
       io
         .client()
         .call('condition.list', { params: { name } })
         .catch((error: unknown) => explainNotFound(io, name, error)),
     ),
   )
+}

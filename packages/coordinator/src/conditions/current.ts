@@ -2,10 +2,10 @@ import type { ClusterResponse } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { EMPTY_HISTORIES } from '../state/condition-memory.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { readPendingPlans } from '../store/plans.ts'
+import { pendingPlansOf } from '../state/pending-plans.ts'
 import { mapYielding } from '../system/map-yielding.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
-import { cachedClusterView } from '../views/cached-clusters.ts'
+import { cachedClusterView, isSteadyView } from '../views/cached-clusters.ts'
 import { evaluateConditions, type EvaluationWithHistory } from './evaluate.ts'
 import { readConditionInput } from './read-input.ts'
 import { isTrue } from './verdict.ts'
@@ -25,6 +25,10 @@ export type CurrentConditions = EvaluationWithHistory & {
 
 const cacheOf = memoizeByIdentity((_view: ClusterResponse): { last?: CurrentConditions } => ({}))
 
+/** Grace periods apply only to faults, so a healthy, steady cluster's result lasts as long as its view. */
+const isCurrent = (state: Deps['state'], { at, view, isHealthy }: CurrentConditions, now: number): boolean =>
+  now - at < MAX_AGE_MS || (isHealthy && isSteadyView(state, view))
+
 /** Evaluates a cluster's conditions from its cached view, and remembers their history. */
 export const conditionsOfView = (
   context: Deps,
@@ -32,7 +36,7 @@ export const conditionsOfView = (
   view: ClusterResponse,
 ): CurrentConditions => {
   const [{ state }, at, cache] = [context, context.now(), cacheOf(view)]
-  if (cache.last !== undefined && at - cache.last.at < MAX_AGE_MS) return cache.last
+  if (cache.last !== undefined && isCurrent(state, cache.last, at)) return cache.last
   const { history = EMPTY_HISTORIES, verifiedRun = null } = state.conditions.get(row.name) ?? {}
   const evaluation = evaluateConditions(readConditionInput(context, row, view), history)
   const isHealthy = Object.values(evaluation.cluster).every(isTrue)
@@ -51,7 +55,7 @@ export const currentConditions = async (
   context: Deps,
   names: readonly string[] = [...context.state.clusters.keys()],
 ): Promise<readonly CurrentConditions[]> => {
-  const pending = await readPendingPlans(context.db)
+  const pending = await pendingPlansOf(context)
   const all = await mapYielding(names, (name) => {
     const row = context.state.clusters.get(name)
     if (row === undefined) return []

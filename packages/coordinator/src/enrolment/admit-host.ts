@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   readCapabilityLevel,
   DroverError,
@@ -16,6 +17,7 @@ import type {
 } from '@drover/protocol/node'
 import { commit, commitHostReport } from '../context/commit.ts'
 import type { ChangeDeps, Context } from '../context/context.ts'
+import { bufferHostReport } from '../context/host-reports.ts'
 import { hostIdOf } from '../system/ids.ts'
 import { readJoinRightExpiry } from '../store/api-tokens.ts'
 import type { Changes } from '../store/changes.ts'
@@ -175,7 +177,10 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
     findings: [...known.findings, ...findings],
   }
   const events = findings.map((message) => ({ at: context.now(), host: row.name, said: message }))
-  await commitHostReport(context, { hosts: [row], events })
+  // After a restart of the coordinator, a whole fleet reconnects with nothing new to store.
+  const { lastSeen, inventory, facts } = known
+  if (isDeepStrictEqual({ ...row, lastSeen, inventory, facts }, known)) bufferHostReport(context, row)
+  else await commitHostReport(context, { hosts: [row], events })
   return admitted(row)
 }
 

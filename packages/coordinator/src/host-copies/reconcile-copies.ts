@@ -22,6 +22,8 @@ import { type OwnRelease, readOwnRelease } from './own-release.ts'
 import type { CopyOrderDeps } from './read-copy.ts'
 import { recordOrderResult } from './record-results.ts'
 import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from './update-placement.ts'
+import { recheckIntervalOf } from '../state/recheck-interval.ts'
+import { type CacheEntry, validCacheEntry } from '../state/cache-entry.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
@@ -31,6 +33,8 @@ const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
 /** Most runs end within this time. After it, copies go to the hosts that have no step of the run. */
 const YIELD_TO_RUN_MS = 2 * MINUTE_MS
 const FIRST_CHALLENGE_AFTER_MS = 10 * MINUTE_MS
+/** While no order is open. */
+const PASSES_PER_PLACEMENT = 4
 const DELETED_CLUSTER_RETENTION_MS = 30 * DAY_MS
 
 /** What is read once, or once a day. */
@@ -130,21 +134,38 @@ const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
   }
 }
 
+const hasOpenOrders = ({ hostCopies }: FleetState): boolean =>
+  [...hostCopies.holders.values()].some(({ openOrder }) => openOrder !== null)
+
 /**
  * Returns the function that makes one pass: it applies the hosts' results, chooses the holders, publishes
  * their copies, and sends each its next order.
  */
 export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
   let surroundings: Surroundings | null = null
+  let placed: CacheEntry<ReadonlyMap<string, SeriesPlacement>> | undefined
+  let restUntil = 0
   return async (context) => {
-    const { state } = context
+    const [{ state }, from] = [context, context.now()]
+    const settings = await readBackupHostSettings(context.db)
+    // Both the placement and the pass visit the whole fleet, so a large one repeats them less often.
+    const sources = [state.hosts.size, state.clusters.size, JSON.stringify(settings)]
+    placed = validCacheEntry(placed, sources, from) ?? undefined
+    if (placed !== undefined && from < restUntil && !hasOpenOrders(state)) return
     surroundings = await readSurroundings(context, surroundings)
     const archives = localArchives(state)
     const local = new Map(archives.map((own) => [backupPathOf(own.manifest), own]))
     for (const holder of state.hostCopies.holders.values()) await recordOrderResult(context, holder, local)
-    const settings = await readBackupHostSettings(context.db)
-    const localHosts = findLocalHosts(context, surroundings.machineId)
-    const placements = await updatePlacement(context, { settings, local: localHosts })
+    placed ??= {
+      sources,
+      from,
+      to: from + recheckIntervalOf(state),
+      made: await updatePlacement(context, {
+        settings,
+        local: findLocalHosts(context, surroundings.machineId),
+      }),
+    }
+    restUntil = from + recheckIntervalOf(state) / PASSES_PER_PLACEMENT
     const pass: CopyPass = {
       state,
       local,
@@ -152,7 +173,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
       installation: installationIdOf(context.keys.kek),
       budgetBytes: settings.budgetBytes,
       copyable: Map.groupBy(archives.filter(isCopyable), ({ manifest }) => backupSeriesOf(manifest)),
-      duties: dutiesOf(placements),
+      duties: dutiesOf(placed.made),
       expired: surroundings.expired,
       release: surroundings.release,
       isDeleted: await readIsDeleted(context),
@@ -160,7 +181,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
     }
     state.hostCopies.isDeleted = pass.isDeleted
     trackHolders(pass)
-    publishLocations(context, pass, localHosts)
+    publishLocations(context, pass, state.hostCopies.localHosts)
     await sendOrders(context, pass)
   }
 }

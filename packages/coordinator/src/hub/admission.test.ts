@@ -52,3 +52,15 @@ describe('signature check budget under 100,000 attempts in 100 seconds', () => {
     expect(allowed).toBeLessThanOrEqual(300 + 300)
   })
 })
+
+it("hosts behind one address reconnect at the total rate, but one that keeps reconnecting doesn't", () => {
+  const admitted = (nodeIdAt: (at: number) => string): number => {
+    const limiter = admission()
+    return Array.from({ length: 1_000 }, (_, at) => at).filter((at) => {
+      if (!limiter.spendSignature('10.0.0.1', at * 4)) return false
+      limiter.refundSignature('10.0.0.1', nodeIdAt(at))
+      return true
+    }).length
+  }
+  expect([admitted(String), admitted(() => 'one')]).toEqual([1_000, 120])
+})

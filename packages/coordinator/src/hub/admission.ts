@@ -10,6 +10,11 @@ export type HandshakeLimiter = {
   enter: (address: string) => { leave: () => void } | null
   /** Charges one signature check. Returns false if the per-address or total budget is exceeded. */
   spendSignature: (address: string, now: number) => boolean
+  /**
+   * Returns the charge to the address when a host opens its first session since the start, so that a fleet
+   * behind one NAT gateway or load balancer reconnects at the total rate.
+   */
+  refundSignature: (address: string, nodeId: string) => void
   /** Records that an address opened (+1) or closed (-1) a session. */
   noteSession: (address: string, change: 1 | -1) => void
 }
@@ -29,7 +34,8 @@ export const createHandshakeLimiter = (policy: HubLimits): HandshakeLimiter => {
   const sessions = new Map<string, number>()
   const budgets = new Map<string, TokenBucket>()
   const all = createTokenBucket(policy.signatures.all)
-  let waitingInAll = 0
+  const refunded = new Set<string>()
+  let [waitingInAll, lastSpentAt] = [0, 0]
 
   const count = (counts: Map<string, number>, address: string, change: number): void => {
     const next = (counts.get(address) ?? 0) + change
@@ -65,7 +71,15 @@ export const createHandshakeLimiter = (policy: HubLimits): HandshakeLimiter => {
       }
       return { leave }
     },
-    spendSignature: (address, now) => budgetOf(address, now).take(now) && all.take(now),
+    spendSignature: (address, now) => {
+      lastSpentAt = now
+      // An address isn't charged for a check that the total budget refuses.
+      return all.wait(now) === 0 && budgetOf(address, now).take(now) && all.take(now)
+    },
+    refundSignature: (address, nodeId) => {
+      if (!refunded.has(nodeId)) budgets.get(address)?.refund(lastSpentAt)
+      refunded.add(nodeId)
+    },
     noteSession: (address, change) => {
       count(sessions, address, change)
     },

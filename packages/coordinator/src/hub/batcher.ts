@@ -5,7 +5,7 @@ export type Batcher = { add: (work: () => void) => void }
  * A batch pauses for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it never blocks API requests for
  * long.
  */
-const [MAX_BUSY_MS, PAUSE_MS] = [5, 20]
+const [MAX_BUSY_MS, PAUSE_MS] = [10, 10]
 
 /**
  * Creates a batcher. A batch starts `everyMs` after its first work item is added, and no timer runs while

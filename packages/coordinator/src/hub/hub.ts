@@ -67,7 +67,8 @@ export const createHub = <M extends HubMessageSchemas>(options: HubOptions<M>): 
     })
   }
   const livenessTimer = setInterval(() => {
-    for (const open of roster.all()) open.checkAlive(options.monotonic())
+    const now = options.monotonic()
+    for (const open of roster.all()) open.checkAlive(now)
   }, policy.times.check)
   livenessTimer.unref()
   return {
@@ -119,7 +120,7 @@ const connectionContext = <M extends HubMessageSchemas>(
   internals: HubInternals,
   origin: Origin,
 ): ConnectionContext => {
-  const { identity, monotonic, messages } = options
+  const { identity, monotonic, messages, decoders = {} } = options
   const { policy, admission, roster, batcher } = internals
   const events = options.events ?? {}
   const handshake = {
@@ -138,7 +139,7 @@ const connectionContext = <M extends HubMessageSchemas>(
       helloMs: policy.times.hello,
       onRejected: (rejection) => events.onRejected?.(rejection),
     },
-    session: { key: identity.key, messages, handlers, policy, batcher, events, monotonic },
+    session: { key: identity.key, messages, handlers, decoders, policy, batcher, events, monotonic },
     onOpen: roster.add,
     onClosed: roster.remove,
     onAuthenticated: origin.onAuthenticated,
@@ -159,7 +160,7 @@ const offeredLimits = (policy: HubLimits) => ({
  */
 const withSessionLimit = (decide: AdmissionPolicy, internals: HubInternals): AdmissionPolicy => {
   const busy: AdmissionDecision = { ok: false, code: 'busy', retryAfterMs: 30_000 }
-  const isFull = (): boolean => internals.roster.all().length >= internals.policy.maxSessions
+  const isFull = (): boolean => internals.roster.size() >= internals.policy.maxSessions
   return {
     tokenKey: decide.tokenKey,
     enrol: async (greeting) => (isFull() ? busy : decide.enrol(greeting)),

@@ -8,6 +8,7 @@ export { createHub, type Hub } from './hub.ts'
 export { HTTP_SERVER_LIMITS, DEFAULT_HUB_LIMITS, MAX_HEADERS, type HubLimits } from './policy.ts'
 export type {
   DuplicateSession,
+  HubDecoder,
   HubEvents,
   MessageArrival,
   HubHandler,

@@ -33,6 +33,11 @@ export type HubLimits = {
    */
   inventoryRequestTypes: ReadonlySet<string>
   /**
+   * Message types whose acknowledgement no host waits for. An idle host gets it with the next other one, such
+   * as a heartbeat's, which saves a signature and a write.
+   */
+  lazyAckTypes: ReadonlySet<string>
+  /**
    * Returns true if enrolled hosts are known to use the address. Addresses with an open session always count
    * as known.
    */
@@ -63,6 +68,7 @@ export const DEFAULT_HUB_LIMITS: HubLimits = {
   maxSessions: 16_384,
   classes: {},
   inventoryRequestTypes: new Set(),
+  lazyAckTypes: new Set(),
   isKnownAddress: () => false,
 }
 

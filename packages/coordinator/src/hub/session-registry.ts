@@ -12,6 +12,7 @@ export type SessionRegistry = {
   remove: (open: OpenSession, code: number) => void
   get: (nodeId: string) => OpenSession | undefined
   all: () => OpenSession[]
+  size: () => number
 }
 
 export const createSessionRegistry = (events: HubEvents, admission: HandshakeLimiter): SessionRegistry => {
@@ -24,6 +25,7 @@ export const createSessionRegistry = (events: HubEvents, admission: HandshakeLim
       byNode.set(session.nodeId, open)
       added.add(open)
       admission.noteSession(rateLimitKeyOfIp(session.address), 1)
+      admission.refundSignature(rateLimitKeyOfIp(session.address), session.nodeId)
       if (older !== undefined) {
         events.onDuplicate?.({ older: older.session, newer: session })
         older.session.close(CLOSE_CODES.superseded)
@@ -39,5 +41,6 @@ export const createSessionRegistry = (events: HubEvents, admission: HandshakeLim
     },
     get: (nodeId) => byNode.get(nodeId),
     all: () => [...byNode.values()],
+    size: () => byNode.size,
   }
 }

@@ -4,6 +4,7 @@ import {
   parseJsonBytesAs,
   type AdmittedHost,
   type FrameContent,
+  type JsonResult,
   type SigningKey,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
@@ -14,7 +15,7 @@ import { createFrameWriter } from './outgoing.ts'
 import { bodyLimitOf, type HubLimits } from './policy.ts'
 import { createHostRateLimits, type HostRateLimits } from './rates.ts'
 import type { Batcher } from './batcher.ts'
-import type { HubEvents, HubHandler, HubMessageSchemas, HubSession } from './types.ts'
+import type { HubDecoder, HubEvents, HubHandler, HubMessageSchemas, HubSession } from './types.ts'
 
 /**
  * The dependencies of a session. `onFirstFrame` is called once, when the host's first valid frame proves that
@@ -24,6 +25,7 @@ export type SessionContext = {
   key: SigningKey
   messages: HubMessageSchemas
   handlers: Readonly<Record<string, HubHandler<never>>>
+  decoders: Readonly<Partial<Record<string, HubDecoder<unknown>>>>
   policy: HubLimits
   batcher: Batcher
   events: HubEvents
@@ -49,6 +51,7 @@ type SessionState = {
   rates: HostRateLimits
   inbox: ReturnType<typeof createSessionInbox>
   acks: ReturnType<typeof createAckBatcher>
+  isIdle: () => boolean
 }
 
 /** Creates the session of a host admitted on this socket. It counts as open from its first frame. */
@@ -88,7 +91,8 @@ export const createSession = (
   const acks = createAckBatcher(outgoing.acknowledge)
   const flow = { pause: () => socket.pause(), resume: () => socket.resume() }
   const inbox = createSessionInbox(flow, () => close(CLOSE_CODES.internal))
-  const current: SessionState = { socket, session, context, rates, inbox, acks }
+  const isIdle = (): boolean => context.monotonic() - lastSentAt > context.policy.times.idle
+  const current: SessionState = { socket, session, context, rates, inbox, acks, isIdle }
   let isOpen = false
   const processFrame = (data: Buffer, at: number): void => {
     if (isClosed) return
@@ -102,7 +106,6 @@ export const createSession = (
     const fault = dispatchFrame(current, result.frame, at)
     if (fault !== null) close(fault)
   }
-  const isIdle = (): boolean => context.monotonic() - lastSentAt > context.policy.times.idle
   const frameQueue = createFrameQueue({
     batcher: context.batcher,
     monotonic: context.monotonic,
@@ -136,7 +139,7 @@ const dispatchFrame = (current: SessionState, frame: FrameContent, at: number): 
 }
 
 const dispatchData = (current: SessionState, frame: FrameContent, at: number): CloseCode | null => {
-  const { context, session, inbox, acks, socket } = current
+  const { context, session, inbox, acks } = current
   const { t, id } = frame.header
   const schema = Object.hasOwn(context.messages, t) ? context.messages[t] : undefined
   const handler = Object.hasOwn(context.handlers, t) ? context.handlers[t] : undefined
@@ -144,7 +147,7 @@ const dispatchData = (current: SessionState, frame: FrameContent, at: number): C
   if (frame.body.length > bodyLimitOf(context.policy, t)) return CLOSE_CODES.tooLarge
   const rate = current.rates.takeMessage(t, frame.body.length, context.monotonic())
   if (rate === 'close') return CLOSE_CODES.rate
-  const body = parseJsonBytesAs(schema, frame.body)
+  const body = decodeBody(current, schema, frame)
   if (!body.ok) return CLOSE_CODES.malformed
   if (rate === 'drop') acks.add(id)
   else
@@ -152,9 +155,21 @@ const dispatchData = (current: SessionState, frame: FrameContent, at: number): C
       await handle(current, t, async () =>
         handler(session, body.value as never, { id, waitedMs: context.monotonic() - at }),
       )
-      if (socket.readyState === WebSocket.OPEN) acks.add(id)
+      acknowledge(current, t, id)
     })
   return null
+}
+
+const decodeBody = (
+  { context, session }: SessionState,
+  schema: HubMessageSchemas[string],
+  { header, body }: FrameContent,
+): JsonResult<unknown> => context.decoders[header.t]?.(session, body) ?? parseJsonBytesAs(schema, body)
+
+const acknowledge = ({ socket, context, acks, isIdle }: SessionState, t: string, id: string): void => {
+  if (socket.readyState !== WebSocket.OPEN) return
+  if (context.policy.lazyAckTypes.has(t) && isIdle()) acks.addLazily(id)
+  else acks.add(id)
 }
 
 const handle = async (current: SessionState, t: string, work: () => Promise<void>): Promise<void> => {

@@ -1,5 +1,10 @@
 import type { CloseCode, HelloBody, HostAdmissionState, RefuseCode } from '@drover/protocol/wire'
-import type { AdmissionPolicy, CoordinatorHandshakeIdentity, SessionOffer } from '@drover/protocol/node'
+import type {
+  AdmissionPolicy,
+  CoordinatorHandshakeIdentity,
+  JsonResult,
+  SessionOffer,
+} from '@drover/protocol/node'
 import type * as z from 'zod'
 import type { HubLimits } from './policy.ts'
 
@@ -30,6 +35,9 @@ export type MessageArrival = { readonly id: string; readonly waitedMs: number }
 
 /** Handles a message and resolves once its effect is durable. Only then is the message acknowledged. */
 export type HubHandler<Body> = (session: HubSession, body: Body, arrival: MessageArrival) => Promise<void>
+
+/** Parses and validates a message's body, with the same result as its schema. */
+export type HubDecoder<Body> = (session: HubSession, bytes: Uint8Array) => JsonResult<Body>
 
 export type HubHandlers<M extends HubMessageSchemas> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
 
@@ -63,6 +71,8 @@ export type HubOptions<M extends HubMessageSchemas> = {
   offer: (hello?: HelloBody) => Omit<SessionOffer, 'limits'>
   messages: M
   handlers: HubHandlers<M>
+  /** Faster replacements for the schemas of some messages. */
+  decoders?: { readonly [T in keyof M]?: HubDecoder<z.infer<M[T]>> }
   policy?: Partial<HubLimits>
   events?: HubEvents
 }

@@ -169,9 +169,7 @@ const overtakenBy = ({ state }: Deps, order: OrderRow): OrderRow | undefined =>
  * change that a newer one has superseded is withdrawn instead, and planned again later.
  */
 export const resendOpenOrders = async (context: Deps, host: string): Promise<void> => {
-  const open = [...context.state.orders.values()].filter(
-    (order) => order.host === host && order.endedAt === null,
-  )
+  const open = context.state.orders.where('host', host).filter((order) => order.endedAt === null)
   for (const order of open.toSorted((a, b) => a.createdAt - b.createdAt)) {
     const newer = overtakenBy(context, order)
     if (newer === undefined) await sendOrder(context, order)

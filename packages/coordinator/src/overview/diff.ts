@@ -6,6 +6,11 @@ type Named = { readonly name: string }
 
 const diffByName = <T extends Named>(before: readonly T[], after: readonly T[]) => {
   if (before === after) return { changed: [], gone: [] }
+  if (before.length === after.length && after.every(({ name }, at) => name === before[at]?.name))
+    return {
+      changed: after.filter((one, at) => one !== before[at] && !isDeepStrictEqual(one, before[at])),
+      gone: [],
+    }
   const left = new Map(before.map((one) => [one.name, one]))
   const changed = after.filter((one) => {
     const known = left.get(one.name)
@@ -43,9 +48,9 @@ export const clustersLosingHosts = (
     ...(gone?.hosts ?? []).map((name) => [name, null] as const),
   ])
   return new Set(
-    before.hosts.flatMap(({ name, cluster }) =>
-      cluster !== null && now.has(name) && now.get(name) !== cluster ? [cluster] : [],
-    ),
+    before.hosts
+      .filter(({ name, cluster }) => now.has(name) && now.get(name) !== cluster)
+      .flatMap(({ cluster }) => cluster ?? []),
   )
 }
 

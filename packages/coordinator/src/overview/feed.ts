@@ -14,7 +14,7 @@ export type OverviewDeps = Pick<
 /** Receives each change, together with the resulting overview. */
 export type OverviewSubscriber = (change: OverviewChange, overview: Overview) => void
 
-/** Provides the live overview. It is computed only on demand, and shared by all readers. */
+/** Provides the live overview. It is computed on demand, and shared by all readers. */
 export type OverviewFeed = {
   /** Returns the current overview. While nothing changes, the same object is returned for up to a second. */
   readonly current: () => Promise<Overview>

@@ -1,20 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { HostId, HostOverview } from '@drover/protocol'
-import type { HostRow } from '../store/hosts.ts'
 import type { FleetState } from '../state/fleet-state.ts'
-import { buildHostEntry, type HostMembership } from './host-entry.ts'
+import { buildHostEntry, hostEntrySourcesOf, type HostMembership } from './host-entry.ts'
 
 /** A host's overview entry, and the inputs it was built from. */
 type CachedEntry = {
-  readonly row: HostRow
-  readonly live: unknown
-  readonly part: string | undefined
+  readonly sources: readonly unknown[]
   readonly entry: HostOverview
 }
 
 /** Returns the overview entries of all hosts, after refreshing all of them or `only` the given ones. */
 type HostEntries = (
-  memberships: ReadonlyMap<HostId, HostMembership>,
+  memberships: Pick<ReadonlyMap<HostId, HostMembership>, 'get'>,
   only?: Iterable<HostId>,
 ) => readonly HostOverview[]
 
@@ -27,17 +24,18 @@ export const createHostEntryCache = (state: FleetState): HostEntries => {
   let entries: readonly HostOverview[] = []
   /** Refreshes one host's entry. Returns true if it changed or was removed. */
   const refresh = (id: HostId, membership: HostMembership | undefined): boolean => {
-    const [row, live, cached] = [state.hosts.get(id), state.live.get(id), cache.get(id)]
+    const [row, cached] = [state.hosts.get(id), cache.get(id)]
     if (row === undefined) return cache.delete(id)
-    const part = JSON.stringify(membership)
-    if (cached?.row === row && cached.live === live && cached.part === part) return false
+    const sources = hostEntrySourcesOf(state, row, membership)
+    if (cached?.sources.every((source, at) => source === sources[at]) === true) return false
     const fresh = buildHostEntry(state, row, membership)
     const entry = cached !== undefined && isDeepStrictEqual(cached.entry, fresh) ? cached.entry : fresh
-    cache.set(id, { row, live, part, entry })
+    cache.set(id, { sources, entry })
     return entry === fresh
   }
-  return (memberships, only = new Set([...state.hosts.keys(), ...cache.keys()])) => {
-    const changed = [...only].filter((id) => refresh(id, memberships.get(id)))
+  return (memberships, only) => {
+    const ids = only ?? [...state.hosts.keys(), ...[...cache.keys()].filter((id) => !state.hosts.has(id))]
+    const changed = [...ids].filter((id) => refresh(id, memberships.get(id)))
     if (changed.length > 0) entries = [...cache.values()].map(({ entry }) => entry)
     return entries
   }

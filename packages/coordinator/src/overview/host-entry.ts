@@ -67,6 +67,31 @@ const roundedClockOffset = (ms: number | null): number | null => {
     : Math.round(ms / CLOCK_OFFSET_MS.step) * CLOCK_OFFSET_MS.step
 }
 
+/** Lists everything that {@link buildHostEntry} reads, for comparison by identity. */
+export const hostEntrySourcesOf = (
+  { live }: FleetState,
+  row: HostRow,
+  membership: HostMembership | undefined,
+): readonly unknown[] => {
+  const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
+  // Every report replaces the row, so only an offline host's is compared as a whole.
+  const { name, state, findings, address, labels, agentVersion, facts, inventory } = row
+  const clock = roundedClockOffset(clockOffsetMs)
+  return [
+    online || row,
+    membership,
+    clock,
+    name,
+    state,
+    findings,
+    address,
+    labels,
+    agentVersion,
+    facts?.value,
+    inventory.sections,
+  ]
+}
+
 /** Builds a host's entry in the live overview. It contains no ages, so it changes only when the host does. */
 export const buildHostEntry = (
   { live }: FleetState,

@@ -28,10 +28,11 @@ const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
   return run !== undefined && isRunActive(run)
 }
 
-/** Returns the step that each host is currently running. */
-export const runningStepsByHost = ({ orders }: FleetState): ReadonlyMap<HostId, Message> =>
+/** Returns the step that each host of a cluster is currently running. */
+const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMap<HostId, Message> =>
   new Map(
-    [...orders.values()]
+    orders
+      .where('cluster', cluster)
       .filter(isClusterOrder)
       .filter(({ endedAt, state }) => endedAt === null && state.kind !== 'abandoned')
       .map((order) => [order.host, describeStep(order.kind, stepParamsOf(order))]),
@@ -80,11 +81,9 @@ const nodeOf = ({ node, online }: Member): HostMembership['others']['node'] =>
   node === 'cordoned' && !online ? null : NODES[node]
 
 /** Returns each member host's role, etcd status and current step, as its cluster sees them. */
-export const hostMembershipsOf = (
-  observed: ObservedCluster,
-  steps: ReadonlyMap<HostId, Message>,
-): ReadonlyMap<HostId, HostMembership> => {
+export const hostMembershipsOf = (observed: ObservedCluster): ReadonlyMap<HostId, HostMembership> => {
   const { state, row, view, now } = observed
+  const steps = runningStepsByHost(state, row.name)
   const ids = new Map(memberHostsOf(state, row.settled.roles).map(({ name, id }) => [name, id]))
   const hasFreshServerReport = view.members.some(
     ({ role, online, stale }) => role === 'server' && online && !stale,

@@ -4,11 +4,14 @@ import type { Context } from '../context/context.ts'
 import { conditionsOfView } from '../conditions/current.ts'
 import { overviewConditionsOf } from '../conditions/responses.ts'
 import { cachedClusterView } from '../views/cached-clusters.ts'
-import { readPendingPlans } from '../store/plans.ts'
+import { clusterOfHost } from '../state/fleet-state.ts'
+import { pendingPlansOf } from '../state/pending-plans.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { createYielder } from '../system/map-yielding.ts'
 import { createHostEntryCache } from './host-entries.ts'
 import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import type { HostMembership } from './host-entry.ts'
-import { hostMembershipsOf, runningStepsByHost } from './membership.ts'
+import { hostMembershipsOf } from './membership.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime'>
 
@@ -24,42 +27,58 @@ type CachedCluster = {
   readonly memberships: ReadonlyMap<HostId, HostMembership>
 }
 
+/** Keeps the objects that are unchanged, so that comparing and serialising the overview can skip them. */
+const reuse = <T>(before: T | undefined, after: T): T =>
+  before !== undefined && isDeepStrictEqual(before, after) ? before : after
+
+const refreshCluster = async (
+  context: Deps,
+  row: ClusterRow,
+  { cached, pending }: { readonly cached: CachedCluster | undefined; readonly pending: string | null },
+): Promise<CachedCluster> => {
+  const [{ state }, now] = [context, context.now()]
+  const view = cachedClusterView(state, row, { now, pending })
+  const conditions = overviewConditionsOf(context, conditionsOfView(context, row, view))
+  if (cached?.view === view)
+    return isDeepStrictEqual(cached.entry.conditions, conditions)
+      ? cached
+      : { ...cached, entry: { ...cached.entry, conditions } }
+  const observed = { state, row, view, now }
+  const memberships = new Map(
+    [...hostMembershipsOf(observed)].map(([id, one]) => [id, reuse(cached?.memberships.get(id), one)]),
+  )
+  const entry = await buildClusterEntry(context, observed, await pendingEntryOf(context, pending, cached))
+  return { view, memberships, entry: reuse(cached?.entry, { ...entry, conditions }) }
+}
+
+const pendingEntryOf = async (
+  context: Deps,
+  plan: string | null,
+  cached: CachedCluster | undefined,
+): Promise<ClusterOverview['pending']> => {
+  if (plan === null) return null
+  return cached?.view.pending === plan ? cached.entry.pending : pendingPlanEntry(context, plan)
+}
+
 const refreshClusters = async (
   context: Deps,
   before: ReadonlyMap<string, CachedCluster>,
 ): Promise<ReadonlyMap<string, CachedCluster>> => {
-  const { state } = context
-  const plans = new Map<string, ClusterOverview['pending']>()
-  const pending = await readPendingPlans(context.db)
-  for (const [name, id] of pending) {
-    const cached = before.get(name)
-    plans.set(name, cached?.view.pending === id ? cached.entry.pending : await pendingPlanEntry(context, id))
-  }
-  const [now, steps] = [context.now(), runningStepsByHost(state)]
-  const entries = [...state.clusters].map(async ([name, row]): Promise<readonly [string, CachedCluster]> => {
-    const view = cachedClusterView(state, row, { now, pending: pending.get(name) ?? null })
-    const cached = before.get(name)
-    const conditions = overviewConditionsOf(context, conditionsOfView(context, row, view))
-    if (cached?.view === view)
-      return isDeepStrictEqual(cached.entry.conditions, conditions)
-        ? [name, cached]
-        : [name, { ...cached, entry: { ...cached.entry, conditions } }]
-    const observed = { state, row, view, now }
-    const memberships = hostMembershipsOf(observed, steps)
-    return [
+  const [plans, yieldIfDue] = [await pendingPlansOf(context), createYielder()]
+  const after = new Map<string, CachedCluster>()
+  for (const [name, row] of context.state.clusters) {
+    after.set(
       name,
-      {
-        view,
-        memberships,
-        entry: { ...(await buildClusterEntry(context, observed, plans.get(name) ?? null)), conditions },
-      },
-    ]
-  })
-  return new Map(await Promise.all(entries))
+      await refreshCluster(context, row, { cached: before.get(name), pending: plans.get(name) ?? null }),
+    )
+    await yieldIfDue()
+  }
+  return after
 }
 
-const k3sStatesOf = (hosts: readonly HostOverview[]): string =>
-  JSON.stringify(hosts.map(({ k3s, fatal }) => [k3s, fatal]))
+const hasSameK3sStates = (before: readonly HostOverview[], after: readonly HostOverview[]): boolean =>
+  before.length === after.length &&
+  after.every(({ k3s, fatal }, at) => k3s === before[at]?.k3s && fatal === before[at].fatal)
 
 /**
  * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
@@ -70,17 +89,18 @@ export const createOverviewEntryReader = (
 ): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
   const hostsWith = createHostEntryCache(context.state)
   let clusters: ReadonlyMap<string, CachedCluster> = new Map()
-  let memberships: ReadonlyMap<HostId, HostMembership> = new Map()
+  const memberships = {
+    get: (id: HostId) => clusters.get(clusterOfHost(context.state, id)?.name ?? '')?.memberships.get(id),
+  }
   let entries: readonly ClusterOverview[] = []
   let hosts: readonly HostOverview[] = []
   return async (only) => {
     if (only !== undefined) {
       const before = hosts
       hosts = hostsWith(memberships, only)
-      if (hosts === before || k3sStatesOf(hosts) === k3sStatesOf(before)) return { clusters: entries, hosts }
+      if (hosts === before || hasSameK3sStates(before, hosts)) return { clusters: entries, hosts }
     }
     clusters = await refreshClusters(context, clusters)
-    memberships = new Map([...clusters.values()].flatMap((one) => [...one.memberships]))
     entries = [...clusters.values()].map(({ entry }) => entry)
     hosts = hostsWith(memberships)
     return { clusters: entries, hosts }

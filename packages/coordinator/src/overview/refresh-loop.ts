@@ -13,6 +13,9 @@ const COOLDOWN_MS = { whole: 25, change: 250 } as const
  */
 const FULL_REFRESH = { share: 0.01, least: 1_000, most: 5_000 } as const
 
+/** A pause also lasts this many times as long as the refresh took, so that a flood of events costs little. */
+const COOLDOWN_FACTOR = 10
+
 const pauseAfter = (tookMs: number): number =>
   Math.min(FULL_REFRESH.most, Math.max(FULL_REFRESH.least, tookMs / FULL_REFRESH.share))
 
@@ -38,8 +41,9 @@ export const startRefreshLoop = (
       clearTimeout(state.timer)
       state.timer = setTimeout(requestFullRefresh, pauseAfter(performance.now() - began)).unref()
     }
-    if (state.seq !== before) return COOLDOWN_MS.change
-    return isFull ? COOLDOWN_MS.whole : 0
+    const minMs = Math.min(FULL_REFRESH.most, Math.floor(performance.now() - began) * COOLDOWN_FACTOR)
+    if (state.seq !== before) return Math.max(minMs, COOLDOWN_MS.change)
+    return Math.max(minMs, isFull ? COOLDOWN_MS.whole : 0)
   }
   const work = async (): Promise<void> => {
     if (state.isBusy) return

@@ -73,9 +73,9 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
   if (prunableBackups(context, cluster).length > 0) wakeTask(state, PRUNE_BACKUPS_TASK)
   const missing = snapshotsToBackUp(input)
   pruneUploadAttempts(context, cluster.name, new Set(missing.map(keyOf)))
-  const isBusy = [...state.orders.values()].some(
-    (order) => order.cluster === cluster.name && order.kind === 'snapshot.copy' && order.endedAt === null,
-  )
+  const isBusy = state.orders
+    .where('cluster', cluster.name)
+    .some((order) => order.kind === 'snapshot.copy' && order.endedAt === null)
   if (isBusy) return
   const next = missing.find((one) => isBackupRetryDue(state.backupAttempts.get(keyOf(one)), context.now()))
   if (next === undefined) return

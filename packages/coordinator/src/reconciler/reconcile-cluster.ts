@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Plan, PlannerInput } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import { decideRound, type RoundDecision } from '../core/reconciler/decide-round.ts'
@@ -52,7 +53,9 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   if (isPaced && awaitsServers(context, cluster, plan)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
   const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
-  context.state.plans.set(name, round.plan)
+  // An equal result keeps its identity, so that the cached views of the cluster stay valid.
+  if (run !== null || !isDeepStrictEqual(context.state.plans.get(name), round.plan))
+    context.state.plans.set(name, round.plan)
   await executePlanningRound(context, { cluster, run, round })
   checkHealthAfterRun(context, name, round)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.

@@ -42,3 +42,27 @@ it('shows a planning failure in the status, and logs it only when the reason cha
     "Drover can't plan cluster home: Error: no CA",
   ])
 })
+
+it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue behind them, and a late one counts as unchecked", async () => {
+  const names = Array.from({ length: 2_000 }, (_, index) => `site-${String(index)}`)
+  const plans = new Map<string, Round>(names.map((name) => [name, { actions: [], waits: [], findings: [] }]))
+  const runs = new Map<string, { endedAt: null }>()
+  const state = { clusters: new Map(names.map((name) => [name, {}])), runs, requests: new Map(), plans }
+  const lock = Promise.withResolvers<void>()
+  const withLock = vi.fn(() => lock.promise)
+  const loop = createReconcileLoop(() => ({ state, withLock }) as unknown as Context)
+  loop.wake(null)
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect([withLock.mock.calls.length, plans.size]).toEqual([8, 2_000])
+  runs.set('site-1999', { endedAt: null })
+  loop.wake('site-1999')
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect([withLock.mock.calls.length, plans.size]).toEqual([9, 9])
+  runs.clear()
+  lock.resolve()
+  await vi.advanceTimersByTimeAsync(1_000)
+  withLock.mockClear()
+  await vi.advanceTimersByTimeAsync(120_000)
+  await loop.stop()
+  expect(withLock).toHaveBeenCalledTimes(2_000)
+})

@@ -3,6 +3,8 @@ import { type Round, createMessage } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { reconcileCluster } from './reconcile-cluster.ts'
+import { recheckIntervalOf } from '../state/recheck-interval.ts'
+import { createIdleQueue } from './idle-queue.ts'
 
 const MIN_ROUND_INTERVAL_MS = 250
 /**
@@ -11,8 +13,11 @@ const MIN_ROUND_INTERVAL_MS = 250
  */
 const POLL_INTERVAL_MS = 5_000
 const SLOTS_PER_POLL = 20
-/** Idle clusters are polled this many times less often, because any change wakes them anyway. */
-const IDLE_POLL_FACTOR = 3
+const TICK_MS = POLL_INTERVAL_MS / SLOTS_PER_POLL
+/** Idle clusters are polled less often, and even less in a large fleet, because any change wakes them anyway. */
+const MIN_IDLE_POLL_INTERVAL_MS = 15_000
+/** A cluster no longer counts as matching its spec once its next pass is this late. */
+const MAX_QUEUED_MS = 5_000
 
 /**
  * Reconciles a cluster soon after each wake-up. Passes for one cluster never overlap, and start at most four
@@ -32,6 +37,36 @@ type ClusterSchedule = {
   failed: string | null
 }
 
+const NEW_SCHEDULE: Readonly<ClusterSchedule> = {
+  last: 0,
+  timer: null,
+  running: null,
+  again: false,
+  failed: null,
+}
+
+const runPass = async (context: Context, cluster: string, schedule: ClusterSchedule): Promise<void> => {
+  try {
+    await context.withLock(() => reconcileCluster(context, cluster))
+    schedule.failed = null
+  } catch (error) {
+    const isNew = schedule.failed !== String(error)
+    schedule.failed = String(error)
+    context.state.plans.set(cluster, failedRound(cluster, schedule.failed))
+    if (isNew) context.log.error({ cluster, error }, 'planning failed; Drover tries again')
+  }
+}
+
+/**
+ * Drops a result that found nothing, because it may be out of date. The status then shows the cluster as
+ * unchecked.
+ */
+const forgetCleanRound = ({ plans }: FleetState, cluster: string): void => {
+  const round = plans.get(cluster)
+  if (round?.actions.length === 0 && round.findings.every(({ level }) => level === 'note'))
+    plans.delete(cluster)
+}
+
 /**
  * Creates the reconcile loop. It is level-triggered: events only wake it, and each round reads the current
  * state.
@@ -42,43 +77,36 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   // `wake` is called while the global lock is held, so start each pass outside the caller's async context.
   const runOutsideLock = AsyncLocalStorage.snapshot()
   const scheduleOf = (cluster: string): ClusterSchedule => {
-    const schedule = schedules.get(cluster) ?? {
-      last: 0,
-      timer: null,
-      running: null,
-      again: false,
-      failed: null,
-    }
+    const schedule = schedules.get(cluster) ?? { ...NEW_SCHEDULE }
     schedules.set(cluster, schedule)
     return schedule
   }
-  const run = (cluster: string, schedule: ClusterSchedule): void => {
+  const run = async (cluster: string): Promise<void> => {
+    if (stopped) return
+    const schedule = scheduleOf(cluster)
+    // This pass also serves a wake-up that came while the cluster was queued.
+    clearTimeout(schedule.timer ?? undefined)
     schedule.timer = null
     schedule.last = performance.now()
-    schedule.running = context()
-      .withLock(() => reconcileCluster(context(), cluster))
-      .then(
-        () => {
-          schedule.failed = null
-        },
-        (error: unknown) => {
-          const isNew = schedule.failed !== String(error)
-          schedule.failed = String(error)
-          context().state.plans.set(cluster, failedRound(cluster, schedule.failed))
-          if (isNew) context().log.error({ cluster, error }, 'planning failed; Drover tries again')
-        },
-      )
-      .finally(() => {
-        schedule.running = null
-        if (schedule.again) wakeOne(cluster)
-      })
+    schedule.running = runPass(context(), cluster, schedule).finally(() => {
+      schedule.running = null
+      if (schedule.again) wakeOne(cluster)
+    })
+    await schedule.running
+  }
+  const idle = createIdleQueue(run)
+  const start = (cluster: string): void => {
+    scheduleOf(cluster).timer = null
+    if (!busyClustersOf(context().state)(cluster)) return idle.add(cluster)
+    idle.remove(cluster)
+    void run(cluster)
   }
   const wakeOne = (cluster: string): void => {
     const schedule = scheduleOf(cluster)
     schedule.again = schedule.running !== null
     if (stopped || schedule.timer !== null || schedule.again) return
     schedule.timer = setTimeout(
-      () => runOutsideLock(run, cluster, schedule),
+      () => runOutsideLock(start, cluster),
       Math.max(0, schedule.last + MIN_ROUND_INTERVAL_MS - performance.now()),
     )
   }
@@ -88,9 +116,11 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   }
   let slot = 0
   const tick = setInterval(() => {
-    for (const name of clustersDueIn(context().state, slot)) wakeOne(name)
+    const { state } = context()
+    for (const name of clustersDueIn(state, slot)) wakeOne(name)
+    for (const name of idle.waitingFor(MAX_QUEUED_MS)) forgetCleanRound(state, name)
     slot += 1
-  }, POLL_INTERVAL_MS / SLOTS_PER_POLL)
+  }, TICK_MS)
   tick.unref()
   return {
     wake,
@@ -113,12 +143,19 @@ const failedRound = (cluster: string, message: string): Round => ({
   findings: [{ level: 'fatal', said: createMessage('finding.no-plan', { cluster, message }), on: [] }],
 })
 
-/** Returns the clusters to poll on this timer tick. `slot` counts the ticks since startup. */
-const clustersDueIn = ({ clusters, runs, requests }: FleetState, slot: number): readonly string[] => {
+/** Returns a test for whether a cluster has an open run or request. */
+const busyClustersOf = ({ runs, requests }: FleetState): ((cluster: string) => boolean) => {
   const withRequests = new Set([...requests.values()].map(({ cluster }) => cluster))
-  return [...clusters.keys()].filter((name, index) => {
-    const isOpen = runs.get(name)?.endedAt === null || withRequests.has(name)
-    const period = isOpen ? SLOTS_PER_POLL : SLOTS_PER_POLL * IDLE_POLL_FACTOR
-    return index % period === slot % period
-  })
+  return (cluster) => runs.get(cluster)?.endedAt === null || withRequests.has(cluster)
+}
+
+/** Returns the clusters to poll on this timer tick. `slot` counts the ticks since startup. */
+const clustersDueIn = (state: FleetState, slot: number): readonly string[] => {
+  const isBusy = busyClustersOf(state)
+  const idleSlots = Math.max(MIN_IDLE_POLL_INTERVAL_MS, recheckIntervalOf(state)) / TICK_MS
+  return [...state.clusters.keys()].filter(
+    (name, index) =>
+      index % idleSlots === slot % idleSlots ||
+      (index % SLOTS_PER_POLL === slot % SLOTS_PER_POLL && isBusy(name)),
+  )
 }

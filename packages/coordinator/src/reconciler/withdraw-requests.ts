@@ -17,7 +17,10 @@ export const withdrawUnansweredRequests = async (
   const before = context.now() - REQUEST_TIMEOUT_MS
   const { state } = context
   const inFlight = new Set(
-    [...state.orders.values()].filter((order) => order.endedAt === null).map((order) => order.request),
+    state.orders
+      .where('cluster', cluster)
+      .filter((order) => order.endedAt === null)
+      .map((order) => order.request),
   )
   const unanswered = openRequests(state, cluster).filter(
     (row) => !needsApproval(row) && row.askedAt <= before && !inFlight.has(row.id),

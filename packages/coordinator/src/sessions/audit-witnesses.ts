@@ -4,6 +4,7 @@ import type { HubSession } from '../hub/index.ts'
 import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { queryHost } from './query-host.ts'
+import { mapYielding } from '../system/map-yielding.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
 
@@ -32,12 +33,13 @@ export const createAuditHashSender = (context: Deps): (() => Promise<void>) => {
   const lastSent = new WeakMap<HubSession, AuditCheckpoint>()
   return async () => {
     const head = { ...(await readAuditHead(context.db)), at: context.now() }
-    for (const { session } of auditCapableHosts(context)) {
+    if (head.seq === 0) return
+    await mapYielding(auditCapableHosts(context), ({ session }) => {
       const { seq = 0, at = -Infinity } = lastSent.get(session) ?? {}
-      if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
+      if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) return
       lastSent.set(session, head)
       session.send('audit.keep', head).catch(() => undefined) // On failure, the hash is resent when the host reconnects.
-    }
+    })
   }
 }
 

@@ -20,6 +20,7 @@ import { clusterOfHost, isHostOnline } from '../state/fleet-state.ts'
 import { handleQueryResponse } from './query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from './node-list-assembler.ts'
 import { handleOrderReport } from './handle-order-report.ts'
+import { isSameFacts } from './same-facts.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -154,23 +155,26 @@ const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): S
  */
 const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
   const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
-  const rest = (of: StoredFacts['value']): string =>
-    JSON.stringify({ facts: of.facts, ready: of.cluster?.ready })
-  return rest(a) === rest(b) && (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
+  return (
+    isSameFacts(a.facts, b.facts) &&
+    a.cluster?.ready === b.cluster?.ready &&
+    (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
+  )
 }
 
 const hasEndedOrder = (context: Deps, host: HostId): boolean =>
-  [...context.state.orders.values()].some((order) => order.host === host && order.endedAt !== null)
+  context.state.orders.where('host', host).some(({ endedAt }) => endedAt !== null)
 
 /** Drops a host's finished step orders from memory once it has reported newer facts and their run is over. */
 const evictEndedOrders = (context: Deps, host: HostRow): void => {
   const { state } = context
   const seenAt = host.facts?.seenAt ?? 0
-  evictOrders(state, (order) => {
-    if (order.host !== host.id || order.endedAt === null || order.endedAt >= seenAt) return false
+  const ended = state.orders.where('host', host.id).filter((order) => {
+    if (order.endedAt === null || order.endedAt >= seenAt) return false
     const run = state.runs.get(order.cluster)
     return run === undefined || run.id !== order.run || run.endedAt !== null
   })
+  evictOrders(state, ended)
 }
 
 const handleInventory = async (
@@ -190,7 +194,7 @@ const handleInventory = async (
     lastSeen: now,
     inventory: {
       ...host.inventory,
-      sections: { ...host.inventory.sections, ...body.sections },
+      sections: { ...host.inventory.sections, ...context.state.cache.shareParts(body.sections) },
       seenAt: { ...host.inventory.seenAt, ...Object.fromEntries(ages) },
     },
   }

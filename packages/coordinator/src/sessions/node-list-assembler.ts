@@ -30,9 +30,12 @@ export const createNodeListAssembler = (): NodeListAssembler => {
         pending = { reading, parts, got: new Map() }
       pending.got.set(part, nodes)
       if (pending.got.size < parts) return
+      const byName = Object.fromEntries([...pending.got.values()].flat().map((node) => [node.name, node]))
+      // A list that is sent again keeps its identity, so that it isn't held twice.
       latest = {
         reading,
-        nodes: Object.fromEntries([...pending.got.values()].flat().map((node) => [node.name, node])),
+        nodes:
+          latest !== null && JSON.stringify(latest.nodes) === JSON.stringify(byName) ? latest.nodes : byName,
       }
       pending = null
     },

@@ -111,3 +111,11 @@ describe('host log queries', () => {
     )
   })
 })
+
+it('hosts that disconnect together share one commit, and each gets its event', async () => {
+  const { coordinator, site } = fixture
+  const [transaction, hosts] = [vi.spyOn(coordinator.context.db, 'transaction'), [] as unknown[]]
+  coordinator.context.listen(({ host }) => void hosts.push(host))
+  await Promise.all(site.hosts.map((host) => disconnectHost(coordinator, host)))
+  expect([transaction.mock.calls.length, hosts]).toEqual([1, site.hosts.map(({ name }) => name)])
+})

@@ -14,22 +14,47 @@ import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { belongsElsewhere, sendTakeoverInfo } from '../takeover/addresses.ts'
 import { recordBootAndDetectClone } from './detect-clone.ts'
+import type { Changes } from '../store/changes.ts'
+import { patchState } from '../state/patch-state.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub' | 'settings'>
+
+/** Applies a connect or disconnect to the state, and returns what remains to be stored. */
+type SessionEvent = () => Promise<Pick<Changes, 'hosts' | 'events'> | undefined>
+
+/** Events that wait for the lock share a commit, because a whole fleet connects and disconnects at once. */
+const BATCH_SIZE = 50
+
+const handleEvents = async (context: Deps, batch: readonly SessionEvent[]): Promise<void> => {
+  const all: Pick<Changes, 'hosts' | 'events'>[] = []
+  for (const handle of batch)
+    try {
+      all.push((await handle()) ?? {})
+    } catch (error) {
+      context.log.error({ error }, 'session event failed')
+    }
+  await commitHostReport(context, {
+    // A later event of the batch may have changed the row again.
+    hosts: all.flatMap(({ hosts = [] }) => hosts).flatMap(({ id }) => context.state.hosts.get(id) ?? []),
+    events: all.flatMap(({ events = [] }) => events),
+  })
+}
 
 /** Creates the handlers for hosts connecting and disconnecting. */
 export const createConnectionHandlers = (context: Deps): HubEvents => {
   // A session may be closed while the lock is held, so the handler must leave that async context to acquire
   // the lock itself.
   const runOutsideLock = AsyncLocalStorage.snapshot()
-  const enqueue = (work: () => Promise<void>): void => {
-    runOutsideLock(() => context.withLock(work)).catch((error: unknown) =>
-      context.log.error({ error }, 'session event failed'),
+  const waiting: SessionEvent[] = []
+  const enqueue = (event: SessionEvent): void => {
+    waiting.push(event)
+    runOutsideLock(() => context.withLock(() => handleEvents(context, waiting.splice(0, BATCH_SIZE)))).catch(
+      (error: unknown) => context.log.error({ error }, 'session event failed'),
     )
   }
   return {
     onOpen: (session) => enqueue(() => handleOpen(context, session)),
-    onClose: (session, code) => enqueue(() => handleClose(context, session, code)),
+    onClose: (session, code) => enqueue(async () => handleClose(context, session, code)),
     onRejected: (refusal) =>
       context.log.warn(
         { address: refusal.address, code: refusal.code ?? refusal.close, reason: refusal.reason },
@@ -40,16 +65,17 @@ export const createConnectionHandlers = (context: Deps): HubEvents => {
   }
 }
 
-const handleOpen = async (context: Deps, session: HubSession): Promise<void> => {
+const handleOpen = async (context: Deps, session: HubSession): ReturnType<SessionEvent> => {
   const id = session.nodeId as HostId
   const now = context.now()
   const host = context.state.hosts.get(id)
   const boot = hostBootIdOf(session)
   // The host was removed or approved between its handshake and now. It must reconnect to learn that.
-  if (host === undefined) return session.close(CLOSE_CODES.refused)
-  if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE_CODES.superseded)
+  if (host === undefined) return void session.close(CLOSE_CODES.refused)
+  if (host.state === 'active' && session.state === 'pending')
+    return void session.close(CLOSE_CODES.superseded)
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
-  if (belongsElsewhere(context, session.hello)) return session.close(1001)
+  if (belongsElsewhere(context, session.hello)) return void session.close(1001)
   await recordBootAndDetectClone(context, host, boot)
   context.state.live.set(id, {
     online: false,
@@ -71,16 +97,17 @@ const handleOpen = async (context: Deps, session: HubSession): Promise<void> => 
   })
   sendTakeoverInfo(context, session)
   const message = createMessage('host.online', { host: host.name })
-  await commitHostReport(context, { events: [{ at: now, host: host.name, said: message }] })
   wakeFor(context, id)
+  return { events: [{ at: now, host: host.name, said: message }] }
 }
 
-const handleClose = async (context: Deps, session: HubSession, code: number): Promise<void> => {
+const handleClose = (context: Deps, session: HubSession, code: number): Awaited<ReturnType<SessionEvent>> => {
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
   const replaced = context.hub().session(id)
-  if (host === undefined || (replaced !== undefined && replaced !== session)) return
-  if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true) return
+  if (host === undefined || (replaced !== undefined && replaced !== session)) return undefined
+  if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true)
+    return undefined
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())
   if (!isRebootExpected(context.state, id, now) && !updatingHosts(context.state).has(id))
@@ -93,9 +120,10 @@ const handleClose = async (context: Deps, session: HubSession, code: number): Pr
   })
   const row: HostRow = { ...host, lastSeen: lastMessageAt }
   const message = createMessage('host.offline', { host: host.name })
-  await commitHostReport(context, { hosts: [row], events: [{ at: now, host: host.name, said: message }] })
+  patchState(context.state, { hosts: [row] })
   context.log.info({ host: host.name, code }, 'host disconnected')
   wakeFor(context, id)
+  return { hosts: [row], events: [{ at: now, host: host.name, said: message }] }
 }
 
 const wakeFor = (context: Deps, id: HostId): void => {

@@ -9,7 +9,7 @@ type WithBackups = Pick<FleetState, 'backups'>
 
 /** Returns the coordinator's backups of a cluster's snapshots, including damaged ones. */
 export const backupsOfCluster = ({ backups }: WithBackups, cluster: ClusterRow): readonly CachedBackup[] =>
-  [...backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
+  backups.where('cluster', cluster.name)
 
 /** Returns the UID of the cluster that has a name or had it last, or a placeholder if none is known. */
 export const backupOwnerOf = ({ backupOwners }: Pick<FleetState, 'backupOwners'>, cluster: string): string =>

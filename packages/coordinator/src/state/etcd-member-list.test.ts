@@ -66,7 +66,7 @@ describe("a host's etcd membership", () => {
     "a learner's etcd membership is correct after a promotion step that %s",
     (_what, order, value) => {
       const state = stateOf([[ONE, etcd(), 5, true]])
-      state.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
+      state.orders.set('ord-a', { kind: 'etcd.promote', host: ONE, change: TWO, ...order } as never)
       expect(listed(state, 'fd00::12')).toEqual({ listed: value })
     },
   )

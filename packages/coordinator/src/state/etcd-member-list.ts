@@ -50,11 +50,13 @@ const promotedSince = (
   { node }: Pick<ResolvedConfig, 'node'>,
   time: number,
 ): MemberEntries =>
-  [...state.orders.values()].flatMap(({ kind, state, endedAt, change }) => {
-    const ip = change === null ? undefined : node[change]?.ip
-    const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
-    return isNewer && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
-  })
+  Object.keys(node)
+    .flatMap((host) => state.orders.where('host', host))
+    .flatMap(({ kind, state, endedAt, change }) => {
+      const ip = change === null ? undefined : node[change]?.ip
+      const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
+      return isNewer && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
+    })
 
 /** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
 export const etcdMemberListOf = (

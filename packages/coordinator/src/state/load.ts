@@ -55,7 +55,12 @@ const clampEndTime = (
  */
 const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<ReadonlyMap<HostId, Time>> => {
   const hosts = (await readHosts(db)).filter(({ state }) => state !== 'revoked')
-  for (const host of hosts) state.hosts.set(host.id, clampReportTimes(host, now))
+  const { shareParts } = state.cache
+  for (const { facts, inventory, ...host } of hosts)
+    state.hosts.set(
+      host.id,
+      clampReportTimes({ ...host, inventory: shareParts(inventory), facts: shareParts(facts) }, now),
+    )
   for (const id of state.hosts.keys())
     state.live.set(id, { online: false, onlineAt: now, clockOffsetMs: null })
   for (const id of state.hosts.keys()) state.scheduledJobs.set(id, await readScheduledJobs(db, id))

@@ -5,6 +5,7 @@ import type { Changes, ChangeRows } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
 import { recordK3sChange } from './condition-memory.ts'
 import type { MutableFleetState, FleetState } from './fleet-state.ts'
+import { forgetPendingPlans } from './pending-plans.ts'
 
 /** The patch for changes that have no in-memory counterpart. */
 const databaseOnly = (): void => undefined
@@ -31,8 +32,8 @@ const transferClusterName = (
 const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, row: ChangeRows[N]) => void } =
   {
     tokenUses: databaseOnly,
-    approvals: databaseOnly,
-    discards: databaseOnly,
+    approvals: forgetPendingPlans,
+    discards: forgetPendingPlans,
     settings: databaseOnly,
     secrets: databaseOnly,
     replacedSecrets: databaseOnly,
@@ -51,6 +52,7 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
     clusters: (state, cluster) => {
       state.clusters.set(cluster.name, cluster)
       transferClusterName(state, cluster)
+      forgetPendingPlans(state)
     },
     runs: ({ runs }, run) => {
       // Don't let a superseded run replace the cluster's newest one. It can still be updated by a host's late
@@ -85,13 +87,16 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
     deletedEarlierCopies: ({ earlierBackups }, { uid, snapshot }) =>
       void earlierBackups.delete(backupKey(uid, snapshot.name)),
     deletedClusters: (
-      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks, conditions },
+      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks, conditions, cache },
       name,
     ) => {
       clusters.delete(name)
       networkChecks.delete(name)
       plans.delete(name)
       conditions.delete(name)
+      cache.view.delete(name)
+      cache.observations.delete(name)
+      forgetPendingPlans({ cache })
       waiting.delete(name)
       backupErrors.delete(name)
       recovery.tokenReads.delete(name)
@@ -132,7 +137,6 @@ export const putBackup = (state: FleetState, uid: string, backup: ChangeRows['ba
 }
 
 /** Evicts orders that are no longer needed from memory. They stay in the database. */
-export const evictOrders = (state: FleetState, isOver: (order: OrderRow) => boolean): void => {
-  const { orders } = asMutable(state)
-  for (const [id, order] of orders) if (isOver(order)) orders.delete(id)
+export const evictOrders = (state: FleetState, orders: readonly OrderRow[]): void => {
+  for (const { id } of orders) asMutable(state).orders.delete(id)
 }

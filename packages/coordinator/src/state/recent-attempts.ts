@@ -13,7 +13,7 @@ export const recentAttemptsOf = (
   cluster: string,
 ): NonNullable<PlannerInput['tried']> => {
   const tried: Record<string, ActionHistory> = {}
-  for (const order of orders.values())
-    if (order.cluster === cluster) tried[order.actionKey] = attemptOf(order, tried[order.actionKey])
+  for (const order of orders.where('cluster', cluster))
+    tried[order.actionKey] = attemptOf(order, tried[order.actionKey])
   return tried
 }

@@ -13,12 +13,11 @@ export const isRunStalled = (state: FleetState, cluster: string, now: Time): boo
   const since = [...(state.waiting.get(cluster)?.values() ?? [])]
   return (
     since.some((at) => now - at > STALLED_AFTER_MS) &&
-    [...state.orders.values()].every(
-      (order) =>
-        order.cluster !== cluster ||
-        order.run === null ||
-        order.endedAt !== null ||
-        state.live.get(order.host)?.online !== true,
-    )
+    state.orders
+      .where('cluster', cluster)
+      .every(
+        (order) =>
+          order.run === null || order.endedAt !== null || state.live.get(order.host)?.online !== true,
+      )
   )
 }

@@ -12,6 +12,7 @@ import { clusterOfHost } from '../state/fleet-state.ts'
 import { isSuperseded, TAKEOVER_SETTING_KEYS } from '../state/recovery.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import { hasSeenLaterTerm } from './epochs.ts'
+import { mapYielding } from '../system/map-yielding.ts'
 
 type RedirectDeps = Pick<Context, 'state' | 'epoch' | 'now' | 'wallTime'>
 type Deps = RedirectDeps & Pick<Context, 'keys' | 'settings'>
@@ -70,7 +71,7 @@ export const shareHolderUrls = async (
     commit(context, { settings: [{ key: TAKEOVER_SETTING_KEYS.holderUrls, value: urls }] }),
   )
   recovery.holderUrls = urls
-  for (const session of context.hub().sessions()) sendTakeoverInfo(context, session)
+  await mapYielding(context.hub().sessions(), (session) => sendTakeoverInfo(context, session))
 }
 
 /** Whether a host must look for another coordinator. Its session is then closed as soon as it opens. */

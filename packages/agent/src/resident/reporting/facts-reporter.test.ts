@@ -68,6 +68,15 @@ describe('startFactsReporter', () => {
     vi.useRealTimers()
   })
 
+  it("doesn't count a higher raft index as a change", async () => {
+    const etcd = { id: '1', member: 'voter', healthy: true, leader: '1', members: null } as const
+    for (const raftIndex of [1, 2]) {
+      facts = { ...none, facts: { ...none.facts, etcd: { ...etcd, raftIndex } } }
+      await advance(15_000)
+    }
+    expect(sent.map((one) => one.facts.etcd?.raftIndex)).toEqual([undefined, 1])
+  })
+
   it('sends facts at startup, then every 30 s when nothing changes', async () => {
     expect(sent).toEqual([{ ageMs: 0, ...none }])
     await advance(15_000)

@@ -130,7 +130,11 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
       options.read(forced),
     )
     const read = { facts, cluster: cluster === null ? null : await reportCluster(state, cluster, forced) }
-    const text = JSON.stringify(read)
+    // etcd's raft index rises all the time, so it doesn't count as a change.
+    const text = JSON.stringify({
+      ...read,
+      facts: { ...facts, etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 } },
+    })
     const sinceSentMs = options.monotonic() - state.sentAt
     if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.silentMs && !isObserved(options, state))
       return

@@ -3,7 +3,11 @@ import type { FastifyReply } from 'fastify'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 
 const jsonOf = memoizeByIdentity((body: object) => Buffer.from(JSON.stringify(body)))
-const gzipOf = memoizeByIdentity((bytes: Buffer) => gzipSync(bytes))
+/** Above this size, the default level would block the event loop for too long. */
+const FAST_GZIP_BYTES = 1_000_000
+const gzipOf = memoizeByIdentity((bytes: Buffer) =>
+  gzipSync(bytes, bytes.length > FAST_GZIP_BYTES ? { level: 1 } : {}),
+)
 
 /** Sends bytes that many clients request, gzipped if the client accepts that. The compressed form is cached. */
 export const sendCompressed = (reply: FastifyReply, bytes: Buffer): FastifyReply => {

@@ -6,6 +6,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createListItemSerializer } from './list-item-serializer.ts'
 import { buildJsonArrayBody } from './list-body.ts'
 import { sendCompressedJson } from './compression.ts'
+import { streamJsonArray } from './list-stream.ts'
 
 type Send = (reply: FastifyReply, response: unknown) => FastifyReply | Promise<FastifyReply>
 
@@ -16,6 +17,9 @@ const JSON_TYPE = 'application/json; charset=utf-8'
  */
 const MAX_VALIDATED_CHARS = 262_144
 
+/** A longer list is streamed: that of 10,000 hosts has tens of megabytes. */
+const MAX_BUFFERED_ITEMS = 1_000
+
 const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
   const { isCompressed }: Route = ROUTES[name]
   if (isCompressed === true) {
@@ -24,8 +28,16 @@ const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
   }
   const item = createListItemSerializer(name, form)
   if (item !== null)
-    return async (reply, list) =>
-      reply.type(JSON_TYPE).send(buildJsonArrayBody(await mapYielding(list as unknown[], item), reply.raw))
+    return async (reply, response) => {
+      const list = response as readonly unknown[]
+      return reply
+        .type(JSON_TYPE)
+        .send(
+          list.length > MAX_BUFFERED_ITEMS
+            ? streamJsonArray(list, item)
+            : buildJsonArrayBody(await mapYielding(list, item), reply.raw),
+        )
+    }
   return async (reply, response) => {
     const [converted] = await mapYielding([response], form.convert)
     const text = JSON.stringify(converted)

@@ -17,7 +17,7 @@ import { portsView } from '../../views/ports.ts'
 import { approvedSpecView } from '../../views/spec-text.ts'
 import { topologyView } from '../../views/topology.ts'
 import { clusterView } from '../../views/cluster.ts'
-import { cachedClusterView } from '../../views/cached-clusters.ts'
+import { cachedClusterView, withReportTimes } from '../../views/cached-clusters.ts'
 import { findingView } from '../../views/waits-and-findings.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readPendingPlans } from '../../store/plans.ts'
@@ -28,6 +28,7 @@ import { fetchNewestReleases } from '../../releases/newest-releases.ts'
 import { versionsView } from '../../views/versions.ts'
 import { certificatesView } from '../../views/certificates.ts'
 import { readRequest } from '../../store/requests.ts'
+import { pendingPlansOf } from '../../state/pending-plans.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -36,10 +37,14 @@ type Deps = ChangeDeps &
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
   'cluster.list': async (context) => {
-    const [pending, now] = [await readPendingPlans(context.db), context.now()]
-    return mapYielding([...context.state.clusters.values()], (cluster) =>
-      cachedClusterView(context.state, cluster, { now, pending: pending.get(cluster.name) ?? null }),
-    )
+    const [{ state, now }, pending] = [context, await pendingPlansOf(context)]
+    return mapYielding([...state.clusters.values()], (cluster) => {
+      const view = cachedClusterView(state, cluster, {
+        now: now(),
+        pending: pending.get(cluster.name) ?? null,
+      })
+      return withReportTimes(state, cluster, view)
+    })
   },
 
   'cluster.read': async (context, { params }) =>

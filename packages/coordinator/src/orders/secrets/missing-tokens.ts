@@ -78,9 +78,9 @@ const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: Token
 const refusingHost = ({ state: fleet }: Deps, cluster: string): string | undefined => {
   const read = fleet.recovery.tokenReads.get(cluster)
   const since = read?.result === 'taken' ? read.at : -1
-  for (const { kind, cluster: of, state, host } of fleet.orders.values()) {
+  for (const { kind, state, host } of fleet.orders.where('cluster', cluster)) {
     const isRefusal = kind === 'k3s.config' && state.kind === 'failed' && state.code === 'k3s.token'
-    if (isRefusal && of === cluster && state.at > since) return fleet.hosts.get(host)?.name
+    if (isRefusal && state.at > since) return fleet.hosts.get(host)?.name
   }
   return undefined
 }
@@ -90,9 +90,7 @@ const refusingHost = ({ state: fleet }: Deps, cluster: string): string | undefin
  * the result of the first such step.
  */
 const isAdopting = ({ state }: Deps, cluster: string): boolean =>
-  [...state.orders.values()].some(
-    (order) => order.kind === 'k3s.adopt' && order.cluster === cluster && order.endedAt === null,
-  )
+  state.orders.where('cluster', cluster).some((order) => order.kind === 'k3s.adopt' && order.endedAt === null)
 
 /** The name of a connected host that uses a token or key that the coordinator lacks; null if there is none. */
 export const findHostWithUnknownToken = async (

@@ -1,0 +1,104 @@
+// Simulated hosts, all in one process. Each has its own keys, and uses the Drover agent's real connection code
+// with its heartbeats and backoff.
+import { setTimeout as wait } from 'node:timers/promises'
+import { TO_AGENT_SCHEMAS } from '@drover/protocol'
+import {
+  type AcceptedEnrolment,
+  connectToCoordinator,
+  type Link,
+} from '../../packages/agent/src/link/index.ts'
+import { ignoreLinkClosed, parseCredentials } from './connect-hosts.ts'
+import type { CoordinatorEndpoint } from './messages.ts'
+import type { HostReports } from './reports.ts'
+import type { SeededHost } from './seed-fleet.ts'
+
+/** The Drover agent's intervals. */
+export const FACTS_EVERY_MS = 30_000
+const INVENTORY_EVERY_MS = 600_000
+
+export type SimulatedHosts = {
+  /** How many sessions are open, and how many attempts or sessions have ended so far. */
+  readonly counts: { open: number; lost: number }
+  readonly stop: () => Promise<void>
+}
+
+/** Repeats at a random phase. Returns a function that stops it. */
+const repeat = (everyMs: number, work: () => Promise<void>): (() => void) => {
+  const run = (): void => {
+    timer = setTimeout(run, everyMs)
+    work().catch(ignoreLinkClosed)
+  }
+  let timer = setTimeout(run, Math.random() * everyMs)
+  return () => clearTimeout(timer)
+}
+
+/** As on a real host, the raft index, the age and the free disk space differ in each report. */
+const reporterOf = (link: () => Link, { facts: message, nodes, inventory }: HostReports) => ({
+  facts: async (): Promise<void> => {
+    const { facts } = message
+    if (nodes !== null) await link().send('nodes', nodes)
+    const etcd = facts.etcd && { ...facts.etcd, raftIndex: Date.now() }
+    await link().send('facts', {
+      ...message,
+      ageMs: Math.floor(Math.random() * 200),
+      facts: { ...facts, etcd },
+    })
+  },
+  inventory: async (): Promise<void> => {
+    const { state } = inventory
+    const data = state && { ...state.data, freeMb: state.data.freeMb + Math.floor(Math.random() * 1_000) }
+    const sections = { ...inventory, state: { ...state, data } }
+    await link().send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
+  },
+})
+
+const simulateHost = (
+  { keys, reports }: SeededHost,
+  coordinator: Parameters<typeof connectToCoordinator>[0]['coordinator'],
+  counts: SimulatedHosts['counts'],
+): (() => Promise<void>) => {
+  let [accepted, isOpen]: [AcceptedEnrolment | null, boolean] = [null, false]
+  const report = reporterOf(() => link, reports)
+  const link: Link = connectToCoordinator({
+    coordinator,
+    keys: { node: keys.node, sealPub: keys.sealPub },
+    store: {
+      entry: async () => ({ mode: 'resume', enrolment: accepted?.enrolment ?? null }),
+      endpoints: async () => [],
+      accepted: async (enrolment) => void (accepted = enrolment),
+    },
+    reports: {
+      hello: async () => keys.facts,
+      heartbeat: () => ({ t: 'heartbeat', body: { uptimeS: 1, wallTime: Date.now(), openOrders: 0 } }),
+    },
+    messages: TO_AGENT_SCHEMAS,
+    onMessage: async () => undefined,
+    onState: ({ kind }) => {
+      counts.open += Number(kind === 'open') - Number(isOpen)
+      counts.lost += Number(kind === 'waiting')
+      isOpen = kind === 'open'
+      if (isOpen) report.inventory().then(report.facts).catch(ignoreLinkClosed)
+    },
+  })
+  const stops = [repeat(FACTS_EVERY_MS, report.facts), repeat(INVENTORY_EVERY_MS, report.inventory)]
+  return () => {
+    for (const stop of stops) stop()
+    return link.close()
+  }
+}
+
+const MAX_CONNECTING = 30
+
+/** Connects the hosts a few at a time, and resolves once the last has started. They report until stopped. */
+export const simulateHosts = async (
+  hosts: readonly SeededHost[],
+  endpoint: CoordinatorEndpoint,
+): Promise<SimulatedHosts> => {
+  const coordinator = { urls: [endpoint.url], pin: endpoint.pin, key: parseCredentials(endpoint).coordinator }
+  const [counts, stops] = [{ open: 0, lost: 0 }, [] as (() => Promise<void>)[]]
+  for (const host of hosts) {
+    while (stops.length - counts.open > Math.min(stops.length / 2, MAX_CONNECTING)) await wait(5)
+    stops.push(simulateHost(host, coordinator, counts))
+  }
+  return { counts, stop: async () => void (await Promise.all(stops.map((stop) => stop()))) }
+}
