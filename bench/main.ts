@@ -55,7 +55,7 @@ const BENCHES = [
   { name: 'recovery', takes: '5 min', measure: measureRecovery },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
-  { name: 'sessions', takes: '4 min', measure: measureAgentSessions },
+  { name: 'sessions', takes: '7 min', measure: measureAgentSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
@@ -71,6 +71,7 @@ const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
+npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
 `
@@ -89,6 +90,9 @@ const { values, positionals } = parseArgs({
     only: { type: 'string', multiple: true, default: [] },
     site: { type: 'string' },
     minutes: { type: 'string' },
+    hosts: { type: 'string', default: '10000' },
+    'cluster-size': { type: 'string', default: '5' },
+    profile: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 })
@@ -100,6 +104,9 @@ const options: BenchOptions = {
   file: part === 'configs' ? rest[0] : undefined,
   site: (['pair', 'ha'] as const).find((site) => site === values.site),
   minutes: values.minutes === undefined ? undefined : Number(values.minutes),
+  hosts: Number(values.hosts),
+  clusterSize: Number(values['cluster-size']),
+  profile: values.profile,
 }
 
 const unknownOf = (what: string, given: readonly string[], known: readonly { name: string }[]): string[] =>
@@ -110,6 +117,9 @@ const [problem] = [
   ...unknownOf('fault', options.faults, FAULTS),
   ...(options.site === values.site ? [] : ['--site is pair or ha']),
   ...((options.minutes ?? 1) > 0 ? [] : ['--minutes is a positive number']),
+  ...(['hosts', 'cluster-size'] as const)
+    .filter((name) => !/^[1-9]\d*$/.test(values[name]))
+    .map((name) => `--${name} is a positive integer`),
 ]
 
 if (values.help) print(HELP)

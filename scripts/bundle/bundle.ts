@@ -111,8 +111,12 @@ export const bundle = async ({
     platform: 'node',
     target: program === 'cli' ? `node${MIN_CLI_NODE}` : 'node24',
     metafile: true,
-    minify: true,
-    keepNames: program !== 'agent', // class names appear in error messages, but the agent must stay small
+    minifyWhitespace: true,
+    minifySyntax: true,
+    // Class names appear in error messages, but the agent must stay small. The coordinator's names aren't
+    // minified, because `keepNames` makes every closure slower and several times as large.
+    minifyIdentifiers: program !== 'coordinator',
+    keepNames: program === 'cli' || program === 'children',
     plugins: program === 'agent' ? [lazyBuiltins] : [],
     // Keeps supports-color out of the bundle. `debug` imports it if it is present, which depends on how the
     // workspace was installed.

@@ -23,6 +23,7 @@ import { createBackgroundTasks } from './tasks/index.ts'
 import { createWebTlsTask } from './tasks/reload-web-tls.ts'
 import { startTasks } from './tasks/runner.ts'
 import { createWebListener } from './web-tls/listener.ts'
+import { createFactsDecoder } from './sessions/facts-decoder.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
 export type RunningCoordinator = {
@@ -114,10 +115,12 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     }),
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: createMessageHandlers(context),
+    decoders: { facts: createFactsDecoder(context.state) },
     events: createConnectionHandlers(context),
     policy: {
       ...policy,
       classes: MESSAGE_LIMIT_CATEGORIES,
       inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES,
+      lazyAckTypes: new Set(['facts', 'nodes', 'inventory']),
     },
   })

@@ -45,6 +45,8 @@ import type { WebTlsState } from './web-tls.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
 import { stepParamsOf } from './order-step-params.ts'
 import { hasCondition } from './host-conditions.ts'
+import { IndexedMap, type ReadonlyIndexedMap } from '../system/indexed-map.ts'
+import { createPartSharer, type PartSharer } from '../system/share-parts.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
@@ -75,11 +77,11 @@ export type NetworkCheckResult = Omit<NetworkCheck, 'cluster' | 'findings'> & {
 export type FleetState = {
   readonly hosts: ReadonlyMap<HostId, HostRow>
   readonly live: Map<HostId, HostConnection>
-  readonly clusters: ReadonlyMap<string, ClusterRow>
+  readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
   /** Open step orders. An ended one stays until its host has reported newer facts. */
-  readonly orders: ReadonlyMap<string, OrderRow>
+  readonly orders: ReadonlyIndexedMap<string, OrderRow, 'host' | 'cluster'>
   /** Open requests. Closed ones are only in the database. */
   readonly requests: ReadonlyMap<string, RequestRow>
   /** The rollouts that are approved and haven't ended. */
@@ -89,7 +91,7 @@ export type FleetState = {
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
   readonly scheduledJobs: ReadonlyMap<HostId, readonly ScheduledJob[]>
   /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
-  readonly backups: ReadonlyMap<string, CachedBackup>
+  readonly backups: ReadonlyIndexedMap<string, CachedBackup, 'cluster'>
   /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */
   readonly backupOwners: ReadonlyMap<string, string>
   /**
@@ -160,8 +162,10 @@ export type FleetState = {
 export type StateCaches = {
   /** The changes that each plan makes, by plan id. */
   readonly changes: Map<string, PlanChange>
-  /** The cluster that each host was last found in. */
-  readonly clusterOf: Map<HostId, string>
+  /** Applied to hosts' facts and inventories before they enter the state. */
+  readonly shareParts: PartSharer
+  /** The order in which hosts were added to the state. */
+  readonly hostPositions: Map<HostId, number>
   /** The member ids of each resolved config, in host order. */
   readonly members: WeakMap<ResolvedConfig['roles'], readonly HostId[]>
   /** The parsed plan that each cluster's run is executing. */
@@ -172,7 +176,7 @@ export type StateCaches = {
    */
   readonly measured: WeakMap<StoredInventory, Fact<HostMeasurements> | null>
   /** The last API view of each cluster, with its sources and validity period. */
-  readonly view: Map<string, CacheEntry<ClusterResponse>>
+  readonly view: Map<string, CacheEntry<ClusterResponse> & { readonly isSteady: boolean }>
   /**
    * The cached API response for each host. `observations` tracks how long each cluster's Node reports stay
    * valid.
@@ -180,6 +184,7 @@ export type StateCaches = {
   readonly hosts: Map<HostId, CacheEntry<HostResponse>>
   readonly observations: Map<string, CacheEntry<null>>
   backupIndex: CacheEntry<BackupIndex> | undefined
+  pendingPlans: CacheEntry<Promise<ReadonlyMap<string, string>>> | undefined
   /** The API views of finished runs' steps, by run id. */
   readonly steps: Map<string, RunResponse['orders']>
   /** Parsed schedules, by their text. */
@@ -191,16 +196,19 @@ export type StateCaches = {
 /** The fleet state with all maps writable, for `load.ts`, `patch-state.ts` and tests. */
 export type MutableFleetState = {
   readonly [N in keyof FleetState]: FleetState[N] extends ReadonlyMap<infer K, infer V>
-    ? Map<K, V>
+    ? Map<K, V> & Omit<FleetState[N], keyof Map<K, V>>
     : FleetState[N]
 }
 
 export const emptyFleetState = (): MutableFleetState => ({
   hosts: new Map(),
   live: new Map(),
-  clusters: new Map(),
+  clusters: new IndexedMap<string, ClusterRow, 'host'>({ host: ({ settled }) => Object.keys(settled.roles) }),
   runs: new Map(),
-  orders: new Map(),
+  orders: new IndexedMap<string, OrderRow, 'host' | 'cluster'>({
+    host: ({ host }) => [host],
+    cluster: ({ cluster }) => [cluster],
+  }),
   requests: new Map(),
   rollouts: new Map(),
   waiting: new Map(),
@@ -209,7 +217,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   roundTrips: new Map(),
   addressProbes: new Map(),
   networkChecks: new Map(),
-  backups: new Map(),
+  backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),
   earlierBackups: new Map(),
   coordinatorBackups: new Map(),
@@ -239,7 +247,8 @@ export const emptyFleetState = (): MutableFleetState => ({
   hostWatchers: new Set(),
   cache: {
     changes: new Map(),
-    clusterOf: new Map(),
+    shareParts: createPartSharer(),
+    hostPositions: new Map(),
     members: new WeakMap(),
     approved: new Map(),
     measured: new WeakMap(),
@@ -247,6 +256,7 @@ export const emptyFleetState = (): MutableFleetState => ({
     hosts: new Map(),
     observations: new Map(),
     backupIndex: undefined,
+    pendingPlans: undefined,
     steps: new Map(),
     schedules: new Map(),
     due: new Map(),
@@ -263,25 +273,31 @@ export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): bool
 }
 
 /** Returns the cluster in which a host has a role, or null. */
-export const clusterOfHost = ({ clusters, cache }: FleetState, host: HostId): ClusterRow | null => {
-  const before = clusters.get(cache.clusterOf.get(host) ?? '')
-  if (before !== undefined && Object.hasOwn(before.settled.roles, host)) return before
-  for (const cluster of clusters.values())
-    if (Object.hasOwn(cluster.settled.roles, host)) {
-      cache.clusterOf.set(host, cluster.name)
-      return cluster
-    }
-  return null
+export const clusterOfHost = ({ clusters }: FleetState, host: HostId): ClusterRow | null =>
+  clusters.where('host', host)[0] ?? null
+
+const inHostOrder = (
+  { hosts, cache: { hostPositions } }: FleetState,
+  ids: readonly HostId[],
+): readonly HostId[] => {
+  const known = ids.filter((id) => hosts.has(id))
+  if (!known.every((id) => hostPositions.has(id))) {
+    hostPositions.clear()
+    for (const id of hosts.keys()) hostPositions.set(id, hostPositions.size)
+  }
+  return known.toSorted((a, b) => (hostPositions.get(a) ?? 0) - (hostPositions.get(b) ?? 0))
 }
 
 /** Returns the hosts that have a role, in the order of the state's host map. */
-export const memberHostsOf = (
-  { hosts, cache }: FleetState,
-  roles: ResolvedConfig['roles'],
-): readonly HostRow[] => {
-  const ids = cache.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
-  if (ids.length === Object.keys(roles).length) cache.members.set(roles, ids)
-  return ids.flatMap((id) => hosts.get(id) ?? [])
+export const memberHostsOf = (state: FleetState, roles: ResolvedConfig['roles']): readonly HostRow[] => {
+  const { hosts, cache } = state
+  let ids = cache.members.get(roles)
+  if (ids === undefined) {
+    const all = Object.keys(roles) as HostId[]
+    ids = inHostOrder(state, all)
+    if (ids.length === all.length) cache.members.set(roles, ids)
+  }
+  return ids.map((id) => hosts.get(id)).filter((host) => host !== undefined)
 }
 
 /** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
@@ -319,8 +335,9 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
  * until its host has reported newer facts, and an abandoned one only while it may still be running.
  */
 export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
-  [...fleet.orders.values()]
-    .filter((order) => order.cluster === cluster && fleet.hosts.has(order.host) && !isBackgroundOrder(order))
+  fleet.orders
+    .where('cluster', cluster)
+    .filter((order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order))
     .filter(
       ({ endedAt, state, host }) =>
         endedAt === null ||

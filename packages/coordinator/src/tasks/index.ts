@@ -5,7 +5,7 @@ import { createCoordinatorBackupTask } from './coordinator-backups.ts'
 import type { WriteDatabaseBackup } from './database-backups.ts'
 import { pruneHistory } from './prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from './network-checks.ts'
-import { currentConditions } from '../conditions/current.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
 import { DRILL_TASK } from '../drills/drill-task.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../kubeconfigs/remove-bindings.ts'
@@ -60,7 +60,8 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     name: 'evaluate-conditions',
     summary: 'Evaluates the health conditions, to record when they change',
     everyMs: 5 * SECOND_MS,
-    run: (deps) => currentConditions(deps),
+    // Refreshing the overview evaluates them, and leaves little to do for whoever reads it next.
+    run: (deps) => overviewFeedOf(deps).current(),
   },
   {
     name: 'send-alerts',

@@ -35,6 +35,7 @@ import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens
 import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
+import { forgetPendingPlans } from '../../state/pending-plans.ts'
 
 type Deps = PlanningDeps
 
@@ -288,6 +289,7 @@ const storePlan = async (
     quiet: isDryRun === true ? DRY_RUN : quiet,
   }
   await insertPlan(context.db, row)
+  forgetPendingPlans(context.state)
   return { row, forecast: plan }
 }
 
