@@ -65,7 +65,7 @@ describe('three servers and an agent', () => {
     expect(await alerts()).toEqual([])
     expect((await site.drover('get hosts')).out).toMatch(/node-3 +rebooting/)
     const { context } = fixture.coordinator
-    expect(isRepairDue(context, context.state.clusters.get('home') ?? expect.unreachable())).toBe(false)
+    expect([...context.state.clusters.values()].map((one) => isRepairDue(context, one))).toEqual([false])
     await site.pass(120)
     const status = flat((await site.drover('status home')).out)
     expect(status).toContain("node-3 hasn't returned from its reboot after 20 min")
