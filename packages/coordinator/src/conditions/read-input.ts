@@ -97,6 +97,29 @@ const isRebootRecent = (
   return isRebootExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
 }
 
+type ClusterInRun = Pick<ClusterRow['settled'], 'roles'> & {
+  readonly hosts: readonly HostRow[]
+  readonly run: RunPhase
+  readonly now: number
+}
+
+const changesOf = (
+  state: FleetState,
+  { hosts, roles, run, now }: ClusterInRun,
+): Pick<ConditionInput, 'isChanging' | 'isChangingAllHosts' | 'isRebooting'> => {
+  const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
+  const servers = hosts.filter(({ id }) => roles[id] === 'server')
+  // With one or two servers, the reboot of one interrupts k3s on all hosts.
+  const isApiRebooting = servers.length < 3 && rebooted.some((host) => servers.includes(host))
+  return {
+    isChanging: run.isChanging || rebooted.length > 0,
+    isChangingAllHosts:
+      isApiRebooting ||
+      (run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? ''))),
+    ...(rebooted.length > 0 ? { isRebooting: true } : {}),
+  }
+}
+
 const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
   listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
 
@@ -121,10 +144,6 @@ export const readConditionInput = (
   const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
   const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
-  const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
-  const servers = hosts.filter(({ id }) => roles[id] === 'server')
-  // With one or two servers, the reboot of one interrupts k3s on all hosts.
-  const isApiRebooting = servers.length < 3 && rebooted.some((host) => servers.includes(host))
   const memberOf = (host: HostRow): MemberInput => {
     const { id, name } = host
     const role = roles[id] ?? 'agent'
@@ -153,11 +172,7 @@ export const readConditionInput = (
     hasProvedRestore: (state.drills.records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
-    isChanging: run.isChanging || rebooted.length > 0,
-    isChangingAllHosts:
-      isApiRebooting ||
-      (run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? ''))),
-    ...(rebooted.length > 0 ? { isRebooting: true } : {}),
+    ...changesOf(state, { hosts, roles, run, now }),
     now,
   }
 }

@@ -101,6 +101,9 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
   return { events: [{ at: now, host: host.name, said: message }] }
 }
 
+const isDisconnectExpected = ({ state, now }: Deps, id: HostId): boolean =>
+  isRebootExpected(state, id, now()) || updatingHosts(state).has(id)
+
 const handleClose = (context: Deps, session: HubSession, code: number): Awaited<ReturnType<SessionEvent>> => {
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
@@ -110,8 +113,7 @@ const handleClose = (context: Deps, session: HubSession, code: number): Awaited<
     return undefined
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())
-  if (!isRebootExpected(context.state, id, now) && !updatingHosts(context.state).has(id))
-    recordDisconnect(context.state, id, now)
+  if (!isDisconnectExpected(context, id)) recordDisconnect(context.state, id, now)
   context.state.live.set(id, {
     online: false,
     onlineAt: now,

@@ -33,6 +33,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['open', 'session.link'],
   ['pause', 'run.pause'],
   ['plan', 'cluster.forecast'],
+  ['reboot', 'maintenance.reboot'],
   ['restore', 'snapshot.restore'],
   ['resume', 'run.resume'],
   ['retry', 'run.retry'],

@@ -35,12 +35,15 @@ const activeServersOf = ({ settled: { roles, leaving = [] } }: ClusterRow): read
 
 /**
  * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
- * path to them.
+ * path to them. A server that Drover is rebooting is expected to be offline.
  */
-const onlyOfflineServer = ({ state }: Deps, cluster: ClusterRow): HostRow | null => {
+const onlyOfflineServer = ({ state, now }: Deps, cluster: ClusterRow): HostRow | null => {
   const servers = activeServersOf(cluster)
   const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
-  return offline === undefined || more.length > 0 || servers.length < 3
+  return offline === undefined ||
+    more.length > 0 ||
+    servers.length < 3 ||
+    isRebootExpected(state, offline, now())
     ? null
     : (state.hosts.get(offline) ?? null)
 }
@@ -60,7 +63,6 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (
     host === null ||
-    isRebootExpected(state, host.id, now()) ||
     flappingDisconnectTimes(state, host.id, now()).length > 0 ||
     livenessSeenByCluster(state, { cluster, host }, now()) !== null
   )
