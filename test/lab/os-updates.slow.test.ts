@@ -14,6 +14,11 @@ describe.skipIf(skipOrFail())('OS updates of a cluster, with real apt', () => {
   let one: Host
   let two: Host
   const k3sPid = (): Promise<string> => one.must('systemctl show -p MainPID --value k3s')
+  /** The rows of `get os-updates`, without the cluster and the time. */
+  const results = async (): Promise<readonly string[]> =>
+    [...(await one.must('drover get os-updates home')).matchAll(/^(\w+) .* ago +(.*)$/gm)]
+      .map(([, host = '', rest = '']) => `${host} ${rest.replaceAll(/ +/g, ' ')}`)
+      .toSorted()
 
   beforeAll(async () => {
     site = await openRecoveryLab('os-window', ['one', 'two'])
@@ -37,9 +42,7 @@ describe.skipIf(skipOrFail())('OS updates of a cluster, with real apt', () => {
     expect([code, stdout + stderr]).toEqual([3, expect.stringContaining('error processing package tool')])
     expect(await one.must('drover get os-updates home')).toMatch(/two +home +never/)
     await runOn(one, `touch /root/repaired; ${retry} --wait`)
-    expect(await one.must('drover get os-updates home')).toMatch(
-      /one .* all +1 +- +tool\ntwo .* all +1 +- +tool/,
-    )
+    expect(await results()).toEqual(['one all 1 - tool', 'two all 1 - tool'])
   })
 
   test('in the window, Drover installs security updates and reboots only the host that needs it', async () => {
@@ -61,9 +64,7 @@ describe.skipIf(skipOrFail())('OS updates of a cluster, with real apt', () => {
       async () => (await one.sh('drover status home')).stdout.includes('home is healthy') || null,
       waiting,
     )
-    expect(await one.must('drover get os-updates home')).toMatch(
-      /one .* security +1 +- +tool\ntwo .* security +1 +- +tool/,
-    )
+    expect(await results()).toEqual(['one security 1 - tool', 'two security 1 - tool'])
     expect([await k3sPid(), await readCordonedNodes(one)]).toEqual([pid, []])
   })
 })

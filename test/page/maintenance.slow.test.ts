@@ -61,7 +61,7 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
 
   it("a cluster's buttons each open a plan, and nothing happens before its approval", async () => {
     for (const [button, headline] of [
-      [/^Reboot 1 pending host…/, /^This plan reboots 1 host/],
+      [/^Reboot where needed…/, /^This plan reboots 1 host/],
       [/^Reboot all hosts…/, /^This plan reboots 3 hosts/],
       [/^Drain all hosts…/, /^This plan drains 3 hosts/],
       [/^Uncordon 1 host…/, /^This plan uncordons 1 host/],

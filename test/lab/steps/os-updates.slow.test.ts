@@ -34,13 +34,10 @@ const SLOW = { limitMs: 240_000 }
 /** Starts the step with the Drover agent's own launcher, so that it runs in its real sandbox. */
 const launch = async (on: StepTestHost, order: string): Promise<string> => {
   const change = async (tool: string, args: readonly string[]) => ({
-    ...(await on.host.exec([tool, ...args])),
+    ...(await on.host.exec([tool, ...args.map((arg) => (arg === process.execPath ? LAB_NODE_BINARY : arg))])),
     timedOut: false,
   })
-  const launcher = createUnitLauncher({ tools: { change }, units: {} as never }, [
-    LAB_NODE_BINARY,
-    '/opt/drover/steps.cjs',
-  ])
+  const launcher = createUnitLauncher({ tools: { change }, units: {} as never }, '/opt/drover/steps.cjs')
   await launcher.start({ order, attempt: 1 } as never, 600_000)
   return order
 }

@@ -75,15 +75,15 @@ type ClusterProps = { readonly name: string; readonly hosts: readonly HostOvervi
 /** The same for all hosts of a cluster. */
 export const ClusterMaintenance = ({ name, hosts }: ClusterProps) => {
   const ask = { params: { name }, body: {} }
-  const pending = hosts.filter(({ rebootPending }) => rebootPending).length
+  const needsReboot = hosts.some(({ rebootPending }) => rebootPending)
   const cordoned = hosts.filter((host) => host.cordoned).length
   return (
     useHasPermission('operate') && (
       <Section title="Maintenance">
         <p class="does">
-          {pending > 0 && (
+          {needsReboot && (
             <ActionButton route="maintenance.reboot" ask={{ ...ask, body: { ifNeeded: true } }}>
-              Reboot {pluralize(pending, 'pending host')}…
+              Reboot where needed…
             </ActionButton>
           )}
           {cordoned > 0 && (

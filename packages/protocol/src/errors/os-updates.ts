@@ -19,7 +19,7 @@ export const OS_UPDATE_ERRORS = {
     retryable: false,
     cause: "The host's package manager couldn't install an update.",
     remedy:
-      "Read `journalctl -u 'drover-packages*'` on the host, and repair or hold the package. Then run `drover retry RUN`.",
+      "Read `journalctl -u 'drover-packages*'` on the host, and correct the cause. Then run `drover retry RUN`.",
   },
   'packages.running': {
     status: 409,

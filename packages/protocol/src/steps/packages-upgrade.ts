@@ -22,7 +22,7 @@ export const packagesUpgradeStep = defineStep({
   class: () => 'disrupt',
   consent: 'allow',
   describe: ({ install }) => createMessage(`step.packages.upgrade.${install}`),
-  touches: () => [{ what: 'file', name: 'OS packages', how: 'changed' }],
+  touches: () => [{ what: 'unit', name: 'drover-packages.service', how: 'made' }],
   effect: (_view, host, { request }) => ({ hosts: { [host]: { osUpdates: { request } } } }),
   secrets: () => [],
   timeout: 3_600_000,

@@ -86,7 +86,12 @@ const runOnce = async (
   wanted: PackageCommand,
 ): Promise<PackageOutcome> => {
   const unit = await awaitFreeUnit(host, run)
-  await runAsUnit(host.tools, { unit, properties: propertiesOf(wanted), command: wanted.command })
+  await runAsUnit(host.tools, { unit, properties: propertiesOf(wanted), command: wanted.command }).catch(
+    async (error: unknown) => {
+      // systemd-run also fails if the command fails at once, as it does on a lock.
+      if ((await host.units.state(unit)).active !== 'failed') throw error
+    },
+  )
   if (await awaitUnit(host, run, unit)) return { isOk: true, output: [] }
   // The last lines reach the journal a moment after the process has ended.
   await host.pause(1_000)

@@ -176,7 +176,7 @@ it('a pending reboot shows in the host, the cluster and the metrics, and sends n
   expect(await outputOf('get hosts')).toMatch(/REBOOT.*node-2.* pending/)
   expect(await outputOf('get os-updates home')).toMatch(/node-2 +home +never +- +- +pending/)
   expect(await outputOf('describe host node-2')).toContain('reboot pending: libc6 was updated')
-  expect(await outputOf('status home')).toMatch(/home is healthy.*a reboot is pending in home on node-2/)
+  expect(await outputOf('status home')).toMatch(/home is healthy.*home has a pending reboot on node-2/)
   expect(text).toContain('drover_hosts_reboot_pending{cluster="home"} 1')
   expect(text).toContain('drover_cluster_healthy{cluster="home"} 1')
   expect(await alerts()).toEqual([])

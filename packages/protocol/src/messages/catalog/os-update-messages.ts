@@ -14,7 +14,7 @@ export const OS_UPDATE_MESSAGES = {
   'os-updates.none': 'no OS updates to install on {host}',
   'os-updates.window-closed':
     'the window of {cluster} closed before the OS updates of {hosts}; they follow in the next window, or now with: drover upgrade os {cluster}',
-  'finding.reboot-pending': 'a reboot is pending in {cluster} on {hosts}',
+  'finding.reboot-pending': '{cluster} has a pending reboot on {hosts}',
   'finding.reboot-planned': 'a reboot is pending on {hosts}; it is due in the window {window} ({timeZone})',
   'finding.os-updates-blocked':
     "the window of {cluster} is open, but OS updates and reboots can't start: {why}",
@@ -26,7 +26,7 @@ export const OS_UPDATE_MESSAGES = {
 } as const
 
 export const OS_UPDATE_FIXES = {
-  'finding.reboot-pending': 'to reboot one host at a time: drover reboot {cluster} --if-needed',
+  'finding.reboot-pending': 'when it suits you, run drover reboot {cluster} --if-needed',
   'finding.os-updates-blocked':
     'Drover tries again until the window closes; to see what is wrong: drover doctor {cluster}',
   'finding.os-updates-offline': 'when it is back, run: drover upgrade os {cluster}',
