@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
-  tools: ['test/contracts/*', 'test/docs/*', 'scripts/release/*'],
+  tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/release/*'],
   postgres: ['test/contracts/store/*'],
   install: [
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,up,agent-update}',
