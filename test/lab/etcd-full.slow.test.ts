@@ -45,8 +45,9 @@ kill $! || true`
 
 describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a full etcd on %j', (servers) => {
   let site: Site
-  const onFirst = (script: string): Promise<string> =>
-    site.lab.host('one').must(faultScript({ unit: 'k3s' } as Fault, script), LONG_TIMEOUT)
+  const on = (name: string, script: string): Promise<string> =>
+    site.lab.host(name).must(faultScript({ unit: 'k3s' } as Fault, script), LONG_TIMEOUT)
+  const onFirst = (script: string): Promise<string> => on('one', script)
   const status = async (): Promise<EtcdStatusResponse> =>
     EtcdStatusSchema.parse(JSON.parse(await site.must(['etcd', 'status', 'home', '-o', 'json'])))
   const apply = (quota: string): Promise<string> =>
@@ -114,6 +115,11 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   })
 
   test('if live data fills the quota, the alarm stays until the spec raises the quota', async () => {
+    // Writing leaves free pages behind, so the live data passes 90 % only with defragmentations in between.
+    for (const count of [80, 20]) {
+      await onFirst(writeScript(`live-${String(count)}-$((100 + i))`, 600_000, count))
+      await Promise.all(servers.map((name) => on(name, 'etcd maintenance/defragment {}')))
+    }
     await onFirst(fillScript('live-$i'))
     await restartAll()
     const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)

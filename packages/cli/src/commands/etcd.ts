@@ -20,6 +20,7 @@ type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wai
 
 const POLL_INTERVAL_MS = 1000
 const REPEAT_PROGRESS_MS = 15_000
+const BETWEEN_STEPS = 'working'
 /** A coordinator that restarts goes on with the defragmentation. */
 const MAX_FAILED_POLLS = 60
 
@@ -54,13 +55,13 @@ const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
 
 /** Prints the progress and each member's sizes until the defragmentation ends. */
 const follow = async (io: Io, name: string, started: EtcdDefrag): Promise<EtcdDefrag> => {
-  let [printed, shown, shownAt] = [0, 'starting', io.now()]
+  let [printed, shown, shownAt] = [0, '', io.now()]
   for (let defrag = started; ; defrag = await pollDefrag(io, name)) {
     const finished = defrag.members.filter(({ state }) => state !== 'pending')
     for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))
     printed = finished.length
     if (defrag.progress === null) return defrag
-    if (defrag.progress === shown && io.now() - shownAt < REPEAT_PROGRESS_MS) continue
+    if ([shown, BETWEEN_STEPS].includes(defrag.progress) && io.now() - shownAt < REPEAT_PROGRESS_MS) continue
     const elapsed =
       defrag.progress === shown ? ` (${formatDuration(io.now() - defrag.startedAt)} in all)` : ''
     io.err(sanitizeText(`  ${defrag.progress}${elapsed}\n`))

@@ -29,7 +29,7 @@ const progressOf = (
   const { step } = defrag
   if (step === null) {
     const hold = holdOf(state, readEtcdCluster(state, cluster, now()), defrag)
-    return hold === null ? 'starting' : `waiting: ${hold.message}`
+    return hold === null ? 'working' : `waiting: ${hold.message}`
   }
   const host = hostNameOf(state, step.host)
   const action = formatMessage(createMessage(PROGRESS[step.kind], { host }))
