@@ -36,6 +36,8 @@ network: { node: 10.0.0.0/16 }
 snapshots: false
 ${more}`
 
+const STEP_MS = 15_000
+
 /** The coordinator's refusals, for which the real client exits with 3. */
 const REFUSALS = /^(?:forecast\.|auth\.forbidden|resource\.conflict)/
 
@@ -46,8 +48,6 @@ const REFUSALS = /^(?:forecast\.|auth\.forbidden|resource\.conflict)/
 export class ManyClusters {
   coordinator: TestCoordinator
   admin = ''
-  /** How much time one `step` takes. */
-  stepMs = 5_000
   readonly sites: readonly EdgeSite[]
   readonly folder: string
   readonly #offline = new Set<string>()
@@ -129,7 +129,7 @@ export class ManyClusters {
    * Lets time pass. The hosts run their orders and report, and the coordinator reconciles and advances
    * rollouts.
    */
-  async step(ms = this.stepMs): Promise<void> {
+  async step(ms = STEP_MS): Promise<void> {
     const { context, clock } = this.coordinator
     clock.advance(ms)
     for (const { host, nodes } of this.sites) await processOrders(this.coordinator, host, nodes)

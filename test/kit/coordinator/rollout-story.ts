@@ -12,7 +12,7 @@ export type RolloutStory = {
 const breakOnRestart = (fleet: ManyClusters, name: string): void => {
   const { host } = fleet.site(name)
   host.script = ({ kind }) => {
-    if (kind === 'k3s.start') host.health = { dns: failing('DNSUnreachable') }
+    if (kind === 'k3s.start') host.health = { dns: failing('DNSNotAnswering', '10.43.0.10') }
     return null
   }
 }

@@ -1,5 +1,5 @@
 import { type FieldError, normalizePastedYaml } from '@drover/protocol'
-import { formatNameList } from '@drover/protocol/summary'
+import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
 import { nullOnCliError } from '../cli-error.ts'
 import { readSpec } from '../input/read-spec.ts'
@@ -7,6 +7,9 @@ import { findSpecs } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { type SpecValidation, validateSpecFile } from './validate-spec.ts'
+
+/** From this many specs on, checking them takes long enough to say so. */
+const MANY_SPECS = 100
 
 /** A name that only one spec of a folder may have, and where it is written. */
 type Claim = Pick<FieldError, 'path' | 'line' | 'column'> & { readonly name: string }
@@ -67,6 +70,7 @@ export const validateSpecFolder = async (io: Io, folder: string): Promise<readon
   const { specs, ignored } = findSpecs(folder)
   if (ignored.length > 0)
     io.err(`${sanitizeLine(`Ignored, because no line says cluster: NAME: ${formatNameList(ignored)}`)}\n`)
+  if (specs.length >= MANY_SPECS) io.err(`Checking ${pluralize(specs.length, 'spec')}\n`)
   const findConflicts = createConflictCheck()
   const results: SpecValidation[] = []
   for (const file of specs) {

@@ -8,7 +8,7 @@ const RETRY_MS = 1000
 
 /** Any other error is the coordinator's answer, which would be the same again. */
 const isOutage = (error: unknown): error is CliError =>
-  error instanceof CliError && !/^(?:auth|request|resource)\./.test(error.code ?? '')
+  error instanceof CliError && (error.code === null || error.code === 'coordinator.standby')
 
 /** Repeats a request that is safe to repeat while the coordinator restarts or a standby takes over. */
 export const retryThroughOutage = async <T>(io: Io, request: () => Promise<T>): Promise<T> => {

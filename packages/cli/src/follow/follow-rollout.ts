@@ -12,16 +12,26 @@ const POLL_INTERVAL_MS = 1000
 /** After this long without news, the progress is printed again. */
 const HEARTBEAT_MS = 30_000
 
-const newsOf = ({ state, message, wave, isCanary }: RolloutItemResponse): string | null => {
-  const why = message === null ? '' : `: ${formatMessage(message)}`
-  if (state === 'starting' || (state === 'running' && why === ''))
-    return isCanary ? 'Canary started' : `Wave ${String(wave)} started`
-  if (state === 'watching' || state === 'done') return 'Done'
-  if (state === 'postponed')
-    return message?.code === 'rollout.item.offline' ? 'Postponed (offline)' : `Postponed${why}`
-  if (state === 'failed' || state === 'skipped') return `${state === 'failed' ? 'Failed' : 'Skipped'}${why}`
-  const isBrief = state === 'verifying' || message?.code === 'rollout.item.reconnecting'
-  return why === '' || isBrief ? null : `Waiting${why.replace(/^: waiting/, '')}`
+/** What is worth a line about an item. Items with the same news share the line. */
+type News = { readonly label: string; readonly why?: string }
+
+const LABELS: Readonly<Partial<Record<RolloutItemResponse['state'], string>>> = {
+  pending: 'Not started',
+  postponed: 'Postponed',
+  running: 'In progress',
+  failed: 'Failed',
+  skipped: 'Skipped',
+}
+
+const newsOf = ({ state, message, wave, isCanary }: RolloutItemResponse): News | null => {
+  if (state === 'watching' || state === 'done') return { label: 'Done' }
+  if (message === null) {
+    const label = isCanary ? 'Canary started' : `Wave ${String(wave)} started`
+    return ['starting', 'running'].includes(state) ? { label } : null
+  }
+  if (message.code === 'rollout.item.offline') return { label: 'Postponed', why: 'offline' }
+  const label = message.code === 'rollout.item.reconnecting' ? undefined : LABELS[state]
+  return label === undefined ? null : { label, why: formatMessage(message) }
 }
 
 /** Returns a function that gives one line for each thing that has happened since its last call. */
@@ -31,13 +41,14 @@ const createNewsLines = (): ((rollout: RolloutResponse, now: number) => readonly
   return (rollout, now) => {
     const fresh = rollout.items.flatMap((item) => {
       const news = newsOf(item)
-      if (news === null || known.get(item.name) === news) return []
-      known.set(item.name, news)
-      return [{ name: item.name, news }]
+      const key = JSON.stringify(news)
+      if (news === null || known.get(item.name) === key) return []
+      known.set(item.name, key)
+      return [{ name: item.name, key, ...news }]
     })
-    const lines = [...Map.groupBy(fresh, ({ news }) => news)].map(([news, items]) => {
-      const names = formatNameList(items.map(({ name }) => name))
-      return news.includes(':') ? news.replace(':', ` ${names}:`) : `${news}: ${names}`
+    const lines = [...Map.groupBy(fresh, ({ key }) => key).values()].map((same) => {
+      const { label = '', why } = same[0] ?? {}
+      return `${label}: ${formatNameList(same.map(({ name }) => name))}${why === undefined ? '' : ` (${why})`}`
     })
     const isNewWait = rollout.waitEndsAt !== waitEndsAt && (rollout.waitEndsAt ?? 0) > now
     if (isNewWait || (lines.length === 0 && now - printedAt >= HEARTBEAT_MS))

@@ -40,7 +40,7 @@ describe('the summary', () => {
     const fleet = await clusters(5)
     fleet.write('edge-4.yaml', edgeSpecOf('edge-4', 'options: { kubelet-arg: [max-pods=50] }\n'))
     fleet.write('edge-5.yaml', edgeSpecOf('edge-5'))
-    fleet.site('edge-2').host.health = { dns: failing('DNSUnreachable') }
+    fleet.site('edge-2').host.health = { dns: failing('DNSNotAnswering', '10.43.0.10') }
     await fleet.disconnect('edge-1')
     await fleet.step()
     const planned = await fleet.cli(['plan', '-f', fleet.folder])
@@ -66,7 +66,7 @@ describe('the summary', () => {
         edge-1: unreachable: edge-1-host
 
       Already unhealthy; they go last, and only a new fault stops the rollout:
-        edge-2: A health check on edge-2-host reports DNSUnreachable
+        edge-2: Cluster DNS at 10.43.0.10 doesn't answer edge-2-host
 
       Warnings:
         edge-1: the API is unavailable while k3s restarts on edge-1-host

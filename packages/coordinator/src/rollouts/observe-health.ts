@@ -14,6 +14,7 @@ type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 
 /** A host that has just connected may still be starting k3s. */
 const JUST_CONNECTED_MS = 60_000
+const CHECK_TIMEOUT_MS = 120_000
 
 /** These follow schedules of their own, so they say nothing about a change that is minutes old. */
 const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
@@ -30,10 +31,29 @@ const faultsIn = (conditions: readonly Condition[], host: string | null): readon
       : [{ type, host, status, reason, isEffect: causedBy !== undefined, text: message.replace(/\.$/, '') }],
   )
 
+/** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
+const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: CurrentConditions): readonly Fault[] =>
+  now() - (state.runs.get(row.name)?.endedAt ?? 0) >= CHECK_TIMEOUT_MS
+    ? []
+    : hosts
+        .filter(({ member }) => state.awaitedChecks.has(member.id))
+        .map(({ member: { name: host } }) => ({
+          type: 'health checks',
+          host,
+          status: 'Unknown',
+          reason: 'RunInProgress',
+          isEffect: false,
+          text: `${host} hasn't repeated its health checks`,
+        }))
+
 const clusterFaultsOf = (context: Deps, current: CurrentConditions): readonly Fault[] => {
-  if (current.isHealthy) return []
+  if (current.isHealthy) return awaitedChecksOf(context, current)
   const { hosts, conditions } = conditionsView(context, current)
-  return [...hosts.flatMap((host) => faultsIn(host.conditions, host.name)), ...faultsIn(conditions, null)]
+  return [
+    ...hosts.flatMap((host) => faultsIn(host.conditions, host.name)),
+    ...faultsIn(conditions, null),
+    ...awaitedChecksOf(context, current),
+  ]
 }
 
 const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fault[] =>

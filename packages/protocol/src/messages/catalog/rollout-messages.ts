@@ -9,7 +9,7 @@ export const ROLLOUT_MESSAGES = {
   'rollout.resumed': '{who} resumed rollout {id}',
   'rollout.cancelled': '{who} cancelled rollout {id}',
   'rollout.replaced': 'rollout {id} was replaced by rollout {other}',
-  'rollout.postponed': 'rollout {id} is done, except for {count} that it has postponed',
+  'rollout.postponed': 'rollout {id} is done, except for {count|postponed cluster}',
   'rollout.done': 'rollout {id} is done',
   'rollout.skipped': 'rollout {id} skipped {name}: {why}',
   'rollout.item.offline': 'unreachable: {hosts}',
