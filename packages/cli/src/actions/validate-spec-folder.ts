@@ -69,7 +69,7 @@ const createConflictCheck = (): ((file: string, text: string) => readonly FieldE
 export const validateSpecFolder = async (io: Io, folder: string): Promise<readonly SpecValidation[]> => {
   const { specs, ignored } = findSpecs(folder)
   if (ignored.length > 0)
-    io.err(`${sanitizeLine(`Ignored, because no line says cluster: NAME: ${formatNameList(ignored)}`)}\n`)
+    io.err(`${sanitizeLine(`Ignored, because they aren't specs: ${formatNameList(ignored)}`)}\n`)
   if (specs.length >= MANY_SPECS) io.err(`Checking ${pluralize(specs.length, 'spec')}\n`)
   const findConflicts = createConflictCheck()
   const results: SpecValidation[] = []

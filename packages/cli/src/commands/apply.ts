@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import {
@@ -80,7 +81,9 @@ const checkOptions = (command: Command): void => {
   const [name, options] = [command.name(), command.opts<PlanOptions>()]
   checkSpecSource(name, command.args[0], options)
   const isRollout = namesFolder(options)
-  if (!isRollout && hasRolloutOptions(options))
+  // A path that doesn't exist gets its own error when it is read.
+  const isMissing = options.file !== undefined && options.file !== '-' && !existsSync(options.file)
+  if (!isRollout && !isMissing && hasRolloutOptions(options))
     throw usageError(
       '--canary, --wave-size and --wave-wait need a folder of specs',
       `Leave them out, or run drover ${name} -f DIR`,

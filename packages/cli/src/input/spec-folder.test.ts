@@ -41,7 +41,7 @@ it('manifests, hidden files and the files that specs name are not specs', async 
     [
       'a.yaml: the spec of cluster a is valid',
       'site/b.yml: the spec of cluster b is valid',
-      'Ignored, because no line says cluster: NAME: values.yaml',
+      "Ignored, because they aren't specs: values.yaml",
     ],
   ])
 })

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { type Dirent, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { dirname, join, parse, resolve } from 'node:path'
 import { compareNames, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isMap, parseDocument } from 'yaml'
@@ -9,8 +9,10 @@ import { filesNamedIn } from './read-manifests.ts'
 /** `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. */
 export type SpecFolder = { readonly specs: readonly string[]; readonly ignored: readonly string[] }
 
-/** A larger file can't be a spec or a manifest. Its start is enough to tell what it was meant to be. */
-const MAX_PARSED_CHARS = 262_144
+/** Four times the largest spec. A larger file is never read. */
+const MAX_READ_BYTES = 1_048_576
+/** Guards against a mistake such as naming the home folder. */
+const MAX_ENTRIES = 50_000
 
 export const isFolder = (path: string): boolean => {
   try {
@@ -20,22 +22,37 @@ export const isFolder = (path: string): boolean => {
   }
 }
 
-/** Links to folders aren't followed, because they can form a loop. */
-const listFiles = (folder: string): readonly string[] => {
+const readFolder = (folder: string): readonly Dirent[] => {
   try {
     return readdirSync(folder, { withFileTypes: true })
-      .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
-      .flatMap((entry) => {
-        const path = join(folder, entry.name)
-        if (entry.isDirectory()) return listFiles(path)
-        return /\.(?:ya?ml|json)$/i.test(entry.name) && !isFolder(path) ? [path] : []
-      })
   } catch (error) {
-    if (error instanceof CliError) throw error
     throw new CliError(2, `can't read the folder ${folder}: ${fileErrorText(error)}`, {
       remedy: 'Check its permissions, then run the command again.',
     })
   }
+}
+
+const tooLargeError = (folder: string): CliError =>
+  new CliError(2, `${folder} has too many files to be a folder of specs`, {
+    remedy: 'Name a spec file, or the folder that has only your specs and their files.',
+  })
+
+/** Links to folders aren't followed, because they can form a loop. */
+const listFiles = (top: string): readonly string[] => {
+  if (realPathOf(top) === parse(resolve(top)).root) throw tooLargeError(top)
+  const [folders, files]: [string[], string[]] = [[top], []]
+  let count = 0
+  for (const folder of folders) {
+    const entries = readFolder(folder).filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
+    count += entries.length
+    if (count > MAX_ENTRIES) throw tooLargeError(top)
+    for (const entry of entries) {
+      const path = join(folder, entry.name)
+      if (entry.isDirectory()) folders.push(path)
+      else if (/\.(?:ya?ml|json)$/i.test(entry.name) && !isFolder(path)) files.push(path)
+    }
+  }
+  return files
 }
 
 const realPathOf = (path: string): string => {
@@ -46,11 +63,19 @@ const realPathOf = (path: string): string => {
   }
 }
 
-const readStart = (path: string): string | null => {
+const readText = (path: string): string | null => {
   try {
-    return statSync(path).isFile() ? decodeText(readFileSync(path)).slice(0, MAX_PARSED_CHARS) : null
+    return statSync(path).isFile() && !isLarge(path) ? decodeText(readFileSync(path)) : null
   } catch {
     return null
+  }
+}
+
+const isLarge = (path: string): boolean => {
+  try {
+    return statSync(path).size > MAX_READ_BYTES
+  } catch {
+    return false
   }
 }
 
@@ -58,7 +83,7 @@ type Kind = 'spec' | 'manifest' | 'other'
 
 /** A YAML file that is empty or can't be read counts as a spec, so that its error is reported. */
 const kindOf = (path: string, text: string | null): Kind => {
-  if (text === null) return 'spec'
+  if (text === null) return isLarge(path) ? 'other' : 'spec'
   const { contents, errors } = parseDocument(normalizePastedYaml(text), {
     uniqueKeys: false,
     logLevel: 'silent',
@@ -75,7 +100,7 @@ export const findSpecs = (folder: string): SpecFolder => {
   const files = listFiles(folder)
     .toSorted(compareNames)
     .map((path) => {
-      const text = readStart(path)
+      const text = readText(path)
       return { path, real: realPathOf(path), text, kind: kindOf(path, text) }
     })
   const named = new Set(
