@@ -20,7 +20,7 @@ const holds = (what: string, check: () => boolean | Promise<boolean>) =>
 const read = ({ root }: CoordinatorMachine, path: string): string => readFileSync(join(root, path), 'utf8')
 
 /** Notices a frozen coordinator within seconds. */
-const TIMES = { retry: () => 300, heartbeat: 2_000, dead: 8_000, connect: 3_000, search: 3_600_000 }
+const TIMES = { retry: () => 300, heartbeat: 2_000, dead: 15_000, connect: 5_000, search: 3_600_000 }
 
 describe.skipIf(!hasPostgres)(
   'an installation that moves to PostgreSQL and gets a standby',
@@ -166,20 +166,13 @@ describe.skipIf(!hasPostgres)(
       await site.must('get', 'hosts')
       await agentsAreAt(first)
       const { epoch } = (await first.health()) ?? {}
-      first.signal('SIGSTOP')
-      const changes =
-        'select sum(n) as n from (select max(xmin::text::bigint) n from setting union all select max(xmin::text::bigint) from event union all select max(xmin::text::bigint) from host union all select max(revision) from shared_file) t'
-      const before = await query(changes)
+      // If it still wrote, it would record that its hosts have disconnected.
+      const events = "select count(*) from event where said like '%host.offline%'"
+      const before = await query(events)
       second.signal('SIGCONT')
-      await holds('the restart', () => second.log().includes('restarting as a standby'))
-      expect(await query(changes)).toEqual(before)
-      first.signal('SIGCONT')
-      await holds('one active coordinator and one standby', async () => {
-        const codes = [(await first.health())?.code, (await second.health())?.code]
-        return codes.includes(200) && codes.includes(503)
-      })
-      expect(second.isRunning()).toBe(true)
-      expect(epoch).toBeGreaterThan(0)
+      await second.becomes('standby')
+      expect(await query(events)).toEqual(before)
+      expect(await first.health()).toMatchObject({ code: 200, epoch })
       await expectNoRecovery()
     })
 

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { RunResponseSchema, SnapshotResponseSchema } from '@drover/protocol'
+import { RunResponseSchema, type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startPostgres, type TestPostgres } from '../kit/postgres/index.ts'
 import { readStepJournals } from './drover/journal-triggers.ts'
@@ -137,16 +137,16 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     const snapshot = (
       JSON.parse(await site.must(['snapshot', 'create', 'home', '-o', 'json'], SLOW)) as { name: string }
     ).name
-    await until(
-      'the backup',
-      async () =>
-        (await listResources(site, 'snapshots', SnapshotResponseSchema)).find(
-          ({ name, copied }) => name === snapshot && copied !== null,
-        ) ?? null,
-    )
+    const awaitSnapshot = (what: string, holds: (one: SnapshotResponse) => boolean) =>
+      until(what, async () => {
+        const listed = await listResources(site, 'snapshots', SnapshotResponseSchema)
+        return listed.find((one) => one.name === snapshot && holds(one)) ?? null
+      }, { limitMs: 120_000 })
+    await awaitSnapshot('the backup', ({ copied }) => copied !== null)
+    rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
+    await awaitSnapshot('a snapshot that only the coordinator has', ({ host }) => host === null)
     await site.startCoordinator()
     await awaitStates(/8444 active, 8443 standby/)
-    rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
     const since = Date.now()
     await site.must(['restore', 'home', '--snapshot', snapshot, '--confirm', 'home'], SLOW)
     second?.kill('SIGSTOP')

@@ -62,7 +62,7 @@ export const FAKE_ADMIN_TOKEN = {
 const defaultResponse = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return FAKE_ADMIN_TOKEN
   if (line === 'GET /api/v1/findings' || line === 'GET /api/v1/forecasts') return []
-  return /\/(?:checks|live|conditions)$/.test(line)
+  return /\/(?:checks|live|conditions|coordinators)$/.test(line)
     ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
     : undefined
 }

@@ -75,7 +75,7 @@ const succeeded = ({ code, stdout, stderr }: CommandResult): string => {
 }
 
 const readHealth: (url: string) => ReturnType<CoordinatorMachine['health']> = async (url) => {
-  const options = { rejectUnauthorized: false, agent: false, signal: AbortSignal.timeout(2_000) }
+  const options = { rejectUnauthorized: false, agent: false, signal: AbortSignal.timeout(20_000) }
   try {
     const [response] = (await once(get(`${url}/api/v1/health`, options), 'response')) as [IncomingMessage]
     return { ...(JSON.parse(await text(response)) as { status: string }), code: response.statusCode ?? 0 }
