@@ -133,16 +133,18 @@ describe.skipIf(skipOrFail())('updates of the Drover agent', () => {
       const id: HostId = (await describeHost(site, 'one')).id
       // The API refuses all of these, so the orders are put into the database of the stopped coordinator.
       await offerRelease(site, good, async () => {
+        const clock = createTestClock(Date.now())
         const { context, stop } = await startTestCoordinator({
           root: join(site.adminDir, 'coordinator'),
-          clock: createTestClock(Date.now()),
+          clock,
         })
-        const actions = Object.values(bad).map((params) =>
-          makeAction(['agent.update', id], params, createMessage('why.agent.update')),
-        )
-        await context.withLock(() =>
-          dispatchOrders(context, { cluster: null, run: null, actions, by: 'test' }),
-        )
+        for (const params of Object.values(bad)) {
+          const actions = [makeAction(['agent.update', id], params, createMessage('why.agent.update'))]
+          await context.withLock(() =>
+            dispatchOrders(context, { cluster: null, run: null, actions, by: 'test' }),
+          )
+          clock.advance(1)
+        }
         await stop()
       })
       for (const reason of Object.keys(bad))

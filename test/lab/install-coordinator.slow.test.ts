@@ -92,7 +92,7 @@ describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => 
     const { stdout } = await fetchWhenUp('/install.sh')
     expect(stdout).toContain(`PIN='${answer.pin}'`)
     const [, sha256, size] =
-      new RegExp(`^BUNDLES='${arch} gz ([0-9a-f]{64}) ([0-9]+)'`, 'm').exec(stdout) ?? []
+      new RegExp(`^BUNDLES='${arch} gz ([0-9a-f]{64}) ([0-9]+) \\S+-[0-9a-f]{12}'`, 'm').exec(stdout) ?? []
     expect(
       await host.must(
         `curl -fsk https://127.0.0.1:8443/artifacts/sha256/${sha256 ?? ''} | tee /tmp/agent | sha256sum | cut -c1-64; stat -c %s /tmp/agent`,

@@ -301,6 +301,9 @@ it("an update waits for a host's running step, and its disconnection raises no a
   }
   expect([await alertsAfter(120), coordinator.context.state.disconnectTimes.size]).toEqual([[], 0])
   expect(await alertsAfter(200)).toEqual(['silent'])
+  await tick()
+  await tick()
+  expect(rolloutStates()).toEqual(['stopped'])
 })
 
 it('a rotation reaches a host that was offline, and the old key can no longer sign', async () => {

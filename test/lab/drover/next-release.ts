@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { BundledRelease } from '@drover/protocol/agent-update'
-import { type BundledPrograms, bundleAll } from '../../../scripts/bundle/bundle.ts'
+import { bundle as bundleProgram, type BundledPrograms } from '../../../scripts/bundle/bundle.ts'
 import { buildAgentArchive } from '../../../scripts/package/agent-archive.ts'
 import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
 import type { DroverLab } from './drover-lab.ts'
@@ -20,12 +20,26 @@ export type NextRelease = { readonly id: string; readonly folder: string; readon
 export const createReleaseBuilder = async (
   work: string,
 ): Promise<(version: string, onRun?: string) => Promise<NextRelease>> => {
-  const built = await bundleAll(join(work, 'programs'), 'NEXT-VERSION')
+  const built = {
+    agent: join(work, 'next-agent.cjs'),
+    children: join(work, 'next-children.cjs'),
+    coordinator: '',
+    cli: '',
+  }
+  const packagesOf = (program: 'agent' | 'children') =>
+    bundleProgram({ program, outFile: built[program], version: 'NEXT-VERSION' })
+  const packages = {
+    agent: await packagesOf('agent'),
+    children: await packagesOf('children'),
+    coordinator: [],
+    cli: [],
+  }
   return async (version, onRun) => {
     const folder = join(work, `release-${version}`)
     mkdirSync(join(folder, 'assets'), { recursive: true })
     const programs: BundledPrograms = {
       ...built,
+      packages,
       agent: join(folder, 'agent.cjs'),
       children: join(folder, 'children.cjs'),
     }

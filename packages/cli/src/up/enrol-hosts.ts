@@ -89,11 +89,10 @@ export const withEnrolment = async <T>(
   const body = JoinTokenBodySchema.parse({ count: 1, forMinutes: TOKEN_MINUTES, labels: labelsOf(label) })
   const joins: Join[] = []
   const pinKey = createKeyPinner(io)
-  const outdated = known.size === 0 ? new Set() : await findHostsToRejoin(io)
+  const outdated = known.size === 0 ? new Set<string>() : await findHostsToRejoin(io)
+  const needsJoin = (host?: HostResponse): boolean => host?.online !== true || outdated.has(host.id)
   try {
-    for (const host of hosts.filter(
-      (one) => known.get(one)?.online !== true || outdated.has(known.get(one)?.id),
-    )) {
+    for (const host of hosts.filter((one) => needsJoin(known.get(one)))) {
       const { token, line } = await client.call('token.make', { body })
       joins.push({ host, tokenId: token.id, line: await pinKey(line) })
     }

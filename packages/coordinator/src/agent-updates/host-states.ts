@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol/agent-update'
 import type { Context } from '../context/context.ts'
 import { ABANDON_REASONS } from '../core/run/order.ts'
-import { updatingHosts } from '../state/agent-updates.ts'
+import { MAX_UPDATE_ABSENCE_MS, updatingHosts } from '../state/agent-updates.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../state/fleet-state.ts'
 import { readUpdateAttempts, type UpdateAttempt } from '../store/agent-updates.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -96,8 +96,19 @@ const afterAttempt = async (
 const isDecidedBy = ({ orders }: FleetState, { order }: UpdateAttempt, state: HostUpdateState): boolean =>
   state === 'current' ? orders.get(order)?.state.kind === 'failed' : state === 'ready' || state === 'offline'
 
+/** Its order stays open, because the host may yet finish it. */
+const whileUpdating = (
+  { state, now, startedAt }: Pick<Context, 'state' | 'now' | 'startedAt'>,
+  { id }: HostRow,
+): Pick<HostStanding, 'state' | 'detail'> => {
+  const { online = false, onlineAt = startedAt } = state.live.get(id) ?? {}
+  return online || now() - onlineAt < MAX_UPDATE_ABSENCE_MS
+    ? { state: 'updating', detail: null }
+    : { state: 'failed', detail: 'it has been unreachable for over 5 min. Check its power and network' }
+}
+
 export const readStandings = async (
-  context: Pick<Context, 'db' | 'state'>,
+  context: Pick<Context, 'db' | 'state' | 'now' | 'startedAt'>,
   ids: readonly HostId[],
   target: UpdateTarget,
 ): Promise<readonly HostStanding[]> => {
@@ -109,7 +120,7 @@ export const readStandings = async (
     const [state, attempt] = [plainStateOf(fleet, host, target), attempts.get(host.id)]
     const tried = attempt?.release === targetAgentOf(host, target)?.id ? attempt : undefined
     const standing = { host, state, turn: tried?.turn ?? null, detail: null }
-    if (updating.has(host.id)) standings.push({ ...standing, state: 'updating' })
+    if (updating.has(host.id)) standings.push({ ...standing, ...whileUpdating(context, host) })
     else if (state === 'denied') standings.push({ ...standing, detail: agentFactOf(host)?.denied ?? null })
     else if (tried === undefined || !isDecidedBy(fleet, tried, state)) standings.push(standing)
     else standings.push({ ...standing, ...(await afterAttempt(context, host, tried)) })

@@ -3,14 +3,13 @@ import type { Summary } from '@drover/protocol/summary'
 import type { FleetState } from './fleet-state.ts'
 
 /** A rollback after a reboot takes this long at most. A host that stays away longer has another problem. */
-const MAX_EXCUSE_MS = 5 * 60_000
+export const MAX_UPDATE_ABSENCE_MS = 5 * 60_000
 const OFFLINE_KINDS: ReadonlySet<Summary['kind']> = new Set(['silent', 'all-silent', 'no-spare'])
 
 /** Returns the hosts that have an update of their Drover agent under way. */
 export const updatingHosts = ({ orders }: Pick<FleetState, 'orders'>): ReadonlySet<HostId> =>
   new Set(
-    orders
-      .values()
+    [...orders.values()]
       .filter(
         ({ kind, endedAt, state }) =>
           kind === 'agent.update' && endedAt === null && state.kind !== 'abandoned',
@@ -27,7 +26,9 @@ export const withoutUpdateAlerts = (
   const away = new Set<string | undefined>(
     [...updatingHosts(state)].flatMap((id) => {
       const live = state.live.get(id)
-      return live?.online === false && now - live.onlineAt < MAX_EXCUSE_MS ? [state.hosts.get(id)?.name] : []
+      return live?.online === false && now - live.onlineAt < MAX_UPDATE_ABSENCE_MS
+        ? [state.hosts.get(id)?.name]
+        : []
     }),
   )
   return causes.filter(

@@ -49,7 +49,7 @@ export const AGENT_ERRORS = {
     status: 400,
     retryable: false,
     cause: "The Drover agent doesn't know this step or its parameters.",
-    remedy: 'Upgrade the Drover agent with a join command.',
+    remedy: 'Update the Drover agent with `drover upgrade agents`.',
   },
   'order.expired': {
     status: 410,

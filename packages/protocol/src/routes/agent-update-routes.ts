@@ -36,6 +36,7 @@ export const AGENT_UPDATE_ROUTES = {
     about: 'site',
     summary: "Store a signature of the coordinator's Drover agent, and start a rollout of it",
     status: 201,
+    bodyLimit: 2_097_152,
     body: AgentUpdateBodySchema,
     response: AgentUpdateStartedSchema,
     returns: 'The rollout',

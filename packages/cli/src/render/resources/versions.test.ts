@@ -36,7 +36,7 @@ it('`drover get versions` lists the versions by host, with mismatches and newer 
     "CLUSTER  PROGRAM       VERSION       HOSTS              NOTE
     home     k3s           v1.36.2+k3s1  2: node-1, node-2  newer release: v1.36.4+k3s1 (set k3s.version in the spec and apply it)
     home     k3s           v1.36.1+k3s1  1: node-3          the spec has v1.36.2+k3s1
-    home     Drover agent  0.1.0         2: node-1, node-2  the coordinator has 0.2.0 (to upgrade, run a new join command there)
+    home     Drover agent  0.1.0         2: node-1, node-2  the coordinator has 0.2.0 (to upgrade: drover upgrade agents)
     other    k3s           v1.36.2+k3s1  2: node-1, node-2  newest of its minor version
     third    k3s           v1.36.2+k3s1  2: node-1, node-2  newer release: not known
     -        coordinator   0.2.0         -                  -

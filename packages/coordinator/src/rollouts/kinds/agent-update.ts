@@ -53,7 +53,7 @@ const namesOf = (hosts: readonly { readonly host: HostRow }[]): string =>
 /** Returns a test for the hosts that have a step, or whose cluster's run may send one at any moment. */
 const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
   const working = new Set(
-    state.orders.values().flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
+    [...state.orders.values()].flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
   )
   return (host) => {
     const cluster = clusterOfHost(state, host)?.name ?? ''
