@@ -75,7 +75,7 @@ describe.skipIf(skipOrFail())('rebooting three servers and two agents', () => {
     }
     expect(await cordoned()).toEqual(['five'])
     await waitUntilHealthy(site)
-    expect(await site.must(['status'])).toContain('five is cordoned')
+    expect(await site.must(['status'])).toMatch(/^home is healthy[^]*^five .* cordoned /m)
     await site.must(['uncordon', 'five', '--wait'], LONG)
     expect(await cordoned()).toEqual([])
     expect(readFileSync(join(site.adminDir, 'coordinator.log'), 'utf8')).not.toContain('planning failed')
