@@ -86,7 +86,13 @@ describe('readFacts', () => {
   it('reports no k3s on a bare host or one with an unmanaged k3s', async () => {
     const vip = { ...DEFAULT_REPORTED_FACTS.vip, lacks: 'keepalived curl' }
     const nothing = {
-      facts: { ...DEFAULT_REPORTED_FACTS, route: 'none', relabels: true, vip },
+      facts: {
+        ...DEFAULT_REPORTED_FACTS,
+        route: 'none',
+        relabels: true,
+        vip,
+        osUpdates: { isUnsupported: true },
+      },
       cluster: null,
     }
     expect(await read()).toEqual(nothing)

@@ -30,6 +30,9 @@ describe('drover describe and drover status', () => {
       Firewall (4 s ago)
         on, rules ffffffffffff, restored 1 time
 
+      OS updates (4 s ago)
+        not reported; that needs Drover agent 0.8.0
+
       Hardware (60 s ago)
         QEMU Standard PC (virtual)   BIOS SeaBIOS 1
         Debian 12, kernel 6.1, amd64

@@ -15,8 +15,8 @@ describe('drover get', () => {
 
   it('`drover get` prints hosts, clusters and runs as tables', async () => {
     expect((await runCliCommand(['get', 'hosts'], { answers })).said.out).toMatchInlineSnapshot(`
-      "NAME    STATE   DROVER AGENT  CLUSTER  ROLE    NODE   ADDRESS    CPUS  MEMORY   AGENT VERSION
-      node-1  active  connected     home     server  ready  10.0.0.11  4     8192 MB  0.1.0
+      "NAME    STATE   DROVER AGENT  CLUSTER  ROLE    NODE   ADDRESS    CPUS  MEMORY   REBOOT   AGENT VERSION
+      node-1  active  connected     home     server  ready  10.0.0.11  4     8192 MB  unknown  0.1.0
       "
     `)
     expect((await runCliCommand(['get', 'clusters'], { answers })).said.out).toMatchInlineSnapshot(`
