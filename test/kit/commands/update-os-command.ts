@@ -16,7 +16,7 @@ export const updateOsCommand: ScenarioCommand = {
     reportHostFacts(harness)
     const { hosts, findings } = chooseHostsToUpdate(plannerInputOf(harness, cluster, cluster.settled))
     const id = RequestIdSchema.parse(nextId(harness, 'req'))
-    const request: Request = { ...buildRequest('os-update', { install: 'all', hosts }), id }
+    const request: Request = { ...buildRequest('os-update', { install: 'all', hosts: [...hosts] }), id }
     cluster.requests = [...cluster.requests.filter(({ kind }) => kind !== 'os-update'), request]
     return draftPlan(harness, cluster, { spec: cluster.spec, findings })
   },

@@ -1,4 +1,4 @@
-import { createFileReader, type HostReader, type JournalRecord } from '@drover/agent'
+import { createFileReader, type JournalRecord } from '@drover/agent'
 import { RequestIdSchema, type StepParams } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readRebootPending } from '../../../packages/agent/src/facts/readers/reboot-pending.ts'
@@ -62,7 +62,7 @@ const awaitProgress = (on: StepTestHost, order: string, text: string): Promise<u
   until(text, async () => JSON.stringify(await readOrderProgress(on, order)).includes(text) || null, SLOW)
 
 const rebootPendingOf = (host: Host) =>
-  readRebootPending({ files: createFileReader(`/proc/${String(host.leader())}/root`) } as HostReader)
+  readRebootPending({ files: createFileReader(`/proc/${String(host.leader())}/root`) } as never)
 
 beforeAll(async () => {
   if (isSkipped) return
