@@ -232,7 +232,7 @@ describe.skipIf(isSkipped)('packages.upgrade with real apt', { timeout: 300_000 
   it.each([
     ['a source is missing', ['lab', 'gone'], /reading the package sources failed: E: .*gone/],
     ['there is no security suite', ['lab'], /none of apt's sources is a security suite/],
-  ])('it fails instead of reporting no updates if %s', async (_why, suites, message) => {
+  ])('the step fails instead of reporting no updates if %s', async (_why, suites, message) => {
     await useLocalAptSuites(host, suites)
     expect(await upgrade(on, { install: 'security' })).toMatchObject({
       code: 'packages.sources',
@@ -251,7 +251,7 @@ describe.skipIf(isSkipped)('packages.upgrade with real apt', { timeout: 300_000 
 describe.skipIf(isSkipped)("packages.upgrade with Debian's dnf", { timeout: 300_000 }, () => {
   const names = ['plain', 'linux-firmware', 'excluded', 'drover']
 
-  it('it installs security updates, then waits for a lock and installs the rest, keeping config and excludes', async () => {
+  it('the step installs security updates, then waits for a lock and installs the rest, keeping config and excludes', async () => {
     const [on, { host }] = [state.dnf, state.dnf]
     await useLocalDnfRepository(host)
     await publishRpms(host, '1', { names })
@@ -271,7 +271,7 @@ describe.skipIf(isSkipped)("packages.upgrade with Debian's dnf", { timeout: 300_
     expect(await host.readFile('/etc/plain.conf')).toBe('mine\n')
   })
 
-  it('it fails if the repository is missing', async () => {
+  it('the step fails if the repository is missing', async () => {
     await state.dnf.host.must('rm -r /srv/rpm')
     expect(await upgrade(state.dnf, { install: 'all' })).toMatchObject({
       code: 'packages.sources',

@@ -27,10 +27,11 @@ export const addUpgradeOs = (upgrade: Command, io: Io): void => {
         "which updates; default: security if the spec's osUpdates.install says so, otherwise all",
       ).choices(['security', 'all']),
     )
-    .option('--host <name>', 'only this host; may be repeated', (name: string, earlier: string[] = []) => [
-      ...earlier,
-      nameArgument(name),
-    ])
+    .option(
+      '--host <name>',
+      'only this host; may be repeated',
+      (name: string, earlier: string[] | undefined) => [...(earlier ?? []), nameArgument(name)],
+    )
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol/routes'
 import { ensureFullStop, pluralize } from '@drover/protocol/summary'
 import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
@@ -10,13 +11,21 @@ import { capitalize } from '../format.ts'
 
 const POLL_MS = 3_000
 
+const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.read-reboot'>) =>
+  state === 'done' ? (
+    <span role="status">It has rebooted.</span>
+  ) : (
+    <span role="status" class="lost">
+      <FormattedText>{`${ensureFullStop(capitalize(message ?? ''))} ${remedy ?? ''}`}</FormattedText>
+    </span>
+  )
+
 /** A free host has no plan, so its reboot is confirmed in place and followed here. */
 const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
   const [{ now }, [id, setId]] = [usePage(), useState<string | null>(null)]
   const ask = id === null ? null : { params: { name, id } }
   const reboot = useQuery('maintenance.read-reboot', ask, Math.floor(now / POLL_MS)).value
   const hasEnded = reboot?.state === 'done' || reboot?.state === 'failed'
-  const failure = `${ensureFullStop(capitalize(reboot?.message ?? ''))} ${reboot?.remedy ?? ''}`
   if (id !== null && !hasEnded) return <span role="status">Rebooting…</span>
   return (
     <>
@@ -31,11 +40,7 @@ const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOv
           </ActionButton>
         </ConfirmButton>
       )}
-      {hasEnded && (
-        <span role="status" class={reboot.state === 'done' ? undefined : 'lost'}>
-          <FormattedText>{reboot.state === 'done' ? 'It has rebooted.' : failure}</FormattedText>
-        </span>
-      )}
+      {hasEnded && <RebootOutcome {...reboot} />}
     </>
   )
 }
