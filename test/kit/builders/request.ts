@@ -10,6 +10,7 @@ import {
 const EXAMPLES: { readonly [K in RequestKind]: object } = {
   kubeconfig: { sealTo: `${'A'.repeat(42)}E` },
   'delete-cluster': {},
+  'os-update': { install: 'all', hosts: [] },
   snapshot: {},
   'delete-snapshot': { snapshot: 'first' },
   restore: { snapshot: 'first', sha256: 'c'.repeat(64) },
