@@ -124,6 +124,16 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
     await restartAll()
     const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)
     expect([code, stderr]).toEqual([1, expect.stringMatching(/the live data fills etcd.*etcd\.quotaGb/s)])
+    // A k3s that starts just below the quota clears its own alarm, so etcd is filled to the brim again.
+    await until(
+      'etcd to respond',
+      async () => (await status()).members.every(({ id }) => id !== null) || null,
+      {
+        limitMs: 90_000,
+      },
+    )
+    await onFirst(fillScript('more-$i'))
+    await restartAll()
     await untilStatusSays('etcd.quotaGb')
     await apply('')
     await expectWritesOnEveryServer('raised')

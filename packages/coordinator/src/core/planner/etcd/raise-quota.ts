@@ -70,8 +70,8 @@ export const raiseEtcdQuota: Rule = {
   decide: (input) => {
     const servers = serversAwaitingQuota(input)
     const next = servers.find((server) => hasDesiredConfig(input, server)) ?? servers[0]
-    // A server that systemd has restarted with its new quota may still have a step in flight.
-    const isBusy = input.open.some(({ kind, host }) => kind === 'k3s.start' && host !== next?.id)
+    // A member just below its quota counts as full while an ordinary restart has it stopped.
+    const isBusy = input.open.some(({ kind }) => kind === 'k3s.start')
     return decideForEachMember(input, next === undefined || isBusy ? [] : [next], (server) =>
       decideServer(input, server),
     )
