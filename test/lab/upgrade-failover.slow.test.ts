@@ -14,7 +14,7 @@ import { join } from 'node:path'
 import { RunResponseSchema, type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startPostgres, type TestPostgres } from '../kit/postgres/index.ts'
-import { readStepJournals } from './drover/journal-triggers.ts'
+import { readStepJournals, type StepJournal } from './drover/journal-triggers.ts'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
 import { ensureSharedReleaseBuild } from './drover/release.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -65,10 +65,13 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
       limitMs: 300_000,
       everyMs: 50,
     })
+  /** A download fails, and is retried, if no coordinator serves the file for a while. */
+  const isNoFailedDownload = ({ records }: StepJournal): boolean =>
+    !records.some((record) => record.type === 'FAILED' && JSON.stringify(record).includes('binary.origin'))
   const expectEachStepOnce = async (since: number): Promise<void> => {
     for (const kind of ['binary.install', 'k3s.start'])
       expect(
-        HOSTS.map((name) => stepsOf(name, kind, since).length),
+        HOSTS.map((name) => stepsOf(name, kind, since).filter(isNoFailedDownload).length),
         kind,
       ).toEqual([1, 1])
     expect((await listResources(site, 'runs', RunResponseSchema))[0]?.state).toBe('done')
@@ -138,10 +141,14 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
       JSON.parse(await site.must(['snapshot', 'create', 'home', '-o', 'json'], SLOW)) as { name: string }
     ).name
     const awaitSnapshot = (what: string, holds: (one: SnapshotResponse) => boolean) =>
-      until(what, async () => {
-        const listed = await listResources(site, 'snapshots', SnapshotResponseSchema)
-        return listed.find((one) => one.name === snapshot && holds(one)) ?? null
-      }, { limitMs: 120_000 })
+      until(
+        what,
+        async () => {
+          const listed = await listResources(site, 'snapshots', SnapshotResponseSchema)
+          return listed.find((one) => one.name === snapshot && holds(one)) ?? null
+        },
+        { limitMs: 120_000 },
+      )
     await awaitSnapshot('the backup', ({ copied }) => copied !== null)
     rmSync(join(site.lab.host('one').root, 'var/lib/drover/snapshots', snapshot), { recursive: true })
     await awaitSnapshot('a snapshot that only the coordinator has', ({ host }) => host === null)
