@@ -1,5 +1,5 @@
 import type { AgentUpdateSettings } from '@drover/protocol/agent-update'
-import { isNotFoundError, nullOnCliError } from '../cli-error.ts'
+import { asCliError, isNotFoundError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { readReleaseKey, type ReleaseKey } from './release-key-file.ts'
 
@@ -32,7 +32,7 @@ export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => 
     // Only admins can register it. The installer of a coordinator without this route has no --release-key.
     return registerKey(io, own).then(
       () => true,
-      (error: unknown) => nullOnCliError(error) ?? !isNotFoundError(error),
+      (error: unknown) => !isNotFoundError(asCliError(error)),
     )
   }
   return async (line) => {

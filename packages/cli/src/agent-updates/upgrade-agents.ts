@@ -39,7 +39,7 @@ const noKeyError = (registered: string | null): CliError =>
   new CliError(3, `there is no release key at ${releaseKeyPath()}, so nothing can be signed`, {
     remedy:
       registered === null
-        ? 'Create one with drover release-key create, then run the join command once more on each host. Without a key, drover add host updates a host over ssh.'
+        ? 'Create one with drover release-key create, then run the join command once more on each host. Without a key, update a host over ssh: drover add host root@HOST'
         : `The key in use is ${registered}. Copy its file there, or set DROVER_RELEASE_KEY_FILE to its path.`,
   })
 
@@ -126,16 +126,18 @@ const showHosts = async (
   return hosts
 }
 
+/** A policy that waits for a signature gets one, even if no host needs it yet. */
+const isSignatureNeeded = ({ hosts, settings }: Omit<Found, 'key'>, { signOnly }: UpgradeOptions): boolean =>
+  signOnly === true || hosts.some(isUpdatable) || settings.policyHeld !== null
+
 export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<void> => {
   const key = readReleaseKey()
   const settings = await readUpdateSettings(io)
   const hosts = await showHosts(io, key, options)
-  const isAuto = settings.policy === 'auto'
-  const isNeeded =
-    options.signOnly === true || hosts.some(isUpdatable) || (isAuto && settings.policyHeld !== null)
-  if (key === null && (isNeeded || hosts.some(isBlocked))) throw noKeyError(settings.key)
-  if (key !== null && isNeeded) await sign(io, { key, hosts, settings }, options)
-  else if (!hosts.some(isBlocked)) io.out('Nothing to do.\n')
+  const isNeeded = isSignatureNeeded({ hosts, settings }, options)
+  if (!isNeeded && !hosts.some(isBlocked)) return io.out('Nothing to do.\n')
+  if (key === null) throw noKeyError(settings.key)
+  if (isNeeded) await sign(io, { key, hosts, settings }, options)
   if (options.dryRun !== true && options.signOnly !== true) throwIfBlocked(hosts)
 }
 

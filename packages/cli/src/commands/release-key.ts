@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { shellLine } from '@drover/protocol'
 import { isKeyAhead, registerKey } from '../agent-updates/pin-release-key.ts'
 import {
   createReleaseKey,
@@ -96,6 +97,6 @@ export const releaseKey: CliCommand = (program, io) => {
       .command(name)
       .description(description)
       .addOption(outputOption())
-      .addHelpText('after', `\nExample: drover release-key ${name}`)
+      .addHelpText('after', `\nExample: ${shellLine(['drover', 'release-key', name])}`)
       .action(async () => action(io))
 }

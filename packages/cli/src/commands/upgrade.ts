@@ -72,7 +72,7 @@ const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: nu
   return [
     policy === 'auto'
       ? 'Policy: auto. The coordinator updates every host to the signed release.'
-      : 'Policy: manual. Only drover upgrade agents updates hosts.',
+      : 'Policy: manual. Hosts are updated only when you run drover upgrade agents.',
     signed === null
       ? 'Signed release: none'
       : `Signed release: ${signed.releases.join(', ')}; ${left > 0 ? `expires in ${formatDuration(left)}` : 'expired'}`,

@@ -64,11 +64,11 @@ const lastLineOf = (evidence: string): string =>
 
 /** Returns why an update hasn't left the host on the new release. */
 const failureOf = (order: OrderRow | null): string => {
-  const state = order?.state
-  if (state?.kind === 'abandoned') return ABANDON_REASONS[state.reason]
-  if (state?.kind === 'refused') return state.message
-  if (state?.kind === 'done') return 'it has returned to another release since'
-  if (state?.kind !== 'failed') return 'its last update failed'
+  if (order === null) return 'the details are no longer stored'
+  const { state } = order
+  if (state.kind === 'abandoned') return ABANDON_REASONS[state.reason]
+  if (state.kind === 'refused') return state.message
+  if (state.kind !== 'failed') return 'it has returned to another release since'
   const [cause, isUndone] = [lastLineOf(state.evidence), state.undone === 'undone']
   return `${state.message}${cause === '' ? '' : ` (${cause})`}${isUndone ? '; it runs its previous release' : ''}`
 }
@@ -96,6 +96,16 @@ const afterAttempt = async (
 const isDecidedBy = ({ orders }: FleetState, { order }: UpdateAttempt, state: HostUpdateState): boolean =>
   state === 'current' ? orders.get(order)?.state.kind === 'failed' : state === 'ready' || state === 'offline'
 
+const atRest = async (
+  context: Pick<Context, 'db' | 'state'>,
+  host: HostRow,
+  { state, tried }: { readonly state: HostUpdateState; readonly tried: UpdateAttempt | undefined },
+): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
+  if (tried !== undefined && isDecidedBy(context.state, tried, state))
+    return afterAttempt(context, host, tried)
+  return { state, detail: state === 'denied' ? (agentFactOf(host)?.denied ?? null) : null }
+}
+
 /** Its order stays open, because the host may yet finish it. */
 const whileUpdating = (
   { state, now, startedAt }: Pick<Context, 'state' | 'now' | 'startedAt'>,
@@ -117,13 +127,12 @@ export const readStandings = async (
   const updating = updatingHosts(fleet)
   const standings: HostStanding[] = []
   for (const host of ids.flatMap((id) => fleet.hosts.get(id) ?? [])) {
-    const [state, attempt] = [plainStateOf(fleet, host, target), attempts.get(host.id)]
+    const attempt = attempts.get(host.id)
     const tried = attempt?.release === targetAgentOf(host, target)?.id ? attempt : undefined
-    const standing = { host, state, turn: tried?.turn ?? null, detail: null }
-    if (updating.has(host.id)) standings.push({ ...standing, ...whileUpdating(context, host) })
-    else if (state === 'denied') standings.push({ ...standing, detail: agentFactOf(host)?.denied ?? null })
-    else if (tried === undefined || !isDecidedBy(fleet, tried, state)) standings.push(standing)
-    else standings.push({ ...standing, ...(await afterAttempt(context, host, tried)) })
+    const standing = updating.has(host.id)
+      ? whileUpdating(context, host)
+      : await atRest(context, host, { state: plainStateOf(fleet, host, target), tried })
+    standings.push({ host, turn: tried?.turn ?? null, ...standing })
   }
   return standings
 }

@@ -58,7 +58,7 @@ export const assertInstallable = async (
   const target = targetOf(params)
   await assertPinnedKey(host, params)
   if (now >= target.expiresAt) {
-    const [expiry, time] = [target.expiresAt, now].map((at) => new Date(at).toISOString())
+    const [expiry, time] = [new Date(target.expiresAt).toISOString(), new Date(now).toISOString()]
     throw new DroverError(
       'update.expired',
       `the signature expired at ${expiry}, and the time here is ${time}`,
