@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../context/context.ts'
 import { currentConditions } from '../conditions/current.ts'
@@ -12,14 +13,15 @@ import { GAUGES } from './gauges.ts'
  * resources have no samples.
  */
 export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<string> => {
-  const registry = new Registry()
   const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
   const [live, conditions] = [await overviewFeedOf(context).current(), await currentConditions(context)]
   const [recipients, now] = [await readRecipients(context.db), context.now()]
   const backups = backupStatusView(context.state, { recipients, now })
   const source = { context, live, conditions, channels, backups, now }
+  const texts: string[] = []
+  // A large fleet has over 100,000 series, so each gauge is rendered and dropped before the next.
   for (const [name, [help, measure]] of Object.entries(GAUGES)) {
-    const samples = measure(source)
+    const [registry, samples] = [new Registry(), measure(source)]
     const gauge = new Gauge({
       name,
       help,
@@ -28,6 +30,8 @@ export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'
     })
     gauge.remove({})
     for (const [labels, value] of samples) gauge.set(labels, value)
+    texts.push(await registry.metrics())
+    await setImmediate()
   }
-  return registry.metrics()
+  return texts.join('\n')
 }

@@ -47,10 +47,10 @@ type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[
  */
 const promotedSince = (
   state: FleetState,
-  { node }: Pick<ResolvedConfig, 'node'>,
+  { roles, node }: Pick<ResolvedConfig, 'roles' | 'node'>,
   time: number,
 ): MemberEntries =>
-  Object.keys(node)
+  Object.keys(roles)
     .flatMap((host) => state.orders.where('host', host))
     .flatMap(({ kind, state, endedAt, change }) => {
       const ip = change === null ? undefined : node[change]?.ip

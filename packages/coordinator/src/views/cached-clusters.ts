@@ -44,6 +44,7 @@ const sourcesOf = (
       state.backupRefusals.get(id),
       state.disconnectTimes.get(id),
       state.freeSpace.get(id),
+      state.k3sChanges.get(id),
     )
   if (steady !== null) return sources.concat(steady)
   // These depend on the whole fleet's copies and on time, so the result itself is compared.

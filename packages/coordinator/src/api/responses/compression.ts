@@ -2,7 +2,6 @@ import { gzipSync } from 'node:zlib'
 import type { FastifyReply } from 'fastify'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 
-const jsonOf = memoizeByIdentity((body: object) => Buffer.from(JSON.stringify(body)))
 /** Above this size, the default level would block the event loop for too long. */
 const FAST_GZIP_BYTES = 1_000_000
 const gzipOf = memoizeByIdentity((bytes: Buffer) =>
@@ -16,7 +15,3 @@ export const sendCompressed = (reply: FastifyReply, bytes: Buffer): FastifyReply
     ? reply.header('content-encoding', 'gzip').send(gzipOf(bytes))
     : reply.send(bytes)
 }
-
-/** Like `sendCompressed`, for a JSON response. */
-export const sendCompressedJson = (reply: FastifyReply, body: object): FastifyReply =>
-  sendCompressed(reply.type('application/json; charset=utf-8'), jsonOf(body))

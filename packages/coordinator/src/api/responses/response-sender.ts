@@ -5,7 +5,7 @@ import { mapYielding } from '../../system/map-yielding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createListItemSerializer } from './list-item-serializer.ts'
 import { buildJsonArrayBody } from './list-body.ts'
-import { sendCompressedJson } from './compression.ts'
+import { sendCompressed } from './compression.ts'
 import { streamJsonArray } from './list-stream.ts'
 
 type Send = (reply: FastifyReply, response: unknown) => FastifyReply | Promise<FastifyReply>
@@ -20,11 +20,28 @@ const MAX_VALIDATED_CHARS = 262_144
 /** A longer list is streamed: that of 10,000 hosts has tens of megabytes. */
 const MAX_BUFFERED_ITEMS = 1_000
 
+/** Serialises an object with lists of entries. An entry is serialised once, because most outlast the object. */
+const createEntrySerializer = ({ convert }: ResponseFormat): ((body: object) => string) => {
+  const write = (value: unknown): string => JSON.stringify(convert(value))
+  const cached = memoizeByIdentity<object, string>(write)
+  const writeEntry = (entry: unknown): string =>
+    typeof entry === 'object' && entry !== null ? cached(entry) : write(entry)
+  const writeField = (value: unknown): string =>
+    Array.isArray(value) ? `[${value.map(writeEntry).join()}]` : write(value)
+  return (body) => {
+    const fields = Object.entries(body).filter(([, value]) => value !== undefined)
+    return `{${fields.map(([name, value]) => `"${name}":${writeField(value)}`).join()}}`
+  }
+}
+
 const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
   const { isCompressed }: Route = ROUTES[name]
   if (isCompressed === true) {
-    const convert = memoizeByIdentity<object, unknown>(form.convert)
-    return (reply, response) => sendCompressedJson(reply, convert(response as object) as object)
+    const serialize = form.isCurrent
+      ? createEntrySerializer(form)
+      : (body: object) => JSON.stringify(form.convert(body))
+    const bytesOf = memoizeByIdentity((body: object) => Buffer.from(serialize(body)))
+    return (reply, response) => sendCompressed(reply.type(JSON_TYPE), bytesOf(response as object))
   }
   const item = createListItemSerializer(name, form)
   if (item !== null)

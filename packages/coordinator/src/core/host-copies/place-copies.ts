@@ -96,12 +96,28 @@ const blockedBy = (hosts: readonly PlacementHost[]): SeriesPlacement['blocked'] 
   return OBSTACLES.flatMap((obstacle) => stuck.find((one) => one.obstacle === obstacle) ?? [])[0] ?? null
 }
 
+/** Returns the previous holders if ranking would choose them again, which is usual and much cheaper to tell. */
+const keptHolders = (
+  { previous, isFailing }: PlacementInput,
+  { series, domainLabels }: Choice,
+  usable: readonly PlacementHost[],
+): readonly PlacementHost[] => {
+  const [first, second] = previous(series).map((held) =>
+    usable.find(({ id }) => id === held && !isFailing(id, series)),
+  )
+  if (first === undefined || second === undefined || series === COORDINATOR_SERIES) return []
+  const best = closeness(domainLabels, second.labels, first.labels)
+  return usable.every(({ labels }) => closeness(domainLabels, labels, first.labels) >= best)
+    ? [first, second]
+    : []
+}
+
 const choose = (input: PlacementInput, choice: Choice): SeriesPlacement => {
   const previous = input.previous(choice.series)
   const usable = choice.candidates.filter(
     ({ id, obstacle, isOnline }) => obstacle === null && (isOnline || previous.includes(id)),
   )
-  const chosen: PlacementHost[] = []
+  const chosen = [...keptHolders(input, choice, usable)]
   while (chosen.length < Math.min(HOLDERS_PER_SERIES, usable.length)) {
     const ranked = usable
       .filter((host) => !chosen.includes(host))
