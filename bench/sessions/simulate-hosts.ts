@@ -88,6 +88,7 @@ const simulateHost = (
 }
 
 const MAX_CONNECTING = 30
+const MAX_FIRST_CONNECTION_MS = 200_000
 
 /** Connects the hosts a few at a time, and resolves once the last has started. They report until stopped. */
 export const simulateHosts = async (
@@ -96,9 +97,18 @@ export const simulateHosts = async (
 ): Promise<SimulatedHosts> => {
   const coordinator = { urls: [endpoint.url], pin: endpoint.pin, key: parseCredentials(endpoint).coordinator }
   const [counts, stops] = [{ open: 0, lost: 0 }, [] as (() => Promise<void>)[]]
+  const stop = async (): Promise<void> => void (await Promise.all(stops.map((one) => one())))
+  const deadline = performance.now() + MAX_FIRST_CONNECTION_MS
   for (const host of hosts) {
-    while (stops.length - counts.open > Math.min(stops.length / 2, MAX_CONNECTING)) await wait(5)
+    while (stops.length - counts.open > Math.min(stops.length / 2, MAX_CONNECTING)) {
+      if (performance.now() > deadline) {
+        const problem = `only ${String(counts.open)} hosts have connected: use a quieter machine, or fewer --hosts`
+        await stop()
+        throw new Error(problem)
+      }
+      await wait(5)
+    }
     stops.push(simulateHost(host, coordinator, counts))
   }
-  return { counts, stop: async () => void (await Promise.all(stops.map((stop) => stop()))) }
+  return { counts, stop }
 }
