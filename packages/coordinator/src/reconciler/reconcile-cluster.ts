@@ -53,14 +53,17 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   if (isPaced && awaitsServers(context, cluster, plan)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
   const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
-  // An equal result keeps its identity, so that the cached views of the cluster stay valid.
-  if (run !== null || !isDeepStrictEqual(context.state.plans.get(name), round.plan))
-    context.state.plans.set(name, round.plan)
+  recordRound(context, name, round)
   await executePlanningRound(context, { cluster, run, round })
   checkHealthAfterRun(context, name, round)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
+}
+
+/** An idle cluster's equal result keeps its identity, so that its cached views stay valid. */
+const recordRound = ({ state: { plans } }: Deps, name: string, { run, plan }: RoundDecision): void => {
+  if (run !== null || !isDeepStrictEqual(plans.get(name), plan)) plans.set(name, plan)
 }
 
 const isStandingStill = ({ state, now }: Deps, name: string): boolean =>

@@ -49,7 +49,7 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
   const runs = new Map<string, { endedAt: null }>()
   const state = { clusters: new Map(names.map((name) => [name, {}])), runs, requests: new Map(), plans }
   const lock = Promise.withResolvers<void>()
-  const withLock = vi.fn(() => lock.promise)
+  const withLock = vi.fn<() => Promise<void>>(() => lock.promise)
   const loop = createReconcileLoop(() => ({ state, withLock }) as unknown as Context)
   loop.wake(null)
   await vi.advanceTimersByTimeAsync(1_000)

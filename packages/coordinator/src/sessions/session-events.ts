@@ -65,17 +65,21 @@ export const createConnectionHandlers = (context: Deps): HubEvents => {
   }
 }
 
+const turnAway = (session: HubSession, code: Parameters<HubSession['close']>[0]): undefined => {
+  session.close(code)
+  return undefined
+}
+
 const handleOpen = async (context: Deps, session: HubSession): ReturnType<SessionEvent> => {
   const id = session.nodeId as HostId
   const now = context.now()
   const host = context.state.hosts.get(id)
   const boot = hostBootIdOf(session)
   // The host was removed or approved between its handshake and now. It must reconnect to learn that.
-  if (host === undefined) return void session.close(CLOSE_CODES.refused)
-  if (host.state === 'active' && session.state === 'pending')
-    return void session.close(CLOSE_CODES.superseded)
+  if (host === undefined) return turnAway(session, CLOSE_CODES.refused)
+  if (host.state === 'active' && session.state === 'pending') return turnAway(session, CLOSE_CODES.superseded)
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
-  if (belongsElsewhere(context, session.hello)) return void session.close(1001)
+  if (belongsElsewhere(context, session.hello)) return turnAway(session, 1001)
   await recordBootAndDetectClone(context, host, boot)
   context.state.live.set(id, {
     online: false,
@@ -104,11 +108,13 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
 const isDisconnectExpected = ({ state, now }: Deps, id: HostId): boolean =>
   isRebootExpected(state, id, now()) || updatingHosts(state).has(id)
 
+const isReplaced = ({ hub }: Deps, session: HubSession): boolean =>
+  (hub().session(session.nodeId) ?? session) !== session
+
 const handleClose = (context: Deps, session: HubSession, code: number): Awaited<ReturnType<SessionEvent>> => {
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
-  const replaced = context.hub().session(id)
-  if (host === undefined || (replaced !== undefined && replaced !== session)) return undefined
+  if (host === undefined || isReplaced(context, session)) return undefined
   if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true)
     return undefined
   const now = context.now()

@@ -28,7 +28,7 @@ export const createPartSharer = (): PartSharer => {
     if (text.length > SHARED_CHARS.max) return copyOf(value)
     if (typeof value === 'string' && text.length < SHARED_CHARS.min) return value
     const part = recent.get(text) ?? older.get(text) ?? copyOf(value)
-    if (recent.size >= GENERATION_SIZE) [recent, older] = [new Map(), recent]
+    if (recent.size >= GENERATION_SIZE) [recent, older] = [new Map<string, unknown>(), recent]
     recent.set(text, part)
     return part
   }
