@@ -2,11 +2,11 @@ import type { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 
-/** Memory of a process in MB (10^6 bytes): the resident set, its peak, and the part that isn't file-backed. */
-export type ProcessMemory = { readonly resident: number; readonly peak: number; readonly anonymous: number }
+/** Memory of a process in MB (10^6 bytes): the resident set, and the part of it that isn't file-backed. */
+export type ProcessMemory = { readonly resident: number; readonly anonymous: number }
 
-/** Reads the memory of a process from /proc/PID/status. */
-export const readProcessMemory = (pid: number): ProcessMemory => {
+/** Reads the memory of a process from /proc/PID/status, with the peak of its resident set. */
+export const readProcessMemory = (pid: number): ProcessMemory & { readonly peak: number } => {
   const status = readFileSync(`/proc/${String(pid)}/status`, 'utf8')
   const field = (name: string): number =>
     (Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? Number.NaN) * 1024) / 1e6
