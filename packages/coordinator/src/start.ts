@@ -107,12 +107,14 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
       bootId: randomUUID(),
     },
     monotonic: () => performance.now(),
-    decide: createHostAdmission(context),
-    offer: (hello) => ({
-      endpoints: hello === undefined ? [] : endpointsFor(context, hello),
-      epoch: context.epoch,
-      serverTime: context.now(),
-    }),
+    handshake: {
+      decide: createHostAdmission(context),
+      offer: (hello) => ({
+        endpoints: hello === undefined ? [] : endpointsFor(context, hello),
+        epoch: context.epoch,
+        serverTime: context.now(),
+      }),
+    },
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: createMessageHandlers(context),
     decoders: { facts: createFactsDecoder(context.state) },

@@ -37,11 +37,12 @@ import {
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { AGENT_STEP_PARAMS, AGENT_STEP_SETUP, fakeAgentDownload } from './agent-update-cases.ts'
-import { COPY_STEP_PARAMS, COPY_STEP_PREREQUISITES, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
+import { COPY_STEP_PARAMS, COPY_STEP_SETUP, fakeCopyDownload } from './copy-cases.ts'
 import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
 import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-cases.ts'
-import { ETCD_STEP_PARAMS, ETCD_STEP_PREREQUISITES, ETCD_STEP_SETUP } from './etcd-cases.ts'
+import { ETCD_STEP_PARAMS, ETCD_STEP_SETUP } from './etcd-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
+import { PREREQUISITES, RUNNING } from './prerequisites.ts'
 
 /** The host that all step test cases run on. */
 export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
@@ -221,63 +222,6 @@ export const STEP_TEST_CASES: readonly StepTestCase[] = [
 ]
 
 export const stepKindOf = (of: StepTestCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
-
-const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
-
-/** The steps that must run on a host before each step kind. */
-const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
-  'binary.install': [],
-  'folders.link': [],
-  'sysctl.set': [],
-  'k3s.config': ['binary.install'],
-  'k3s.adopt': RUNNING,
-  'route.keep': ['binary.install'],
-  'k3s.start': ['binary.install', 'k3s.config'],
-  'k3s.rotate': RUNNING,
-  'k3s.to-etcd': RUNNING,
-  'etcd.promote': RUNNING,
-  'node.drain': RUNNING,
-  'node.uncordon': RUNNING,
-  'node.cordon': RUNNING,
-  'host.reboot': [],
-  'node.label': RUNNING,
-  'node.delete': RUNNING,
-  'etcd.remove': RUNNING,
-  'kubeconfig.read': RUNNING,
-  'kubeconfig.issue': RUNNING,
-  'kubeconfig.revoke': [...RUNNING, 'kubeconfig.issue'],
-  'tokens.read': RUNNING,
-  'k3s.uninstall': ['binary.install', 'sysctl.set', 'k3s.config', 'route.keep', 'vip.set', 'k3s.start'],
-  'k3s.merge-settings': RUNNING,
-  'k3s.repair-settings': RUNNING,
-  'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
-  'snapshot.take': RUNNING,
-  'snapshot.copy': [],
-  ...COPY_STEP_PREREQUISITES,
-  'agent.update': [],
-  'agent.rekey': [],
-  'snapshot.delete': [...RUNNING, 'snapshot.take'],
-  'snapshot.tidy': [...RUNNING, 'snapshot.take'],
-  'k3s.restore': RUNNING,
-  'k3s.set-aside': RUNNING,
-  'etcd.leave': RUNNING,
-  'etcd.discard': RUNNING,
-  ...ETCD_STEP_PREREQUISITES,
-  'snapshot.fetch': RUNNING,
-  'backup.drill': ['binary.install', 'k3s.config'],
-  'schedule.set': ['binary.install', 'k3s.config'],
-  'manifests.set': RUNNING,
-  'vip.set': ['binary.install', 'k3s.config'],
-  'packages.install': [],
-  'packages.upgrade': [],
-  'chart.restart': RUNNING,
-  'chart.rollback': RUNNING,
-  'firewall.stage': [],
-  'firewall.commit': ['firewall.stage'],
-  'firewall.members': ['firewall.stage', 'firewall.commit'],
-  'firewall.remove': ['firewall.stage', 'firewall.commit'],
-  'firewall.replace': ['firewall.stage', 'firewall.commit'],
-}
 
 /** Returns the steps that must run on a host before a case. */
 export const prerequisiteStepsOf = (of: StepTestCase): readonly StepKind[] => {

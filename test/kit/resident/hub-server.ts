@@ -119,8 +119,10 @@ const hubOf = (self: Pick<TestHubServer, 'key' | 'pin' | 'url'>, recorder: Recor
       bootId: '00000000-0000-4000-8000-00000000c00d',
     },
     monotonic: () => performance.now(),
-    decide: recorder.registry.decide,
-    offer: () => ({ endpoints: [self.url], epoch: 3, serverTime: Date.now() }),
+    handshake: {
+      decide: recorder.registry.decide,
+      offer: () => ({ endpoints: [self.url], epoch: 3, serverTime: Date.now() }),
+    },
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: {
       heartbeat: take('heartbeat'),

@@ -100,8 +100,10 @@ export const startWireCoordinator = async (
       bootId: '00000000-0000-4000-8000-00000000c00d',
     },
     monotonic: () => performance.now(),
-    decide: registry.decide,
-    offer: () => ({ endpoints: [url], epoch: 3, serverTime: Date.now() }),
+    handshake: {
+      decide: registry.decide,
+      offer: () => ({ endpoints: [url], epoch: 3, serverTime: Date.now() }),
+    },
     messages: TEST_MESSAGES,
     handlers: {
       heartbeat: async (session, body, { id }) => record(session, 'heartbeat', { body, id }),

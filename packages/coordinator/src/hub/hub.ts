@@ -127,9 +127,9 @@ const connectionContext = <M extends HubMessageSchemas>(
     identity,
     bootId: identity.bootId,
     remoteAddress: origin.address,
-    offer: (hello?: HelloBody) => ({ ...options.offer(hello), limits: offeredLimits(policy) }),
+    offer: (hello?: HelloBody) => ({ ...options.handshake.offer(hello), limits: offeredLimits(policy) }),
     budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),
-    decide: withSessionLimit(options.decide, internals),
+    decide: withSessionLimit(options.handshake.decide, internals),
   }
   // The cast is safe, because each handler receives only bodies validated by its own message's schema.
   const handlers = options.handlers as Readonly<Record<string, HubHandler<never>>>

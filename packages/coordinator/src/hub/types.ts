@@ -67,8 +67,8 @@ export type HubEvents = {
 export type HubOptions<M extends HubMessageSchemas> = {
   identity: CoordinatorHandshakeIdentity & { bootId: string }
   monotonic: () => number
-  decide: AdmissionPolicy
-  offer: (hello?: HelloBody) => Omit<SessionOffer, 'limits'>
+  /** Who is admitted, and what they are offered. */
+  handshake: { decide: AdmissionPolicy; offer: (hello?: HelloBody) => Omit<SessionOffer, 'limits'> }
   messages: M
   handlers: HubHandlers<M>
   /** Faster replacements for the schemas of some messages. */

@@ -10,7 +10,7 @@ import {
 import type { ChangeDeps, Context, PlanningDeps } from '../context/context.ts'
 import type { MessageArrival, HubHandlers, HubSession } from '../hub/index.ts'
 import { hostBootIdOf } from '../orders/dispatch.ts'
-import { handleAddressProbeResult } from '../operations/plans/find-address-conflicts.ts'
+import { handleAddressProbeResult } from './address-probe-result.ts'
 import { handleRoundTripResult } from '../reconciler/record-round-trips.ts'
 import { handleFirewallProbeResult } from '../reconciler/firewall/handle-probe-result.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'

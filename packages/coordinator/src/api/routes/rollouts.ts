@@ -9,7 +9,7 @@ import { addSpecs, approveDraft, createDraft } from '../../rollouts/specs/draft.
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { readCountedRollouts } from '../../store/rollouts.ts'
-import { rolloutPlanView } from '../../views/rollout-plan.ts'
+import { rolloutPlanView } from '../../rollouts/specs/rollout-plan-view.ts'
 import { rolloutSummaryView, rolloutView, type TokenScope } from '../../views/rollout.ts'
 import type { Handlers } from '../types.ts'
 

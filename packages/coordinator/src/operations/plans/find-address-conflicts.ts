@@ -125,12 +125,3 @@ export const findAddressConflicts = async (
     .flatMap((one) => findingOf(one, results, name))
     .map((found) => ({ ...found, on: [server.host] }))
 }
-
-/** Records a server's address probe result. A result that wasn't requested from this host is dropped. */
-export const handleAddressProbeResult = (
-  { state }: Deps,
-  from: HostId,
-  { id, results }: ToCoordinatorBody<'probed'>,
-): void => {
-  if (state.addressProbes.get(id)?.host === from) state.addressProbes.set(id, { host: from, results })
-}

@@ -1,11 +1,11 @@
 import { DroverError, type HostId, type Json } from '@drover/protocol'
 import type { RebootOptions } from '@drover/protocol/maintenance'
 import { MAX_ROLLOUT_ITEMS, type StrategyRequest } from '@drover/protocol/rollouts'
-import type { Context } from '../../context/context.ts'
-import type { Rollout } from '../../core/rollouts/rollout.ts'
-import { createRollout } from '../../rollouts/create-rollout.ts'
-import type { HostRow } from '../../store/hosts.ts'
-import { assertInNoCluster } from './reboot-free-host.ts'
+import type { Context } from '../context/context.ts'
+import type { Rollout } from '../core/rollouts/rollout.ts'
+import { createRollout } from './create-rollout.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { assertInNoCluster } from '../operations/maintenance/reboot-free-host.ts'
 
 export type RebootRolloutRequest = {
   /** An empty `hosts` stands for all members. */
