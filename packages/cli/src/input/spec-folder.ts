@@ -79,11 +79,12 @@ const isLarge = (path: string): boolean => {
   }
 }
 
+const isManifest = (text: string): boolean => /^apiVersion\s*:/m.test(text) && !/^cluster\s*:/m.test(text)
+
 type Kind = 'spec' | 'manifest' | 'other'
 
-/** A YAML file that is empty or can't be read counts as a spec, so that its error is reported. */
-const kindOf = (path: string, text: string | null): Kind => {
-  if (text === null) return isLarge(path) ? 'other' : 'spec'
+/** A YAML file that is empty or doesn't parse counts as a spec, so that its error is reported. */
+const kindOfText = (path: string, text: string): Kind => {
   const { contents, errors } = parseDocument(normalizePastedYaml(text), {
     uniqueKeys: false,
     logLevel: 'silent',
@@ -91,8 +92,14 @@ const kindOf = (path: string, text: string | null): Kind => {
   const keys = isMap(contents) ? contents.items.map(({ key }) => String(key).toLowerCase()) : []
   if (['cluster', 'k3s', 'servers'].some((key) => keys.includes(key))) return 'spec'
   if (/\.json$/i.test(path)) return /^\s*\{\s*"cluster"/.test(text) ? 'spec' : 'manifest'
-  if (/^apiVersion\s*:/m.test(text) && !/^cluster\s*:/m.test(text)) return 'manifest'
+  if (isManifest(text)) return 'manifest'
   return errors.length > 0 || text.trim() === '' || /^cluster\b/m.test(text) ? 'spec' : 'other'
+}
+
+/** A file that can't be read counts as a spec too. */
+const kindOf = (path: string, text: string | null): Kind => {
+  if (text !== null) return kindOfText(path, text)
+  return isLarge(path) ? 'other' : 'spec'
 }
 
 /** Finds the specs in a folder and its subfolders. Throws if there are none. */

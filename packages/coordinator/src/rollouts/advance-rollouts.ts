@@ -14,6 +14,12 @@ const PARALLEL_STARTS = 10
 
 type Report = { readonly item: RolloutItem; readonly progress: ItemProgress | null }
 
+/** A new cluster gets its UID when its run starts. */
+const withUid = ({ state }: Context, item: RolloutItem): RolloutItem => ({
+  ...item,
+  uid: item.uid ?? state.clusters.get(item.cluster ?? '')?.uid ?? null,
+})
+
 /** Drops the report about an item that a user has skipped meanwhile. */
 const recordReports = async (context: Context, id: string, reports: readonly Report[]): Promise<void> => {
   const byName = new Map(reports.map((report) => [report.item.name, report]))
@@ -22,8 +28,7 @@ const recordReports = async (context: Context, id: string, reports: readonly Rep
     mapItems(rollout, (item) => {
       const { item: asked, progress = null } = byName.get(item.name) ?? {}
       if (progress === null || asked?.state !== item.state || asked.attempt !== item.attempt) return item
-      const uid = item.uid ?? context.state.clusters.get(item.cluster ?? '')?.uid ?? null
-      return withProgress({ ...item, uid }, progress, context.now())
+      return withProgress(withUid(context, item), progress, context.now())
     }),
   )
 }

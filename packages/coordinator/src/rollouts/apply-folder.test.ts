@@ -32,7 +32,9 @@ const outcomeOf = async (fleet: ManyClusters, id: string): Promise<readonly stri
   )
 
 it('a rollout stops at a bad cluster, postpones an offline one, and survives restarts', async () => {
-  await runRolloutStory(await clusters(7), { bad: 'edge-5', offline: ['edge-1'], waveSize: 2 })
+  const fleet = await clusters(7)
+  await runRolloutStory(fleet, { bad: 'edge-5', offline: ['edge-1'], waveSize: 2 })
+  expect(fleet.coordinator.context.state.rollouts.size).toBe(0)
 })
 
 describe('the summary', () => {
@@ -95,7 +97,7 @@ describe('the summary', () => {
     ])
     expect(await fleet.cli(['rollout', 'approve', id])).toMatchObject({
       code: 3,
-      err: expect.stringContaining('the spec of edge-3 has changed since this rollout was planned'),
+      err: expect.stringContaining('the spec of edge-3 has changed since this rollout was planned') as string,
     })
   })
 
@@ -245,7 +247,9 @@ describe('access', () => {
     const token = await fleet.coordinator.token('operator', { cluster: 'edge-2' })
     expect(await fleet.cli(['apply', '-f', fleet.folder, '-y'], token)).toMatchObject({
       code: 3,
-      err: expect.stringContaining('only for cluster edge-2, and edge-1.yaml is the spec of cluster edge-1'),
+      err: expect.stringContaining(
+        'only for cluster edge-2, and edge-1.yaml is the spec of cluster edge-1',
+      ) as string,
     })
     fleet.site('edge-1').host.script = () => ({ code: 'k3s.rolled-back' })
     const id = rolloutIdIn(await fleet.apply('--canary', 'edge-1', '--wait'))

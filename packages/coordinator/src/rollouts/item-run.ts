@@ -50,6 +50,12 @@ export class RolloutHeldError extends Error {
   override readonly name = 'RolloutHeldError'
 }
 
+const continueRun = async (context: Context, item: RolloutItem, run: RunRow): Promise<ItemProgress> => {
+  const isLast = context.state.runs.get(run.cluster)?.id === run.id
+  if (item.attempt > 1 && isLast && canRetryRun(run)) await retryRun(context, run)
+  return { state: 'running', run: run.id }
+}
+
 /**
  * Implements `start` for a kind that starts one run per cluster. `plan` is called only if the item has no run
  * yet, and returns the plan to approve, or the item's outcome without one. On a later attempt, a run that has
@@ -61,11 +67,7 @@ export const startItemRun = async (
   plan: () => Promise<StoredPlan | ItemProgress>,
 ): Promise<ItemProgress> => {
   const run = await findItemRun(context, rollout, item)
-  if (run !== null) {
-    const isLast = context.state.runs.get(run.cluster)?.id === run.id
-    if (item.attempt > 1 && isLast && canRetryRun(run)) await retryRun(context, run)
-    return { state: 'running', run: run.id }
-  }
+  if (run !== null) return continueRun(context, item, run)
   const obstacle = commonObstacleOf(context, item)
   if (obstacle?.state === 'pending') throw new RolloutHeldError()
   if (obstacle !== null) return { ...obstacle, state: obstacle.state }

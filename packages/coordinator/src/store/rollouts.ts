@@ -38,11 +38,11 @@ export const writeRollout = async (db: Db, { rollout, changedItems }: RolloutCha
         })),
       )
       .onConflict((on) =>
-        on.columns(['rollout_id', 'name']).doUpdateSet(({ ref }) => ({
-          state: ref('excluded.state'),
-          cluster_uid: ref('excluded.cluster_uid'),
-          forecast_id: ref('excluded.forecast_id'),
-          body: ref('excluded.body'),
+        on.columns(['rollout_id', 'name']).doUpdateSet((by) => ({
+          state: by.ref('excluded.state'),
+          cluster_uid: by.ref('excluded.cluster_uid'),
+          forecast_id: by.ref('excluded.forecast_id'),
+          body: by.ref('excluded.body'),
           json_version: JSON_VERSION,
         })),
       )

@@ -83,7 +83,7 @@ describe('the order of a rollout', () => {
       { faults: { a: [fault('DNS')] }, hasJustConnected: true },
       ['b', 'c d', 'e'],
     ],
-  ])('%s', (_title, strategy, fleet, waves) => {
+  ])('%s', (...[, strategy, fleet, waves]) => {
     expect(wavesOf(rolloutOf('a b c d e', strategy), fleet)).toEqual(waves)
   })
 

@@ -95,6 +95,11 @@ const withParams = (item: RolloutItem, params: SpecParams): RolloutItem => ({
   params: params as unknown as Json,
 })
 
+const findFaultText = async (context: Context, item: RolloutItem): Promise<string | null> => {
+  const health = await observeHealth(context, item.state === 'pending' ? [item] : [])
+  return findRootFault(health.get(item.name)?.faults ?? [])?.text ?? null
+}
+
 const plannedItem = async (
   context: Context,
   stored: StoredPlan,
@@ -107,7 +112,6 @@ const plannedItem = async (
     errors.length === 0 && isNoOpPlan(state, plan)
       ? { ...planned, state: 'unchanged' }
       : postponedIfOffline(context, planned)
-  const health = item.state === 'pending' ? (await observeHealth(context, [item])).get(name) : undefined
   return withParams(item, {
     file,
     errors,
@@ -117,7 +121,7 @@ const plannedItem = async (
     window: windowOf(plan, before),
     outline: {
       ...outlineOf(context, stored, before),
-      unhealthy: findRootFault(health?.faults ?? [])?.text ?? null,
+      unhealthy: await findFaultText(context, item),
     },
   })
 }
