@@ -176,9 +176,9 @@ it('hosts in and outside clusters are updated once each, across a restart of the
   expect(await upgrade('--yes')).toMatchObject({ code: 0 })
   await tick()
   await tick()
-  expect(lab.hosts.map((host) => unstartedOrdersOf(lab.coordinator, host).length).toSorted()).toEqual([
-    0, 0, 1,
-  ])
+  expect(
+    lab.hosts.map((host) => unstartedOrdersOf(lab.coordinator, host).length).toSorted((a, b) => a - b),
+  ).toEqual([0, 0, 1])
   await restart()
   await pass(40)
   expect(lab.hosts.map((host) => [agentOf(host).release, updatesOf(host)])).toEqual(
