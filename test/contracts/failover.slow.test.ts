@@ -69,7 +69,10 @@ describe.skipIf(!hasPostgres)(
     afterAll(() => site.close())
 
     test('migrate refuses a running coordinator', async () => {
-      expect(await migrate()).toMatchObject({ code: 1, stderr: expect.stringContaining('Stop it first') })
+      expect(await migrate()).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('Stop it first') as string,
+      })
       expect(await first.stop('SIGTERM')).toBe(0)
     })
 
@@ -86,7 +89,10 @@ describe.skipIf(!hasPostgres)(
       if to_regclass('host') is not null and not exists (select from pg_constraint where conname = 'refuse') then
         alter table host add constraint refuse check (false); end if; end $$;
       create event trigger refuse on ddl_command_end when tag in ('CREATE TABLE') execute function refuse()`)
-      expect(await migrate()).toMatchObject({ code: 1, stdout: expect.stringContaining('still uses SQLite') })
+      expect(await migrate()).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('still uses SQLite') as string,
+      })
       expect([has(first, 'drover.db'), has(first, 'database.json')]).toEqual([true, false])
       await query('drop event trigger refuse; alter table host drop constraint refuse')
     })
@@ -94,7 +100,7 @@ describe.skipIf(!hasPostgres)(
     test("migrate moves everything, and the old file can't be started by mistake", async () => {
       expect(await migrate()).toMatchObject({
         code: 0,
-        stdout: expect.stringContaining('drover-coordinator standby'),
+        stdout: expect.stringContaining('drover-coordinator standby') as string,
       })
       renameSync(join(first.root, 'database.json'), join(first.root, 'away'))
       expect((await first.run(['serve'])).stderr).toContain('the database URL is missing')
@@ -122,7 +128,7 @@ describe.skipIf(!hasPostgres)(
       expect(await second.health()).toMatchObject({ code: 503, status: 'standby' })
       expect(await second.run(['health'])).toMatchObject({
         code: 0,
-        stdout: expect.stringContaining('is a standby'),
+        stdout: expect.stringContaining('is a standby') as string,
       })
       expect(await site.must('status')).toContain(`(${second.url}) standby`)
       await holds('the artifact on the standby', () => has(second, older))
@@ -189,13 +195,17 @@ describe.skipIf(!hasPostgres)(
       await site.must('get', 'hosts')
       if ((await first.health())?.code !== 200) [first, second] = [second, first]
       await second.becomes('standby')
+      expect([first.isRunning(), second.isRunning()]).toEqual([true, true])
       await agentsAreAt(first)
       await expectNoRecovery()
     })
 
     test('keys rotated and settings edited on one coordinator are used by its successor', async () => {
       const [signing, tls] = [read(first, 'keys/coordinator.key'), read(first, 'keys/tls.key')]
-      const settings = { ...JSON.parse(read(second, 'config.json')), metricsFrom: ['10.9.0.0/24'] }
+      const settings = {
+        ...(JSON.parse(read(second, 'config.json')) as object),
+        metricsFrom: ['10.9.0.0/24'],
+      }
       writeFileSync(join(second.root, 'config.json'), JSON.stringify(settings))
       await holds('the setting', () => read(first, 'config.json').includes('10.9.0.0/24'))
       expect(read(first, 'config.json')).toContain(first.url)

@@ -79,7 +79,10 @@ describe.skipIf(!hasPostgres)('files that coordinators share', () => {
     await createPublisher(db, a.root, []).publishAll(signal)
     await query("update shared_chunk set data = 'broken'")
     const follower = await follow()
-    expect(follower.status()).toEqual({ pendingFiles: 1, problem: expect.stringContaining('wrong checksum') })
+    expect(follower.status()).toEqual({
+      pendingFiles: 1,
+      problem: expect.stringContaining('wrong checksum') as string,
+    })
     expect(readdirSync(join(b.snapshots, 'home'))).toEqual([])
     await createPublisher(db, b.root, follower.held()).publishAll(signal)
     expect(await query('select from shared_file where content is not null')).toHaveLength(1)

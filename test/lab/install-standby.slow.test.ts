@@ -81,5 +81,6 @@ describe.skipIf(skipOrFail())('two installed coordinators on PostgreSQL', () => 
     await prints(standby, 'drover get coordinators', `${standby.name} +active`)
     await active.linkUp('br0')
     await prints(standby, 'drover get coordinators', `${active.name} +standby`)
+    expect(await active.must('drover-coordinator health')).toContain('is a standby')
   })
 })

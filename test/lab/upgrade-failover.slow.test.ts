@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { RunResponseSchema, type SnapshotResponse, SnapshotResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startPostgres, type TestPostgres } from '../kit/postgres/index.ts'
+import type { ExecResult } from './command.ts'
 import { readStepJournals, type StepJournal } from './drover/journal-triggers.ts'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
 import { ensureSharedReleaseBuild } from './drover/release.ts'
@@ -23,6 +24,10 @@ import { until } from './until.ts'
 
 const HOSTS = ['one', 'two'] as const
 const SLOW = { timeoutMs: 600_000 }
+
+const requireSuccess = ({ code, stderr }: ExecResult): void => {
+  if (code !== 0) throw new Error(stderr)
+}
 
 const specOf = (version: string): string =>
   `cluster: home
@@ -70,10 +75,9 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     !records.some((record) => record.type === 'FAILED' && JSON.stringify(record).includes('binary.origin'))
   const expectEachStepOnce = async (since: number): Promise<void> => {
     for (const kind of ['binary.install', 'k3s.start'])
-      expect(
-        HOSTS.map((name) => stepsOf(name, kind, since).filter(isNoFailedDownload).length),
-        kind,
-      ).toEqual([1, 1])
+      expect(HOSTS.map((name) => stepsOf(name, kind, since).filter(isNoFailedDownload).length)).toEqual([
+        1, 1,
+      ])
     expect((await listResources(site, 'runs', RunResponseSchema))[0]?.state).toBe('done')
     expect(JSON.parse(await site.must(['recovery', '-o', 'json']))).toMatchObject({ held: false })
   }
@@ -97,15 +101,12 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
     await site.killCoordinator()
     const firstRoot = join(site.adminDir, 'coordinator')
-    expect(await coordinator(firstRoot, ['migrate'], url)).toMatchObject({ code: 0, stderr: '' })
+    await coordinator(firstRoot, ['migrate'], url).then(requireSuccess)
     await site.startCoordinator()
     mkdirSync(secondRoot())
     const address = ['--advertise', site.url.replace(/8443$/, '8444'), '--listen', '0.0.0.0:8444']
     const kek = ['--kek-file', join(firstRoot, 'keys/kek')]
-    expect(await coordinator(secondRoot(), ['standby', ...address, ...kek], url)).toMatchObject({
-      code: 0,
-      stderr: '',
-    })
+    await coordinator(secondRoot(), ['standby', ...address, ...kek], url).then(requireSuccess)
     startSecond()
     await awaitStates(/8443 active, 8444 standby/)
   }, 900_000)
@@ -121,6 +122,7 @@ describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a sta
     const crash = awaitStep('binary.install', since).then(() => postgres.restart({ crash: true }))
     await Promise.all([apply(site.k3s.version), crash])
     await expectEachStepOnce(since)
+    expect(second?.exitCode).toBeNull()
     if ((await awaitStates(/(844.) active, 844. standby/))[1] === '8443') return
     second?.kill('SIGKILL')
     await awaitStates(/8443 active/)

@@ -70,7 +70,7 @@ it('repeats a read that was cut off, but not a change', async () => {
   await expect(
     clientOf(dying, [dying, active.url]).client.call('token.revoke', REVOKE),
   ).rejects.toMatchObject({
-    remedy: expect.stringContaining('may have received the request'),
+    remedy: expect.stringContaining('may have received the request') as string,
   })
   expect(await clientOf(dying, [dying, active.url]).client.call('host.list')).toEqual([])
   expect(active.requests).toEqual(['GET'])

@@ -90,7 +90,11 @@ const switchDatabase = async (deps: Deps, url: string): Promise<void> => {
       renameSync(dataDir.database + suffix, retiredFileOf(dataDir) + suffix)
   await fsyncPath(dirname(dataDir.database))
   const retired = await openSqlite(retiredFileOf(dataDir), deps)
-  await writeSetting(retired.db, { key: IS_BACKUP_SETTING, value: true }).finally(retired.close)
+  try {
+    await writeSetting(retired.db, { key: IS_BACKUP_SETTING, value: true })
+  } finally {
+    await retired.close()
+  }
 }
 
 const move = async (deps: Deps, url: string): Promise<void> => {

@@ -11,6 +11,10 @@ const FOREIGN_TABLES = `select relname::text as name from pg_class
 export const readForeignTables = async (url: string): Promise<string[]> => {
   const target = parsePostgresUrl(url)
   const session = await explaining(target, openSession(target))
-  const tables = explaining(target, session.query<{ name: string }>(FOREIGN_TABLES))
-  return (await tables.finally(session.close)).rows.map(({ name }) => name)
+  try {
+    const { rows } = await explaining(target, session.query<{ name: string }>(FOREIGN_TABLES))
+    return rows.map(({ name }) => name)
+  } finally {
+    await session.close()
+  }
 }
