@@ -15,7 +15,7 @@ const assertKnown = (noun: 'cluster' | 'host', names: readonly string[], known: 
       1,
       `there is no ${noun === 'host' ? 'approved host' : noun} called ${name}.${didYouMean(name, known)}`,
       {
-        remedy: `To list them: drover get ${noun}s`,
+        remedy: `To list them: drover get ${noun === 'host' ? 'hosts' : 'clusters'}`,
       },
     )
 }
