@@ -177,6 +177,12 @@ export const startTestCoordinator = async (
       for (const name of context.state.clusters.keys())
         await context.withLock(() => reconcileCluster(context, name))
     },
-    remove: () => stop().finally(() => removeTestDataDir(dataDir)),
+    remove: async () => {
+      try {
+        await stop()
+      } finally {
+        await removeTestDataDir(dataDir)
+      }
+    },
   }
 }

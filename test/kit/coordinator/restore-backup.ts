@@ -21,7 +21,8 @@ export const copyDatabaseManually = async ({ coordinator: { root, context } }: F
   rmSync(file, { force: true })
   if (isPostgres(context.db)) {
     const copy = await openSqlite(file, { now: 0 })
-    await copyDatabase(context.db, copy.db).finally(copy.close)
+    await copyDatabase(context.db, copy.db)
+    await copy.close()
   } else await sql`vacuum into ${file}`.execute(context.db)
   return file
 }
@@ -53,7 +54,8 @@ export const restoreDatabaseBackup = async (fixture: Fixture, file: string): Pro
 
 const overwritePostgres = async (url: string, file: string): Promise<void> => {
   const [from, to] = [await openSqlite(file, { now: 0 }), await connectPostgres(url)]
-  await copyDatabase(from.db, to.db, { replace: true }).finally(from.close).finally(to.close)
+  await copyDatabase(from.db, to.db, { replace: true })
+  await Promise.all([from.close(), to.close()])
 }
 
 /** Overwrites the database during a restart, as when an operator copies back an older data directory. */

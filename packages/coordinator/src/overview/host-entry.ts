@@ -92,6 +92,9 @@ export const hostEntrySourcesOf = (
   ]
 }
 
+const pendingRebootOf = ({ facts }: HostRow): Pick<HostOverview, 'rebootPending'> =>
+  facts?.value.facts.rebootPending ? { rebootPending: true } : {}
+
 /** Builds a host's entry in the live overview. It contains no ages, so it changes only when the host does. */
 export const buildHostEntry = (
   { live }: FleetState,
@@ -110,7 +113,7 @@ export const buildHostEntry = (
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,
     clockMs: roundedClockOffset(clockOffsetMs),
-    ...(row.facts?.value.facts.rebootPending && { rebootPending: true }),
+    ...pendingRebootOf(row),
     ...(online ? k3sOf(row) : withoutLastState(k3sOf(row))),
     ...machineOf(row.inventory.sections),
     ...membership,

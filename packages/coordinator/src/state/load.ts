@@ -69,6 +69,11 @@ const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<R
   return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
 }
 
+const loadWaits = async (db: Db, state: FleetState, now: Time): Promise<void> => {
+  for (const { cluster, key, since } of await readWaits(db))
+    state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
+}
+
 /** Loads the fleet state once at startup. After that, it is patched after each commit. */
 export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): Promise<FleetState> => {
   const state = emptyFleetState()
@@ -85,9 +90,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   await loadDrillRecords(db, state.drills)
   await loadEtcdDefrags(db, state)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
-  for (const { cluster, key, since } of await readWaits(db)) {
-    state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
-  }
+  await loadWaits(db, state, now)
   await loadBackups(db, state, copies)
   return state
 }

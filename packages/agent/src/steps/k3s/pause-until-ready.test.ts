@@ -4,7 +4,7 @@ import { createPauseUntilReady } from './pause-until-ready.ts'
 it("pauses in full until k3s's unit touches its marker, then briefly while the unit becomes active", async () => {
   let now = 0
   const pauses = await createPauseUntilReady({
-    pause: async (ms) => void (now += ms),
+    pause: async (ms: number) => void (now += ms),
     files: { stat: async () => ({ modifiedMs: now < 1_300 ? 1 : 2 }) },
   } as never)
   const lengths = []

@@ -5,7 +5,6 @@ const URL = 'postgres://drover:s3cret@127.0.0.1/drover?sslmode=require'
 
 const piped = (input: string | Buffer) => ({
   dataDir: { root: '/nonexistent' },
-  env: {},
   askSecret: async () => null,
   readInput: async () => Buffer.from(input),
 })

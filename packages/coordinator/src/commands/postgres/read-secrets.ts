@@ -7,9 +7,7 @@ import { fileErrorText } from '../../system/file-error-text.ts'
 import { refuseCommand } from '../arguments.ts'
 import type { Terminal } from '../prompt.ts'
 
-export type SecretSources = Pick<Terminal, 'askSecret' | 'readInput'> & {
-  readonly env: Readonly<Record<string, string | undefined>>
-}
+export type SecretSources = Pick<Terminal, 'askSecret' | 'readInput'>
 
 const MAX_BYTES = 65_536
 
@@ -51,10 +49,10 @@ export const readDatabaseUrlFile = async (file: string, sources: SecretSources):
 /** Reads the URL from the file, the coordinator's settings or the terminal. */
 export const askDatabaseUrl = async (
   file: string | undefined,
-  sources: SecretSources & { readonly dataDir: { readonly root: string } },
+  sources: SecretSources & { readonly dataDir: Parameters<typeof readDatabaseUrl>[0] },
 ): Promise<string> =>
   file === undefined
-    ? (readDatabaseUrl(sources.dataDir, sources.env) ??
+    ? (readDatabaseUrl(sources.dataDir) ??
       (
         await sources.askSecret('Database URL (postgres://USER:PASSWORD@HOST:5432/DATABASE): ', /./)
       )?.trim() ??
