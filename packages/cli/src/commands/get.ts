@@ -43,7 +43,7 @@ const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
     if (options[flag] !== undefined && !accepts(kind, flag))
       throw new CliError(
         2,
-        `--${flag} is only for ${KINDS.filter((one) => accepts(one, flag)).join(' and ')}`,
+        `--${flag} is only for ${formatList(KINDS.filter((one) => accepts(one, flag)))}`,
         {
           remedy: 'Leave it out.',
         },

@@ -63,7 +63,7 @@ describe('completion', () => {
     expect(await words('get', 'hosts', '-o', 'j')).toEqual(['json'])
     expect(await words('get', 'hosts', '--output=w')).toEqual(['wide'])
     expect(await words('get', 'hosts', '--output', '=', 'w')).toEqual(['wide'])
-    expect(await words('apply', '--w')).toEqual(['--wait'])
+    expect(await words('apply', '--w')).toEqual(['--wait', '--wave-size', '--wave-wait'])
     expect(await words('get', 'no')).toEqual(['nodes'])
     expect(await words('rem')).toEqual(['remove'])
     expect(await words('status', '--c')).toEqual(['--check', '--context'])
