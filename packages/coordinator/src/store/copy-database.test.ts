@@ -1,14 +1,17 @@
 import { join } from 'node:path'
 import { createMessage } from '@drover/protocol'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
+import Database from 'better-sqlite3'
 import { sql } from 'kysely'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { readTableNames } from './catalog.ts'
 import { copyDatabase, isEmptyDatabase } from './copy-database.ts'
 import type { Db } from './db.ts'
 import { appendEvent } from './events.ts'
 import { insertionOrder } from './insertion-order.ts'
 import { IS_BACKUP_SETTING, readSetting } from './settings.ts'
+import { writeCopiedBackup } from './sqlite/backup.ts'
+import { MIGRATIONS } from './sqlite/migrations/index.ts'
 import { openSqlite } from './sqlite/open.ts'
 
 const fixture = useTestDatabase()
@@ -74,6 +77,33 @@ it('stores nothing if a copied row reads back differently', async () => {
   await sql`create trigger spoil after insert on fence begin update fence set value = 2; end`.execute(target)
   await expect(copyDatabase(db, target)).rejects.toThrow('the copy of table fence differs')
   expect(await isEmptyDatabase(target)).toBe(true)
+})
+
+it("keeps querying the source while it reads a large table back, so that the source's snapshot doesn't time out", async () => {
+  const [{ db }, target] = [fixture.opened, await openFile('target.db')]
+  const fences = Array.from({ length: 1_000 }, (_, value) => ({ resource: String(value), value }))
+  await db.insertInto('fence').values(fences).execute()
+  let queries = ''
+  const logging = (one: Db, letter: string): Db =>
+    one.withPlugin({
+      transformQuery: ({ node }) => {
+        if (node.kind === 'SelectQueryNode') queries += letter
+        return node
+      },
+      transformResult: async ({ result }) => result,
+    })
+  await copyDatabase(logging(db, 's'), logging(target, 't'), { replace: true })
+  expect(queries).not.toContain('tttttt')
+})
+
+it("a copied backup gets no integrity check, which would block the event loop until PostgreSQL's lock is lost", async () => {
+  const pragma = vi.spyOn(Database.prototype, 'pragma')
+  onTestFinished(() => pragma.mockRestore())
+  const file = join(fixture.folder, 'copied.db')
+  await writeCopiedBackup(file, (copy) => copyDatabase(fixture.opened.db, copy), {
+    version: MIGRATIONS.length,
+  })
+  expect(pragma.mock.calls.join()).not.toContain('integrity_check')
 })
 
 it('a backup is a SQLite file with the same rows, and is marked as a backup', async () => {

@@ -61,7 +61,11 @@ const copyTable = async (from: Db, to: Db, table: Table): Promise<CopiedTable> =
     await to.insertInto(table).values(rows).execute()
   }
   const written: Checksum = { rows: 0, sum: 0n }
-  for await (const rows of batchesOf(to, table)) addToChecksum(written, rows)
+  for await (const rows of batchesOf(to, table)) {
+    addToChecksum(written, rows)
+    // PostgreSQL ends a transaction that is idle for a minute, and reading a large table back takes longer.
+    await from.selectNoFrom(({ lit }) => lit(1).as('alive')).execute()
+  }
   if (read.sum !== written.sum)
     throw new DroverError(
       'internal',

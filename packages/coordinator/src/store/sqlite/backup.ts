@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { closeSync, fsync, openSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import type { Db } from '../db.ts'
@@ -37,6 +38,8 @@ export type BackupOptions = { readonly nativeBinding?: string | undefined; reado
 type BackupSteps = {
   readonly write: (partial: string) => Promise<unknown>
   readonly prepare: (copy: Database.Database) => void
+  /** Set if `write` has verified what it wrote. */
+  readonly isVerified?: boolean
 }
 
 /**
@@ -45,7 +48,7 @@ type BackupSteps = {
  */
 const writeBackup = async (
   to: string,
-  { write, prepare }: BackupSteps,
+  { write, prepare, isVerified = false }: BackupSteps,
   { nativeBinding, liveFile }: BackupOptions,
 ): Promise<void> => {
   const target = resolveBackupTarget(to, liveFile)
@@ -56,7 +59,7 @@ const writeBackup = async (
     await write(partial)
     const copy = new Database(partial, nativeBindingOption(nativeBinding))
     try {
-      const result = copy.pragma('integrity_check(1)', { simple: true })
+      const result = isVerified ? 'ok' : copy.pragma('integrity_check(1)', { simple: true })
       if (result !== 'ok') throw new DroverError('internal', `the backup ${to} is damaged: ${String(result)}`)
       // Without a write-ahead log, closing can't leave a part of the copy in a second file.
       copy.pragma('journal_mode = DELETE')
@@ -64,7 +67,7 @@ const writeBackup = async (
     } finally {
       copy.close()
     }
-    fsyncSync(file)
+    await promisify(fsync)(file)
     renameSync(partial, target)
   } finally {
     closeSync(file)
@@ -80,7 +83,11 @@ export const writeSqliteBackup = (
 ): Promise<void> =>
   writeBackup(to, { write: (partial) => raw.backup(partial), prepare }, { nativeBinding, liveFile: raw.name })
 
-/** Writes a backup of another kind of database. `fill` gets an empty one with the schema `version`. */
+/**
+ * Writes a backup of another kind of database. `fill` gets an empty one with the schema `version`, and must
+ * verify its rows. SQLite's integrity check would block the event loop, and on a large database for long
+ * enough to lose PostgreSQL's lock.
+ */
 export const writeCopiedBackup = (
   to: string,
   fill: (copy: Db) => Promise<unknown>,
@@ -97,5 +104,5 @@ export const writeCopiedBackup = (
       raw.close()
     }
   }
-  return writeBackup(to, { write, prepare: markAsBackup }, options)
+  return writeBackup(to, { write, prepare: markAsBackup, isVerified: true }, options)
 }
