@@ -1,11 +1,14 @@
-import { existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { runProgram } from '../../../packages/coordinator/src/program.ts'
+import { createFollower } from '../../../packages/coordinator/src/shared-files/follower.ts'
+import { createPublisher } from '../../../packages/coordinator/src/shared-files/publisher.ts'
 import { openDatabase } from '../../../packages/coordinator/src/startup/open-database.ts'
 import { readApiTokens } from '../../../packages/coordinator/src/store/api-tokens.ts'
 import { writeDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
+import { sharedTables } from '../../../packages/coordinator/src/store/postgres/shared-file-rows.ts'
 import {
   incrementEpoch,
   IS_BACKUP_SETTING,
@@ -13,12 +16,15 @@ import {
 } from '../../../packages/coordinator/src/store/settings.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
+import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { createTestDatabase } from '../../kit/postgres/test-databases.ts'
+import { RELEASED_VERSIONS, unpackReleaseFixture } from '../released/unpack.ts'
 
 /** A data directory, and `drover-coordinator` for it, which returns its exit code and all that it printed. */
-const newMachine = () => {
-  const root = mkdtempSync(join(tmpdir(), 'drover-commands-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+const newMachine = (folder = mkdtempSync(join(tmpdir(), 'drover-commands-'))) => {
+  const root = join(folder, 'coordinator')
+  mkdirSync(root, { recursive: true, mode: 0o700 })
+  onTestFinished(() => rmSync(folder, { recursive: true }))
   const run = async (...argv: string[]): Promise<string> => {
     const printed: string[] = []
     const out = (text: string): void => void printed.push(text)
@@ -80,5 +86,48 @@ export const testCommands = (): void => {
     await run(...INIT)
     writeDatabaseUrl(dataDir, await createTestDatabase())
     expect(await run('recover')).toMatch(/^1 .*its PostgreSQL database is empty/)
+  })
+}
+
+const backupFilesOf = (root: string): string[] => globSync('snapshots/*/*', { cwd: root }).toSorted()
+
+export const testSharing = (): void => {
+  it.each(RELEASED_VERSIONS)(
+    'migrate moves the data of release %s, and a standby gets its backups',
+    async (version) => {
+      const { root, run } = newMachine(unpackReleaseFixture(version, 'coordinator-home.tar.gz'))
+      writeFileSync(join(root, 'url'), await createTestDatabase())
+      expect(await run('migrate', '--database-url-file', join(root, 'url'))).toMatch(
+        /^0 [^]*now uses PostgreSQL/,
+      )
+      const { context, plan, lines, stop } = await startTestCoordinator({ root })
+      onTestFinished(stop)
+      await plan()
+      expect(lines.filter(({ level }) => level === 'error')).toEqual([])
+      expect([context.state.clusters.has('home'), context.state.backups.size > 0]).toEqual([true, true])
+      const standby = newMachine()
+      await createFollower(context.db, standby.root).catchUp(new AbortController().signal)
+      expect(backupFilesOf(standby.root)).toEqual(backupFilesOf(root))
+    },
+  )
+
+  it("a standby that can't copy a backup's archive leaves out its manifest", async () => {
+    const [{ root, dataDir }, standby] = [newMachine(), newMachine()]
+    writeDatabaseUrl(dataDir, await createTestDatabase())
+    const { db, close } = await openDatabase(dataDir, { now: 1 })
+    onTestFinished(close)
+    const files = ['a.manifest', 'a.tar.age', 'b.manifest', 'b.tar.age'].map(
+      (name) => `snapshots/home/${name}`,
+    )
+    mkdirSync(join(root, 'snapshots/home'), { recursive: true })
+    for (const file of files) writeFileSync(join(root, file), file)
+    await createPublisher(db, root, []).publish(files.map((file) => join(root, file)))
+    await sharedTables(db)
+      .updateTable('shared_file')
+      .set({ sha256: '' })
+      .where('path', 'like', '%/a.tar.age')
+      .execute()
+    await createFollower(db, standby.root).catchUp(new AbortController().signal)
+    expect(backupFilesOf(standby.root)).toEqual(files.slice(2))
   })
 }

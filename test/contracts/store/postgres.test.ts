@@ -2,7 +2,7 @@
 import { describe } from 'vitest'
 import { hasPostgres } from '../../kit/postgres/index.ts'
 import { NEEDS_POSTGRES, repeatTestFiles, usePostgres } from '../../kit/postgres/repeat-on-postgres.ts'
-import { testCommands } from './command-cases.ts'
+import { testCommands, testSharing } from './command-cases.ts'
 import { testLock } from './lock-cases.ts'
 import { testOpening } from './opening-cases.ts'
 
@@ -17,5 +17,8 @@ describe.skipIf(!hasPostgres)(`on PostgreSQL${NEEDS_POSTGRES}`, () => {
   })
   describe('commands', () => {
     testCommands()
+  })
+  describe('shared files', () => {
+    testSharing()
   })
 })
