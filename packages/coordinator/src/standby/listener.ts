@@ -28,6 +28,19 @@ const describe = ({ phase }: StandbyStatus, active: string | null): string => {
   return `this coordinator is a standby${active === null ? '' : `; the active one is at ${active}`}`
 }
 
+/**
+ * A download waits after 503, which is right only if this coordinator is about to serve it. After 421, a step
+ * tries its next address.
+ */
+const refusalOfStep = (
+  { phase }: StandbyStatus,
+  { url = '' }: IncomingMessage,
+  headers: Readonly<Record<string, string>>,
+): [number, Record<string, string>] =>
+  phase === 'taking-over' && url.startsWith('/artifacts/')
+    ? [503, { ...headers, 'retry-after': '1' }]
+    : [421, headers]
+
 const respond = (status: StandbyStatus, request: IncomingMessage, response: ServerResponse): void => {
   const { phase, version, coordinators } = status
   const active =
@@ -38,9 +51,10 @@ const respond = (status: StandbyStatus, request: IncomingMessage, response: Serv
     [STANDBY_HEADER]: phase,
     [COORDINATORS_HEADER]: urlsOf(coordinators).join(' '),
   }
-  // A step waits at a busy server and fails on an error code. After any other refusal it tries its next address.
   if (request.headers['user-agent'] === 'drover-agent')
-    return void response.writeHead(421, { ...headers, 'content-type': 'text/plain' }).end(`${message}\n`)
+    return void response
+      .writeHead(...refusalOfStep(status, request, { ...headers, 'content-type': 'text/plain' }))
+      .end(`${message}\n`)
   const code = 'coordinator.standby'
   const problem: Problem = { code, message, remedy: ERRORS[code].remedy, requestId: randomUUID(), faults: [] }
   const health = { status: 'standby', version, database: phase === 'no-database' ? 'failed' : 'ok', active }
