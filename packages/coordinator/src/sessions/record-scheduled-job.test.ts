@@ -225,7 +225,9 @@ describe("results of a host's scheduled jobs", () => {
     })
     expect(await found()).toHaveLength(1)
     const known = coordinator.context.state.scheduledJobs.get(fixture().site.hosts[0].id)
-    expect(await readScheduledJobs(coordinator.context.db, fixture().site.hosts[0].id)).toEqual(known)
+    expect([
+      ...(await readScheduledJobs(coordinator.context.db, [fixture().site.hosts[0].id])).values(),
+    ]).toEqual([known])
     expect(known).toHaveLength(4)
   })
 

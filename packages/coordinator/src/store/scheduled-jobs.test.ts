@@ -47,8 +47,10 @@ it("only each host's newest 200 scheduled job results are kept, and ordinary ste
     expect(await readOrder(db, row(ONE, 9, 'prune').id)).toBeNull()
     expect(await readOrder(db, row(ONE, 10).id)).not.toBeNull()
     expect(await readOrder(db, 'ord-aaaaaaaaaaaaaaaa')).not.toBeNull()
-    expect(await readScheduledJobs(db, TWO)).toHaveLength(1)
-    const known = await readScheduledJobs(db, ONE)
+    const others = Array.from({ length: 150 }, (_, at) => hostIdOf(`other-${String(at)}`))
+    const jobs = await readScheduledJobs(db, [ONE, ...others, TWO])
+    expect(jobs.get(TWO)).toHaveLength(1)
+    const known = jobs.get(ONE) ?? []
     expect([known.length, known[0]?.createdAt, known.at(-1)?.createdAt]).toEqual([MAX_CACHED_JOBS, 208, 130])
   } finally {
     await coordinator.remove()
