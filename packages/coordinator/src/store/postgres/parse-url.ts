@@ -70,7 +70,7 @@ const readTlsFiles = (parameters: URLSearchParams): PostgresTarget['tls'] =>
       } catch (error) {
         throw new DroverError(
           'request.invalid',
-          `can't read ${file}, the database URL's ${parameter} (${fileErrorText(error)}).\nCorrect the path, or let the coordinator's user read the file.`,
+          `can't read ${file}, the database URL's ${parameter} (${fileErrorText(error)}).\nGive an absolute path that the coordinator's user can read, such as in /etc. The service can't see /home, /root or /tmp.`,
         )
       }
     }),
