@@ -132,6 +132,19 @@ describe('createExecutor', () => {
     expect([results(), executor.open()]).toEqual([[`${install.id} done`], 0])
   })
 
+  it("an uncordon doesn't wait behind a drain, whose pods may need that Node", async () => {
+    const [drain, others] = [orderForCase('node.drain'), launcher([])]
+    const uncordon = orderForCase('node.uncordon')
+    const executor = executorOf({
+      start: others.start,
+      isRunning: async (id) => id.order === drain.id || others.isRunning(id),
+    })
+    await executor.submit(await sealAndSign(keys, drain, STEP_TEST_SECRETS))
+    await executor.submit(await sealAndSign(keys, uncordon, STEP_TEST_SECRETS))
+    await ended(1)
+    expect([results(), executor.open()]).toEqual([[expect.stringContaining(uncordon.id)], 1])
+  })
+
   it('answers a duplicate order with the recorded result and does not run it again', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))

@@ -95,7 +95,7 @@ type ExecutorState = {
   readonly options: ExecutorOptions
   readonly book: JournalStore
   readonly queue: AttemptQueue
-  /** The queue of restore drills, and of the orders that concern no cluster. */
+  /** The queue of restore drills, and of the orders that concern no cluster or mustn't wait. */
   readonly sideQueue: AttemptQueue
   /** The promise chain that serializes submissions. */
   submissions: Promise<void>
@@ -160,16 +160,31 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
 const isEtcdRescue = ({ kind, params }: Order): boolean =>
   kind.startsWith('etcd.') && (params as { readonly full?: unknown } | null)?.full === true
 
-const queueOf = ({ queue, sideQueue }: ExecutorState, order: Order | null): AttemptQueue =>
-  order !== null &&
-  order.kind !== 'agent.update' &&
-  (order.cluster === NO_CLUSTER || order.kind === 'backup.drill' || isEtcdRescue(order))
-    ? sideQueue
-    : queue
+const orderOf = ({ options }: ExecutorState, { records: [first] }: JournaledAttempt): Order | null =>
+  first?.type === 'RECEIVED' ? verifyOrder(first, options.coordinatorKey()) : null
 
-const requeue = (state: ExecutorState, { id, records: [first] }: JournaledAttempt): void => {
-  const order = first?.type === 'RECEIVED' ? verifyOrder(first, state.options.coordinatorKey()) : null
-  queueOf(state, order).push(id)
+/**
+ * An uncordon mustn't wait behind the drain of another Node. That drain's PodDisruptionBudget may be waiting
+ * for a pod that can run only on the cordoned Node.
+ */
+const passesDrain = (state: ExecutorState, { kind }: Order): boolean =>
+  kind === 'node.uncordon' &&
+  state.book.all().some((entry) => isAttemptUnfinished(entry) && orderOf(state, entry)?.kind === 'node.drain')
+
+const belongsInSideQueue = (state: ExecutorState, order: Order): boolean =>
+  order.kind !== 'agent.update' &&
+  (order.cluster === NO_CLUSTER ||
+    order.kind === 'backup.drill' ||
+    isEtcdRescue(order) ||
+    passesDrain(state, order))
+
+const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue =>
+  order !== null && belongsInSideQueue(state, order) ? state.sideQueue : state.queue
+
+/** An uncordon may be in either queue, so an attempt that is sent again stays where it is. */
+const requeue = (state: ExecutorState, entry: JournaledAttempt): void => {
+  if (!state.queue.has(entry.id) && !state.sideQueue.has(entry.id))
+    queueOf(state, orderOf(state, entry)).push(entry.id)
 }
 
 const reportCorruptJournal = (state: ExecutorState, entry: JournaledAttempt): void => {

@@ -22,6 +22,8 @@ export type AttemptQueueOptions = {
 export type AttemptQueue = {
   /** Queues an attempt unless it is already queued or running. */
   readonly push: (id: AttemptId) => void
+  /** True while an attempt is queued or running. */
+  readonly has: (id: AttemptId) => boolean
   /** The number of queued or running attempts. */
   readonly size: () => number
   /** Starts no further attempts. The running one continues. */
@@ -37,11 +39,12 @@ type QueueState = {
 
 export const createAttemptQueue = (options: AttemptQueueOptions): AttemptQueue => {
   const state: QueueState = { waiting: [], current: null, running: false, stopped: false }
+  const has = (id: AttemptId): boolean =>
+    state.current === attemptKey(id) || state.waiting.some((one) => attemptKey(one) === attemptKey(id))
   return {
+    has,
     push: (id) => {
-      const key = attemptKey(id)
-      if (state.current !== key && !state.waiting.some((one) => attemptKey(one) === key))
-        state.waiting.push(id)
+      if (!has(id)) state.waiting.push(id)
       void drain(options, state)
     },
     size: () =>
