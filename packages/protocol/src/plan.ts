@@ -89,6 +89,7 @@ type WaitKind =
   | 'prerequisites'
   | 'quorum'
   | 'reboot'
+  | 'reboot-offline'
   | 'rebooted'
   | 'recheck'
   | 'removal-offline'

@@ -198,6 +198,39 @@ describe('one server, an agent and two hosts in no cluster', () => {
     expect(site.log).toEqual(cycleOf('node-2'))
   })
 
+  it('an agent that goes offline before its turn lets the others reboot, and then stops the run', async () => {
+    await bringUp(spec.replace('{ select: { role: worker } }', '{ names: [node-2, node-3] }'))
+    await site.drover('reboot node-2 node-3 --yes')
+    site.stuck.add('node-2')
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    await site.pass(61)
+    await site.until(() => site.log.includes('uncordon node-3'))
+    await site.pass()
+    await site.pass(601)
+    expect(flat((await site.drover('status home')).out)).toContain(
+      "node-2 can't be rebooted, because its Drover agent has been unreachable for 10 min",
+    )
+    site.stuck.clear()
+    await site.drover(`retry ${site.runId()}`)
+    await site.untilRun('done')
+    expect(site.log).toEqual([...cycleOf('node-3'), ...cycleOf('node-2')])
+  })
+
+  it('a reboot that would start a staged k3s version is refused, and staged settings are a warning', async () => {
+    await bringUp(spec)
+    const { facts } = host('node-2')
+    host('node-2').facts = { ...facts, k3s: facts.k3s && { ...facts.k3s, runs: 'v1.35.5+k3s1' } }
+    await site.pass()
+    const refused = await site.drover('reboot node-2 --yes')
+    expect(flat(refused.out)).toContain('node-2 would switch it from k3s v1.35.5+k3s1 to v1.36.2+k3s1')
+    expect(refused.code).toBe(3)
+    host('node-2').facts = { ...facts, k3s: facts.k3s && { ...facts.k3s, current: false } }
+    await site.pass()
+    expect(flat((await site.drover('reboot node-2 --dry-run')).out)).toContain(
+      "WARNING node-2 has settings that k3s hasn't started with yet",
+    )
+  })
+
   it("a host in no cluster reboots once without a plan, but not with a cluster's token; a member needs a plan", async () => {
     await bringUp(spec)
     const post = (name: string, token: string) =>

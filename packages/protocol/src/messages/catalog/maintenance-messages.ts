@@ -33,6 +33,12 @@ export const MAINTENANCE_MESSAGES = {
     "{host} hasn't returned from its reboot after {seconds/duration}, so no further host is rebooted",
   'finding.reboot.unhealthy':
     "{host} isn't healthy {seconds/duration} after its reboot ({what}), so no further host is rebooted",
+  'finding.reboot.unreachable':
+    "{host} can't be rebooted, because its Drover agent has been unreachable for {seconds/duration}",
+  'finding.reboot.new-version':
+    'rebooting {host} would switch it from k3s {runs} to {installed}, without the order, snapshot and rollback of an upgrade',
+  'finding.reboot.new-settings':
+    "{host} has settings that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
   'finding.reboot.quorum':
     'rebooting {host} would leave {left} of {voters} etcd voters, and quorum needs {quorum}; not voting: {others}',
   'finding.reboot.offline': "{host} can't be rebooted, because its Drover agent is unreachable",
@@ -63,6 +69,11 @@ export const MAINTENANCE_FIXES = {
     "check its console and power, and once it is back, run drover retry {run}; if it's permanently lost, run drover replace host {host}",
   'finding.reboot.unhealthy':
     'find the cause with drover doctor {cluster}, fix it, then run drover retry {run}',
+  'finding.reboot.unreachable':
+    'check its power and network, and once it is back, run drover retry {run}; to end the run without it, run drover cancel {run}',
+  'finding.reboot.new-version':
+    'reboot after the upgrade has finished, which drover status {cluster} shows; to upgrade now, remove any upgrade.window from the spec and apply it',
+  'finding.reboot.new-settings': 'to restart k3s with them first, run drover apply {cluster}',
   'finding.reboot.quorum':
     'bring back {others} first; drover doctor {cluster} shows how, and a server that is failing can itself be rebooted',
   'finding.reboot.offline': 'check its power and network, and run systemctl status drover-agent there',

@@ -16,6 +16,7 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { finding } from '../finding.ts'
+import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
@@ -44,7 +45,22 @@ const whyNotDrained = (
   return hasOtherNode(input, member, targets) ? null : 'finding.reboot.only-node'
 }
 
+/**
+ * After a reboot, k3s starts with the binary and settings that are on disk. An upgrade installs its binary on
+ * all hosts before its window opens, so a rebooted agent could even get ahead of the servers.
+ */
+const checkStagedChanges = (input: PlannerInput, member: Member): readonly Finding[] => {
+  const { k3s, binary } = member.own
+  if (k3s?.state !== 'active') return []
+  if (!hasPendingVersionChange(member))
+    return k3s.current ? [] : [hostFinding(input, ['asks', 'finding.reboot.new-settings'], member)]
+  const versions = { runs: k3s.runs ?? '', installed: binary?.version ?? '' }
+  const args = { ...versions, cluster: input.spec.cluster, host: member.name }
+  return [finding('fatal', createMessage('finding.reboot.new-version', args), [member.id])]
+}
+
 const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => [
+  ...checkStagedChanges(input, member),
   ...(member.own.k3s?.disabled === true
     ? [hostFinding(input, ['fatal', 'finding.reboot.k3s-disabled'], member)]
     : []),

@@ -5,7 +5,6 @@ import { type Member, membersOf } from '../cluster-state/members.ts'
 import { restartPriorityOf } from '../host-setup/restart-order.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'
 import { isMaintenanceWindowOpen } from '../upgrade/maintenance-window.ts'
-import { waitIfUnreachable } from '../waits/wait.ts'
 import { evictPods, hasNodeOrder, mergeResults, needsEviction, serverWaits, undoDrain } from './node-steps.ts'
 import {
   hasRebootOrder,
@@ -13,6 +12,7 @@ import {
   waitForReboot,
   waitForRebootWindow,
   waitUntilHealthy,
+  waitUntilReachable,
 } from './reboot-waits.ts'
 import { requestedMembers } from './request.ts'
 
@@ -37,6 +37,12 @@ type Stages = Partial<Readonly<Record<Stage, readonly Target[]>>>
 
 const isServer = ({ role }: Member): boolean => role === 'server'
 
+/**
+ * An agent that can't be drained goes first: it is out of service already, and can take pods once it is back.
+ * An offline one goes last, so that it doesn't hold up the others.
+ */
+const agentPriorityOf = ({ online, evicts }: Target): number => (online.value ? Number(evicts) : 2)
+
 /** Picks whose turn it is: one server at a time with the leader last, then the agents in batches. */
 const nextTargets = (input: PlannerInput, stages: Stages): readonly Target[] => {
   const { pending = [], begun = [], rebooting = [], returning = [] } = stages
@@ -48,14 +54,13 @@ const nextTargets = (input: PlannerInput, stages: Stages): readonly Target[] => 
   if (server !== undefined) return away.length === 0 ? [server] : []
   if (away.some(isServer)) return []
   const room = batchSizeOf(input, membersOf(input, 'agent').length) - away.length
-  // A host that can't be drained is out of service already, and can take pods once it is back.
-  const agents = [...begun, ...pending.toSorted((a, b) => Number(a.evicts) - Number(b.evicts))]
+  const agents = [...begun, ...pending.toSorted((a, b) => agentPriorityOf(a) - agentPriorityOf(b))]
   return agents.slice(0, Math.max(0, room))
 }
 
 const advance = (input: PlannerInput, params: Params, target: Target): RuleResult => {
   if (hasNodeOrder(input, target)) return { kind: 'done' }
-  const unreachable = waitIfUnreachable(input, target)
+  const unreachable = waitUntilReachable(input, target, params.timeoutMinutes * 60_000)
   // A voter also needs the servers that were to be repaired by their own reboot.
   const needed = target.membership === 'voter' ? params.hosts.map(({ id }) => id) : []
   const waits = unreachable ? [unreachable] : serverWaits(input, [...params.voters, ...needed], target)

@@ -13,6 +13,7 @@ import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
+import { waitIfUnreachable } from '../waits/wait.ts'
 
 /** How long hosts get to reconnect to a coordinator that has just started. */
 const RECONNECT_MS = 60_000
@@ -40,6 +41,15 @@ export const waitForReboot = (input: PlannerInput, member: Member, limit: Ms): W
     limit: limitFor(input, member, { key, limit }),
     assume: {},
   }
+}
+
+/**
+ * Waits for a host that can't be reached when its turn comes. An offline agent isn't skipped as in other
+ * runs, because nothing would reboot it later.
+ */
+export const waitUntilReachable = (input: PlannerInput, member: Member, limit: Ms): Wait | null => {
+  const wait = waitIfUnreachable(input, member)
+  return wait?.kind === 'offline' ? { ...wait, kind: 'reboot-offline', limit } : wait
 }
 
 const missingInCluster = (input: PlannerInput, member: Member): MessageCode | null => {
@@ -90,12 +100,13 @@ export const waitForRebootWindow = (input: PlannerInput, members: readonly Membe
   }
 }
 
-/** Explains a host that didn't return, or isn't healthy, in time. Null for any other wait. */
+/** Explains a host that isn't reachable, back or healthy in time. Null for any other wait. */
 export const rebootTimeoutMessage = (
   { kind, reason, limit }: Wait,
   of: { readonly cluster: string; readonly run: string },
 ): Message | null => {
   const args = { ...reason.args, ...of, seconds: Math.round(limit / 1000) }
   if (kind === 'reboot') return createMessage('finding.reboot.overdue', args)
+  if (kind === 'reboot-offline') return createMessage('finding.reboot.unreachable', args)
   return kind === 'rebooted' ? createMessage('finding.reboot.unhealthy', args) : null
 }
