@@ -12,6 +12,7 @@ import { defineHostCommand } from './host-command.ts'
 import { restoreOntoCommand } from './onto-command.ts'
 import { pauseCommand } from './pause-command.ts'
 import { planCommand } from './plan-command.ts'
+import { rebootCommand } from './reboot-command.ts'
 import { setReleaseChannelCommand } from './release-command.ts'
 import { replaceCommand } from './replace-command.ts'
 import { retryCommand } from './retry-command.ts'
@@ -43,6 +44,7 @@ export const SCENARIO_COMMANDS: readonly ScenarioCommand[] = [
   replaceCommand,
   rotateCommand,
   updateOsCommand,
+  rebootCommand,
   failStepCommand,
   pauseCommand,
   cancelCommand,

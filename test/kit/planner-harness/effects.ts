@@ -15,7 +15,8 @@ export const startsJoiningServer = (action: Action): boolean =>
  * the host that runs the step.
  */
 export const effectOnTargetHost = (action: Action): Partial<HostFacts> => {
-  if (action.kind === 'node.drain') return { node: 'cordoned', drained: action.params.returns === true }
+  if (action.kind === 'node.drain')
+    return { node: 'cordoned', drained: action.params.returns === true, evicted: true }
   if (action.kind === 'node.uncordon') return { node: 'ready', drained: false }
   if (action.kind === 'node.label') return { given: action.params.given }
   // Deleting a server's Node also makes k3s remove its member.

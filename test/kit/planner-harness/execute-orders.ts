@@ -54,7 +54,7 @@ const succeed = (
   dropMembersOnRestore(harness, order, host)
   cluster.answered = { ...cluster.answered, ...patch.cluster?.answered }
   if (order.kind === 'firewall.stage') host.trialEnds = harness.now + order.params.windowMs
-  if (order.kind === 'k3s.start') {
+  if (order.kind === 'k3s.start' || order.kind === 'host.reboot') {
     const { node } = host.facts
     host.facts = { ...host.facts, node: node === 'absent' ? 'notReady' : node }
     host.readyAt = harness.now + KUBELET_READY_MS
@@ -112,7 +112,7 @@ const isDue = (harness: PlannerHarness, order: HarnessOrder): boolean => {
 
 const wakeKubelet = (harness: PlannerHarness, host: HarnessHost): void => {
   if (host.readyAt === null || host.readyAt > harness.now || host.late) return
-  host.facts = { ...host.facts, kubelet: host.facts.k3s?.runs ?? null }
+  host.facts = { ...host.facts, kubelet: host.facts.k3s?.runs ?? null, healthy: true }
   if (host.facts.node !== 'notReady') return
   host.facts = { ...host.facts, node: 'ready' }
   logEvent(harness, `${host.name}: Ready`)

@@ -4,6 +4,7 @@ import {
   type RunCompletion,
 } from '../../../packages/coordinator/src/core/reconciler/decide-round.ts'
 import { advanceRoleChanges } from '../../../packages/coordinator/src/core/planner/membership/advance-role-changes.ts'
+import { isMaintenanceRequest } from '../../../packages/coordinator/src/core/planner/maintenance/request.ts'
 import { isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
 import { findHostById } from './membership.ts'
 import { plannerInputOf } from './observe.ts'
@@ -55,7 +56,10 @@ export const reconcileHarnessCluster = (harness: PlannerHarness, cluster: Harnes
     cluster.settled = advanceRoleChanges(plannerInputOf(harness, cluster, cluster.settled))
   const before = cluster.run
   const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}
-  const input: PlannerInput = { ...plannerInputOf(harness, cluster, cluster.settled), ...isIdle }
+  const observed = plannerInputOf(harness, cluster, cluster.settled)
+  // A reboot whose run has stopped gives way to the spec's rules, which uncordon its Nodes.
+  const requests = observed.requests.filter((one) => !('isIdle' in isIdle && isMaintenanceRequest(one)))
+  const input: PlannerInput = { ...observed, ...isIdle, requests }
   const round = decideRound(input, before, cluster.forecast)
   for (const action of round.send) send(harness, cluster, action)
   Object.assign(cluster, { waiting: round.waiting, run: round.run })
