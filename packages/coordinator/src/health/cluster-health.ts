@@ -22,6 +22,7 @@ import { findSkippedHosts } from './skipped-hosts.ts'
 import { findOldCaCertificates } from './old-ca-certificates.ts'
 import { findReturnedHostsWithVolumes } from './returned-hosts.ts'
 import { findStuckCharts } from './stuck-charts.ts'
+import { findUnscheduledUpgrade } from './unscheduled-upgrade.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -59,6 +60,7 @@ export const findClusterProblems = (
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findSkippedHosts(state, cluster),
+    ...findUnscheduledUpgrade(state, cluster),
     ...findMissingNodeAddresses(state, cluster),
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),

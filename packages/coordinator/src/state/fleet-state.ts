@@ -331,13 +331,22 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
   }) as InFlightOrder
 
 /**
+ * True for a reboot from which the host hasn't returned, once another run has replaced the one that waited
+ * for it. The host then counts as offline like any other.
+ */
+const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
+  kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
+
+/**
  * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
  * until its host has reported newer facts, and an abandoned one only while it may still be running.
  */
 export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
   fleet.orders
     .where('cluster', cluster)
-    .filter((order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order))
+    .filter(
+      (order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order) && !isUnawaitedReboot(fleet, order),
+    )
     .filter(
       ({ endedAt, state, host }) =>
         endedAt === null ||

@@ -78,6 +78,18 @@ describe('three servers and an agent', () => {
     expect(site.log).toEqual([...cycleOf('node-3'), ...cycleOf('node-4')])
   })
 
+  it("a server that never returned from a cancelled reboot doesn't keep a later run from ending", async () => {
+    site.stuck.add('node-3')
+    await site.drover('reboot node-3 --yes')
+    await site.until(() => site.log.includes('reboot node-3'))
+    await site.drover(`cancel ${site.runId()}`)
+    await site.until(() => site.cordoned().length === 0)
+    await site.pass()
+    await site.drover('reboot node-2 --yes')
+    await site.untilRun('done')
+    expect(site.log).toEqual([...cycleOf('node-3'), ...cycleOf('node-2')])
+  })
+
   it('a server whose k3s stays down after its reboot stops the run before the next server', async () => {
     await site.drover('reboot home --yes')
     await site.until(() => site.log.includes('reboot node-3'))
@@ -198,6 +210,25 @@ describe('one server, an agent and two hosts in no cluster', () => {
     expect(site.log).toEqual(cycleOf('node-2'))
   })
 
+  it('after a drain has replaced an upgrade that waited for its window, the status says so', async () => {
+    const hour = new Date(fixture.coordinator.clock.now() + 7_200_000).toISOString().slice(11, 13)
+    const withWindow = `${spec}upgrade: { window: '${hour}:00-${hour}:59' }\n`
+    await bringUp(withWindow)
+    for (const one of [host('node-1'), host('node-2')])
+      one.facts = { ...one.facts, k3s: one.facts.k3s && { ...one.facts.k3s, runs: 'v1.36.2+k3s1' } }
+    await site.pass()
+    const newer = withWindow.replace('v1.36.2', 'v1.36.3').replace('a'.repeat(64), 'b'.repeat(64))
+    await fixture.approve(await fixture.forecast(newer))
+    await site.untilRun('waiting')
+    expect((await site.drover('status home')).out).not.toContain("isn't scheduled")
+    await site.drover('drain node-2 --yes')
+    await site.untilRun('done')
+    await site.pass()
+    expect(flat((await site.drover('status home')).out)).toContain(
+      "the upgrade of home to k3s v1.36.3+k3s1 isn't scheduled",
+    )
+  })
+
   it('an agent that goes offline before its turn lets the others reboot, and then stops the run', async () => {
     await bringUp(spec.replace('{ select: { role: worker } }', '{ names: [node-2, node-3] }'))
     await site.drover('reboot node-2 node-3 --yes')
@@ -208,7 +239,7 @@ describe('one server, an agent and two hosts in no cluster', () => {
     await site.pass()
     await site.pass(601)
     expect(flat((await site.drover('status home')).out)).toContain(
-      "node-2 can't be rebooted, because its Drover agent has been unreachable for 10 min",
+      "can't reboot node-2, because its Drover agent has been unreachable for 10 min",
     )
     site.stuck.clear()
     await site.drover(`retry ${site.runId()}`)
@@ -227,7 +258,7 @@ describe('one server, an agent and two hosts in no cluster', () => {
     host('node-2').facts = { ...facts, k3s: facts.k3s && { ...facts.k3s, current: false } }
     await site.pass()
     expect(flat((await site.drover('reboot node-2 --dry-run')).out)).toContain(
-      "WARNING node-2 has settings that k3s hasn't started with yet",
+      "WARNING node-2 has settings of home that k3s hasn't started with yet",
     )
   })
 

@@ -34,11 +34,11 @@ export const MAINTENANCE_MESSAGES = {
   'finding.reboot.unhealthy':
     "{host} isn't healthy {seconds/duration} after its reboot ({what}), so no further host is rebooted",
   'finding.reboot.unreachable':
-    "{host} can't be rebooted, because its Drover agent has been unreachable for {seconds/duration}",
+    "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
   'finding.reboot.new-version':
-    'rebooting {host} would switch it from k3s {runs} to {installed}, without the order, snapshot and rollback of an upgrade',
+    'rebooting {host} would switch it from k3s {runs} to {installed}, ahead of its turn in the upgrade of {cluster} and without a rollback',
   'finding.reboot.new-settings':
-    "{host} has settings that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
+    "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
   'finding.reboot.quorum':
     'rebooting {host} would leave {left} of {voters} etcd voters, and quorum needs {quorum}; not voting: {others}',
   'finding.reboot.offline': "{host} can't be rebooted, because its Drover agent is unreachable",
@@ -61,6 +61,8 @@ export const MAINTENANCE_MESSAGES = {
   'finding.maintenance.api-down': "the API of {cluster} isn't responding",
   'finding.maintenance.replaces-run': "this replaces run {run}, which hasn't finished",
   'finding.maintenance.replaces-waiting': 'this replaces run {run}, which is waiting for the upgrade window',
+  'finding.upgrade-unscheduled':
+    "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
 } as const
 
 /** The suggested fixes for those findings. */
@@ -95,4 +97,5 @@ export const MAINTENANCE_FIXES = {
     'to finish that run first, run drover retry {run}; otherwise repeat the command that started it afterwards',
   'finding.maintenance.replaces-waiting':
     'afterwards, repeat the command that started it, such as drover apply {cluster}',
+  'finding.upgrade-unscheduled': 'schedule it again with drover apply {cluster}',
 } as const
