@@ -14,6 +14,11 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   // A rotation request is shown to old clients as a snapshot request, because a rotation begins with a
   // snapshot.
   rotate: ['snapshot'],
+  // So are the maintenance requests, for lack of a nearer kind that destroys nothing.
+  reboot: ['snapshot'],
+  drain: ['snapshot'],
+  uncordon: ['snapshot'],
+  'os-update': ['snapshot'],
   // Old clients see a cached Helm chart as an image archive.
   chart: ['images'],
 }
