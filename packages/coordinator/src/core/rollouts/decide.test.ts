@@ -133,6 +133,12 @@ describe('the health gate', () => {
     expect(pass(rollout, { faults: { a: [fault('Disk'), fault('DNS')] } }).state).toBe('stopped')
   })
 
+  it('a host that was already unreachable while the coordinator started is no new fault', () => {
+    const rollout = changed([fault('Reachable', 'Unknown', 'HostUnreachable')])
+    const faults = { a: [fault('Reachable', 'False', 'HostUnreachable')] }
+    expect(pass(rollout, { faults }).items[0]?.state).toBe('watching')
+  })
+
   it('unknown health holds the next wave, and fails after a limit that starts anew with the coordinator', () => {
     const faults = { a: [fault('K3s', 'Unknown', 'RunInProgress')] }
     const [rollout, now] = [changed(faults.a), UNKNOWN_LIMIT_MS]

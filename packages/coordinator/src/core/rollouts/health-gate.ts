@@ -21,8 +21,10 @@ const TRANSIENT_REASONS: ReadonlySet<string> = new Set(['RunInProgress', 'Recove
 export const conditionNameOf = ({ type, host }: Fault): string =>
   host === null ? type : `${type} on ${host}`
 
+const reasonKeyOf = (fault: Fault): string => `${conditionNameOf(fault)}: ${fault.reason}`
+
 const keyOf = (fault: Fault): string =>
-  fault.status === 'False' ? conditionNameOf(fault) : `${conditionNameOf(fault)}: ${fault.reason}`
+  fault.status === 'False' ? conditionNameOf(fault) : reasonKeyOf(fault)
 
 /** Returns what to remember of the faults that an item has before its change. */
 export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
@@ -31,11 +33,14 @@ export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
 export const findRootFault = (faults: readonly Fault[]): Fault | undefined =>
   faults.find(({ status, isEffect }) => status === 'False' && !isEffect)
 
-/** Returns the faults that the item didn't have before its change. */
+/**
+ * Returns the faults that the item didn't have before its change. One that was Unknown for the same reason
+ * isn't new.
+ */
 const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): readonly Fault[] =>
   faults.filter(
     (fault) =>
-      !fault.isEffect && ![keyOf(fault), conditionNameOf(fault)].some((key) => baseline?.includes(key)),
+      !fault.isEffect && ![reasonKeyOf(fault), conditionNameOf(fault)].some((key) => baseline?.includes(key)),
   )
 
 const unhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
