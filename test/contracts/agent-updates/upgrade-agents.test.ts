@@ -323,3 +323,37 @@ it('a rotation reaches a host that was offline, and the old key can no longer si
   expect((await upgrade('--yes', '--sign-only')).err).toContain('has been rotated')
   expect((await drover('release-key', 'register')).code).toBe(1)
 })
+
+/** Disconnects the last host, and waits until it counts as unreachable. */
+const loseLastHost = async (): Promise<void> => {
+  for (const host of lab.hosts.splice(-1)) await disconnectHost(lab.coordinator, host)
+  lab.coordinator.clock.advance(200_000)
+  await pass(1)
+}
+
+it('an offline host is postponed while the rest of its cluster is updated, also as the named canary', async () => {
+  await createCluster()
+  const [server, worker] = lab.hosts
+  await loseLastHost()
+  await upgrade('--yes', '--canary', 'home')
+  await pass(10)
+  expect([updatesOf(server), updatesOf(worker), rolloutStates()]).toEqual([1, 0, ['postponed']])
+  lab.hosts.push(worker)
+  await connectHost(lab.coordinator, worker, lab.nodes)
+  await pass(10)
+  expect([lab.hosts.map(updatesOf), rolloutStates()]).toEqual([[1, 1], []])
+})
+
+it('a postponed host belongs to the newest rollout only, and to none once the signature has expired', async () => {
+  const [, away] = lab.hosts
+  await loseLastHost()
+  for (let times = 0; times < 2; times += 1) {
+    await upgrade('--yes', '--valid-for', '1h')
+    await pass(5)
+    expect(rolloutStates()).toEqual(['postponed'])
+  }
+  lab.coordinator.clock.advance(3_600_000)
+  await connectHost(lab.coordinator, away)
+  await pass(3)
+  expect([updatesOf(away), rolloutStates()]).toEqual([0, []])
+})

@@ -82,7 +82,7 @@ type Prepared = {
   readonly result: object
 }
 
-/** A rollout ends without the hosts that were away, so they are named afterwards. */
+/** The command ends without the hosts that are offline, so they are named afterwards. */
 const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> => {
   const ids = new Set(hosts.filter(isUpdatable).map(({ id }) => id))
   const now = (await io.client().call('agent-update.list', { query: { key: key.publicKey } })).filter(
@@ -92,7 +92,7 @@ const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> 
   io.out(`${pluralize(now.length - left.length, 'host')} updated.\n`)
   if (left.length > 0)
     io.out(
-      `Not yet updated: ${formatNameList(left)}. Run this command again later, or leave it to the coordinator: drover upgrade policy auto\n`,
+      `Not yet updated: ${formatNameList(left)}. Offline hosts are updated when they connect. To see each host's state: drover upgrade agents --dry-run\n`,
     )
 }
 

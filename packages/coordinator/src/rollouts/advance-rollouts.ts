@@ -96,16 +96,33 @@ const pollItems = async (context: Context, id: string): Promise<void> => {
   await recordReports(context, id, reports)
 }
 
+/**
+ * Keeps a rollout running after its last wave if items have left out hosts. The next pass finds out why they
+ * wait.
+ */
+const withUnfinishedItems = async (context: Context, before: Rollout, after: Rollout): Promise<Rollout> => {
+  const { isUnfinished } = kindOf(after)
+  const isEnding = before.state === 'running' && ['done', 'postponed'].includes(after.state)
+  if (isUnfinished === undefined || !isEnding) return after
+  const unfinished = new Set<RolloutItem>()
+  for (const item of after.items.filter(({ state }) => state === 'done'))
+    if (await isUnfinished(context, after, item)) unfinished.add(item)
+  if (unfinished.size === 0) return after
+  return mapItems({ ...after, state: 'running', endedAt: null }, (item) =>
+    unfinished.has(item) ? { ...item, state: 'postponed', wave: null, baseline: null, endedAt: null } : item,
+  )
+}
+
 const decide = async (context: Context, id: string): Promise<void> => {
   const before = context.state.rollouts.get(id)
   if (before === undefined) return
   const now = context.now()
   const rollout = withObstacles(before, (item) => obstacleOf(context, before, item), now)
   const health = await observeHealth(context, itemsToObserve(rollout, now))
+  const decided = decideRollout(rollout, { now, startedAt: context.startedAt, health })
+  const after = await withUnfinishedItems(context, before, decided)
   // If a user has changed the rollout meanwhile, the next pass decides.
-  await updateRollout(context, id, (current) =>
-    current === before ? decideRollout(rollout, { now, startedAt: context.startedAt, health }) : current,
-  )
+  await updateRollout(context, id, (current) => (current === before ? after : current))
 }
 
 /** Takes each open rollout one step further. One that throws doesn't hold up the others. */

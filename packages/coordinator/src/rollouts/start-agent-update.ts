@@ -11,12 +11,12 @@ import { manifestOf, signatureFault } from '../agent-updates/releases.ts'
 import { changeAgentUpdates } from '../agent-updates/settings.ts'
 import type { Context } from '../context/context.ts'
 import { cancelled, mayStillStart } from '../core/rollouts/control.ts'
-import type { Rollout } from '../core/rollouts/rollout.ts'
+import { isWaitingForTurn, mapItems, type Rollout } from '../core/rollouts/rollout.ts'
 import { clusterOfHost, type FleetState } from '../state/fleet-state.ts'
 import { readAgentUpdates, type StoredAgentUpdates } from '../store/agent-updates.ts'
 import { readRollout } from '../store/rollouts.ts'
 import { createRollout, type ItemRequest } from './create-rollout.ts'
-import { targetOf, type UpdateParams } from './kinds/agent-update.ts'
+import { outdatedHostsOf, targetOf, type UpdateParams } from './kinds/agent-update.ts'
 import { updateRollout } from './save-rollout.ts'
 
 /** Hosts that are in no cluster form items of this size, so that they have waves too. */
@@ -75,11 +75,32 @@ const assertCanStart = (
     )
   const unknown = hosts.find((id) => !context.state.hosts.has(id))
   if (unknown !== undefined) throw new DroverError('resource.unknown', `there is no host ${unknown}`)
-  const other = openUpdates(context.state).find(({ state }) => state === 'running' || state === 'paused')
+  // A rollout that only catches up with returning hosts may do so for weeks.
+  const other = openUpdates(context.state).find(
+    ({ state, postponedAt }) => (state === 'running' && postponedAt === null) || state === 'paused',
+  )
   if (other !== undefined)
     throw new DroverError(
       'resource.conflict',
       `rollout ${other.id} is already updating Drover agents, and is ${other.state}: see drover rollout status ${other.id}, or end it with drover rollout cancel ${other.id}`,
+    )
+}
+
+/**
+ * Takes from earlier rollouts the waiting items whose hosts are all in a newer one, so that each host is
+ * tried once.
+ */
+const takeOverItems = async (context: Context, newer: Rollout, params: UpdateParams): Promise<void> => {
+  const [{ state }, target] = [context, targetOf(context, params)]
+  const taken = new Set(newer.items.flatMap(({ hosts }) => hosts))
+  const message = createMessage('agent-update.newer-rollout', { other: newer.id })
+  for (const { id } of openUpdates(state).filter((one) => one.id !== newer.id))
+    await updateRollout(context, id, (older) =>
+      mapItems(older, (item) =>
+        isWaitingForTurn(item) && outdatedHostsOf(state, item, target).every((host) => taken.has(host))
+          ? { ...item, state: 'skipped', message, endedAt: context.now() }
+          : item,
+      ),
     )
 }
 
@@ -103,6 +124,7 @@ export const startAgentUpdate = async (
   const rollout = hosts.length === 0 ? null : await startRollout(context, params, { hosts, by, strategy })
   for (const { id } of stopped)
     await updateRollout(context, id, (old) => cancelled(old, { by, now: context.now() }))
+  if (rollout !== null) await takeOverItems(context, rollout, params)
   const { releases = [], expiresAt = 0 } = manifestOf(signed) ?? {}
   const args = {
     who: by,

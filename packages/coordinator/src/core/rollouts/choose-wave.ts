@@ -6,9 +6,13 @@ export type Candidate = { readonly item: RolloutItem; readonly isHealthy: boolea
 
 export type Wave = { readonly items: readonly RolloutItem[]; readonly isCanary: boolean }
 
-/** The canary is over once any item has come through its change and the waiting time. */
+/**
+ * The canary is over once any item has come through its change and the waiting time. A canary that waits for
+ * another turn has done so, but left out hosts that were offline.
+ */
 const needsCanary = ({ strategy, items }: Rollout): boolean =>
-  strategy.canary !== 0 && !items.some(({ state }) => state === 'done')
+  strategy.canary !== 0 &&
+  !items.some((item) => item.state === 'done' || (item.isCanary && isWaitingForTurn(item)))
 
 /** Returns the items that the user named as the canary and that still need their change. */
 export const namedCanariesOf = (rollout: Rollout): readonly RolloutItem[] => {

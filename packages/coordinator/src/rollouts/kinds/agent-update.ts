@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { createMessage, formatNameList, type HostId, type Json } from '@drover/protocol'
-import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
+import { isUpdatable, keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
 import { commit } from '../../context/commit.ts'
 import type { Context } from '../../context/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
@@ -46,6 +46,19 @@ export const targetOf = (
   key: signed.key,
   rotations,
 })
+
+/** Returns the hosts of an item that lack the release and could get it, whether or not they are connected. */
+export const outdatedHostsOf = (
+  state: FleetState,
+  { hosts }: RolloutItem,
+  target: UpdateTarget,
+): readonly HostId[] =>
+  hosts.filter((id) => {
+    const host = state.hosts.get(id)
+    return host !== undefined && isUpdatable({ state: plainStateOf(state, host, target) })
+  })
+
+const turnOf = ({ id }: Rollout, { attempt }: RolloutItem): string => `${id}/${String(attempt)}`
 
 const namesOf = (hosts: readonly { readonly host: HostRow }[]): string =>
   formatNameList(hosts.map(({ host }) => host.name))
@@ -113,7 +126,7 @@ const roomOf = (all: readonly HostStanding[], turn: string): number => {
 
 /** Sends the item's next updates, and reports how far it is. A host gets one try in each attempt of the item. */
 const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
-  const [update, turn] = [updateOf(rollout), `${rollout.id}/${String(item.attempt)}`]
+  const [update, turn] = [updateOf(rollout), turnOf(rollout, item)]
   const all = await readStandings(context, item.hosts, targetOf(context, update))
   const failed = all.find((one) => one.state === 'failed' && one.turn === turn)
   if (failed !== undefined) {
@@ -153,22 +166,37 @@ const runningOf = (all: readonly HostStanding[], busy: readonly HostStanding[]):
     : { state: 'running', message: createMessage('agent-update.busy', { ...args, hosts: namesOf(busy) }) }
 }
 
-/** An item waits while the only hosts that it can update are disconnected. */
+/**
+ * An item waits while the only hosts that it can update are disconnected. A postponed one may outlast the
+ * signature, which is no reason to stop the rollout.
+ */
 const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const { state: fleet } = context
   const target = targetOf(context, updateOf(rollout))
   const hosts = item.hosts.flatMap((id) => fleet.hosts.get(id) ?? [])
   const all = hosts.map((host) => ({ host, state: plainStateOf(fleet, host, target) }))
   const offline = all.filter(({ state }) => state === 'offline')
-  if (offline.length === 0 || all.some(({ state }) => state === 'ready')) return null
+  const isWaiting = offline.length > 0 && !all.some(({ state }) => state === 'ready')
+  if (!isWaiting && item.state !== 'postponed') return null
   const fault = signatureFault(context, updateOf(rollout).signed)
-  return fault === null
+  if (fault !== null)
+    return { state: 'skipped', message: createMessage('agent-update.unusable', { reason: fault.message }) }
+  return isWaiting
     ? { state: 'postponed', message: createMessage('agent-update.offline', { hosts: namesOf(offline) }) }
-    : { state: 'skipped', message: createMessage('agent-update.unusable', { reason: fault.message }) }
+    : null
+}
+
+const isUnfinished = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<boolean> => {
+  const target = targetOf(context, updateOf(rollout))
+  const outdated = outdatedHostsOf(context.state, item, target)
+  if (outdated.length === 0) return false
+  const standings = await readStandings(context, outdated, target)
+  return standings.some((one) => isUpdatable(one) && one.turn !== turnOf(rollout, item))
 }
 
 export const AGENT_UPDATE_KIND: RolloutKind = {
   start: advanceItem,
   progress: advanceItem,
   obstacle: obstacleOf,
+  isUnfinished,
 }

@@ -20,4 +20,9 @@ export type RolloutKind = {
   ) => ItemProgress | Promise<ItemProgress>
   /** The kind's own reason why an item can't start now. It is polled for all waiting items, so keep it cheap. */
   readonly obstacle?: (context: Context, rollout: Rollout, item: RolloutItem) => Obstacle | null
+  /**
+   * Whether an item that is done has left out hosts that were offline. It is asked after the last wave, and
+   * such an item is postponed.
+   */
+  readonly isUnfinished?: (context: Context, rollout: Rollout, item: RolloutItem) => Promise<boolean>
 }

@@ -10,6 +10,7 @@ export const AGENT_UPDATE_MESSAGES = {
   'agent-update.left':
     "{done} of {total|host} updated. To see why {hosts} couldn't be: drover upgrade agents --dry-run",
   'agent-update.offline': 'waiting for {hosts} to connect',
+  'agent-update.newer-rollout': 'rollout {other} updates its hosts instead',
   'agent-update.failed': "the Drover agent on {host} wasn't updated: {reason}",
   'agent-update.unusable': '{reason}. To sign again: drover upgrade agents',
   'agent-update.signed': '{who} signed the Drover agent {release}, until {until}',
