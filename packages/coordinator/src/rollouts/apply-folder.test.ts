@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { formatMessage } from '@drover/protocol'
 import type { RolloutPlan, RolloutResponse } from '@drover/protocol/rollouts'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
   A_CHANGE,
   edgeSpecOf,
@@ -266,6 +267,19 @@ describe('access', () => {
     fleet.write('edge-1.yaml', 'not: a spec')
     const own = await fleet.cli(['apply', '-f', fleet.folder, '-y', '--wait', '-o', 'json'], token)
     expect((JSON.parse(own.out) as { rollout: RolloutResponse }).rollout.state).toBe('done')
+  })
+
+  it("a rollout's creator can't swap a spec between its review and its approval", async () => {
+    const fleet = await clusters(1)
+    const token = await fleet.coordinator.token('operator')
+    const id = rolloutIdIn(await fleet.cli(['plan', '-f', fleet.folder], token))
+    const reviewed = await fleet.cli(['rollout', 'plan', id])
+    const spec = edgeSpecOf('edge-1', 'options: { kube-apiserver-arg: [authorization-mode=AlwaysAllow] }\n')
+    const { status } = await callApi(fleet.coordinator, `POST /api/v1/rollouts/${id}/specs`, {
+      token,
+      body: { specs: [{ cluster: 'edge-1', file: `${fleet.folder}/edge-1.yaml`, spec }] },
+    })
+    expect([status < 300, await fleet.cli(['rollout', 'plan', id])]).toEqual([true, reviewed])
   })
 
   it('only an admin can approve or resume a rollout with an admin-only change', async () => {

@@ -36,7 +36,10 @@ const assertDraft = ({ id, state }: Rollout): void => {
     )
 }
 
-/** Sending a spec again replaces its item, so a client can repeat a request whose answer was lost. */
+/**
+ * A client can repeat a request whose answer was lost. The first spec for a cluster stays, because someone
+ * may have reviewed it and then approve the rollout by its ID.
+ */
 const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Rollout => {
   assertDraft(rollout)
   const items = new Map(rollout.items.map((item) => [item.name, item]))
@@ -44,7 +47,7 @@ const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Rollout => 
     const [{ file }, other] = [specParamsOf(item), specParamsOf(items.get(item.name) ?? item).file]
     if (other !== file)
       throw new DroverError('request.invalid', `${other} and ${file} are both specs of cluster ${item.name}`)
-    items.set(item.name, item)
+    if (!items.has(item.name)) items.set(item.name, item)
   }
   const { specs } = applyParamsOf(rollout)
   if (items.size > specs)
