@@ -13,7 +13,7 @@ import process from 'node:process'
 import type { StepKind, StepParams, TypedOrder } from '@drover/protocol'
 import { AGENT_LAYOUT } from '@drover/protocol/agent-update'
 import { formatReleaseKey, signKeyRotation } from '@drover/protocol/node'
-import { absolutePath, readFacts } from '@drover/agent'
+import { absolutePath, interceptMutations, readFacts } from '@drover/agent'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { armTimer, endTrial } from '../../../packages/agent/src/steps/self-update/rollback-timer.ts'
 import { createFakeHost } from '../../kit/fake-host/fake-host.ts'
@@ -154,6 +154,21 @@ it("when the timer has rolled an update back, the resumed step fails and doesn't
   await endTrial(fakeHostAt(root), trial)
   expect(existsSync(`${root}/etc/systemd/system/drover-agent-rollback.timer`)).toBe(false)
   expect([await updateTo(NEXT_RELEASE), current()]).toMatchObject([{ code: 'update.failed' }, trial.from])
+})
+
+it('the timer rolls back on a full disk, if the unit file is unchanged', async () => {
+  const { root } = host
+  const unit = INSTALLED_RELEASE.contents['drover-agent.service'] ?? ''
+  const next = buildTestRelease('0.8.1', { 'drover-agent.service': unit })
+  await updateTo(next)
+  const trial = { from: INSTALLED_RELEASE.id, to: next.id, marker: absolutePath('/var/lib/drover/marker') }
+  await armTimer(fakeHostAt(root), trial)
+  rmSync(`${root}${AGENT_LAYOUT.status}`)
+  const full = interceptMutations(fakeHostAt(root), (name, _target, proceed) =>
+    name === 'files.write' ? Promise.reject(new Error('ENOSPC')) : proceed(),
+  )
+  await endTrial(full, trial)
+  expect([current(), (await full.units.state(AGENT_LAYOUT.unit)).active]).toEqual([trial.from, 'active'])
 })
 
 it('a host reports its release, its key, and that its VETO file forbids updates', async () => {

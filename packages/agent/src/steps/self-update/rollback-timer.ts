@@ -70,7 +70,9 @@ export const endTrial = async (host: HostWriter, trial: Trial): Promise<string> 
       await disarmTimer(host)
       return `${trial.to} is connected, and stays`
     }
-    await host.files.write(trial.marker, fault === 'crashed' ? fault : "didn't connect in time", 0o600)
+    const reason = fault === 'crashed' ? fault : "didn't connect in time"
+    // A full disk mustn't prevent the rollback.
+    await host.files.write(trial.marker, reason, 0o600).catch(() => undefined)
   }
   await rollBack(host, trial)
   return `the update to ${trial.to} is rolled back`

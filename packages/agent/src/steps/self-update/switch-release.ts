@@ -7,6 +7,7 @@ import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { CURRENT_RELEASE_LINK } from '../../host/read/agent-release.ts'
 
 const UNIT_FILE = `${AGENT_LAYOUT.unit}.service`
+const UNIT_PATH = absolutePath(`/etc/systemd/system/${UNIT_FILE}`)
 const STATUS = absolutePath(AGENT_LAYOUT.status)
 const POLL_MS = 500
 /** A release that connects and then crashes mustn't count, so the connection has to last for five seconds. */
@@ -28,7 +29,8 @@ export const switchRelease = async (host: HostWriter, id: string): Promise<void>
   })
   await host.files.remove(STATUS)
   await host.files.symlink(`releases/${id}`, CURRENT_RELEASE_LINK)
-  await host.files.write(absolutePath(`/etc/systemd/system/${UNIT_FILE}`), unit, 0o644)
+  // On a full disk, a needless write would fail and leave the Drover agent stopped.
+  if ((await host.files.text(UNIT_PATH)) !== unit) await host.files.write(UNIT_PATH, unit, 0o644)
   await host.units.reload()
   await host.units.start(AGENT_LAYOUT.unit)
 }
