@@ -46,6 +46,16 @@ it('manifests, hidden files and the files that specs name are not specs', async 
   ])
 })
 
+it("a JSON spec with a comment is an error, and isn't ignored like other JSON", async () => {
+  const folder = folderWith({
+    'a.yaml': specOf('a'),
+    'b.json': '// Berlin\n{\n  "cluster": "b",\n  "servers": { "count": 1 }\n}\n',
+    'dashboard.json': '{ "labels": { "cluster": "b" } }',
+  })
+  const { code, text } = await run('validate', folder)
+  expect([code, text.includes('b.json'), text.includes('dashboard.json')]).toEqual([1, true, false])
+})
+
 it.each(['validate', 'plan', 'apply'])(
   '%s reports all bad files at once, and sends nothing',
   async (command) => {

@@ -4,6 +4,7 @@ import { compareNames, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isMap, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
+import { tryParseJson } from '../client/parse-pasted-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
 
 /** `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. */
@@ -81,6 +82,8 @@ const isLarge = (path: string): boolean => {
 
 const isManifest = (text: string): boolean => /^apiVersion\s*:/m.test(text) && !/^cluster\s*:/m.test(text)
 
+const isBrokenJsonSpec = (text: string): boolean => /"cluster"\s*:/.test(text) && tryParseJson(text) === null
+
 type Kind = 'spec' | 'manifest' | 'other'
 
 /** A YAML file that is empty or doesn't parse counts as a spec, so that its error is reported. */
@@ -91,7 +94,7 @@ const kindOfText = (path: string, text: string): Kind => {
   })
   const keys = isMap(contents) ? contents.items.map(({ key }) => String(key).toLowerCase()) : []
   if (['cluster', 'k3s', 'servers'].some((key) => keys.includes(key))) return 'spec'
-  if (/\.json$/i.test(path)) return /^\s*\{\s*"cluster"/.test(text) ? 'spec' : 'manifest'
+  if (/\.json$/i.test(path)) return isBrokenJsonSpec(text) ? 'spec' : 'manifest'
   if (isManifest(text)) return 'manifest'
   return errors.length > 0 || text.trim() === '' || /^cluster\b/m.test(text) ? 'spec' : 'other'
 }
