@@ -1,3 +1,4 @@
+import { formatList } from '@drover/protocol/summary'
 import { type Command, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'

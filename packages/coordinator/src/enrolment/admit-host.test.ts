@@ -277,10 +277,13 @@ describe('a reconnecting host', () => {
     const first = await enrol(host, await createJoinToken())
     const health = async (): Promise<unknown> =>
       (await callApi(fixture.coordinator, 'GET /api/v1/health')).json['database']
+    // Only a host that has changed is written at once.
+    const resumeFrom = (from: string) =>
+      fixture.coordinator.decide.resume({ ...buildAuthenticatedHello(host, { from }), claimed: null })
     fixture.isFull = true
-    expect([await resume(host), await health()]).toEqual([first, 'failed'])
+    expect([await resumeFrom('10.0.0.98'), await health()]).toEqual([first, 'failed'])
     fixture.isFull = false
-    expect([await resume(host), await health()]).toEqual([first, 'ok'])
+    expect([await resumeFrom('10.0.0.99'), await health()]).toEqual([first, 'ok'])
   })
 
   it('a host missing from a restored database is readmitted by its signed enrolment record', async () => {

@@ -56,7 +56,7 @@ const stateWith = (
     state.hosts.set(id, {
       id,
       name,
-      facts: { value: { facts: { snapshots, k3s: { state: k3s } } } },
+      facts: { value: { facts: { snapshots, k3s: { state: k3s }, etcdFull: null } } },
       inventory: {
         sections: {
           state: {

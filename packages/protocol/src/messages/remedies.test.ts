@@ -9,12 +9,13 @@ const placeholders = (text: string): readonly string[] =>
 
 /** These fixes have the spec lines to add, which the planner passes as an argument of their own. */
 const COMPUTED_BY_PLANNER = ['finding.file-unlisted', 'finding.file-missing', 'finding.file-removed']
+const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 
 describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
   // arguments.
   const others = Object.entries(FINDING_REMEDIES).filter(
-    ([code]) => !Object.hasOwn(HOST_CHECKS, code) && !COMPUTED_BY_PLANNER.includes(code),
+    ([code]) => !Object.hasOwn(HOST_CHECKS, code) && !COMPUTED_BY_PLANNER.includes(code) && code !== WITH_COMPUTED_QUOTA,
   )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
@@ -33,6 +34,11 @@ describe('finding remedies', () => {
 
   it.each(COMPUTED_BY_PLANNER)("the suggested fix for %s ends with the planner's lines", (code) => {
     expect(remedyFor(createMessage(code as 'finding.file-missing', { fix: 'LINES' }))).toMatch(/^[^{]*LINES$/)
+  })
+
+  it('the suggested fix for full live data has the quota to set', () => {
+    const remedy = remedyFor(createMessage(WITH_COMPUTED_QUOTA, { cluster: 'home', change: 'CHANGE' }))
+    expect(remedy).toMatch(/^[^{]*CHANGE[^{]*$/)
   })
 
   it('remedyFor returns null for a message that is not a finding', () =>

@@ -18,11 +18,13 @@ beforeAll(async () => {
   const coordinator = await startTestCoordinator()
   const { token, clock } = coordinator
   fixture.coordinator = coordinator
+  // Each request advances the clock by a minute.
+  const longLived = { expiresAt: clock.now() + 365 * 86_400_000 }
   fixture.tokens = {
-    viewer: await token('viewer'),
-    auditor: await token('auditor'),
-    operator: await token('operator'),
-    admin: await token('admin'),
+    viewer: await token('viewer', longLived),
+    auditor: await token('auditor', longLived),
+    operator: await token('operator', longLived),
+    admin: await token('admin', longLived),
   }
   fixture.bad = {
     'no token': undefined,

@@ -25,7 +25,8 @@ describe('rewriteRemedyForApi', () => {
     const left = Object.values(ERRORS).flatMap(
       ({ remedy }) => rewriteRemedyForApi(remedy).match(/\bdrover [a-z]+/g) ?? [],
     )
-    expect([...new Set(left)].toSorted()).toEqual(['drover init', 'drover login'])
+    // An update is signed by the CLI.
+    expect([...new Set(left)].toSorted()).toEqual(['drover init', 'drover login', 'drover upgrade'])
   })
 })
 

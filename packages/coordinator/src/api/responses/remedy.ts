@@ -23,6 +23,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['backup verify', 'drill.start'],
   ['cancel', 'run.cancel'],
   ['describe cluster', 'cluster.read'],
+  ['doctor', 'condition.check'],
   ['etcd defrag', 'etcd.defrag'],
   ['get backups', 'backup-status.list'],
   ['get members', 'cluster.members'],
@@ -43,6 +44,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['status', 'cluster.list'],
   ['token create', 'access.make'],
   ['token show', 'access.own'],
+  ['upgrade agents --dry-run', 'agent-update.list'],
 ]
 
 const lineOf = (name: RouteName): string => `${ROUTES[name].method} ${ROUTES[name].path}`

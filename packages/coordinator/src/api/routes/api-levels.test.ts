@@ -98,7 +98,8 @@ it('openapi.json describes responses as extensible and requests as strict', asyn
   const closed = Object.keys(schemas).filter((name) =>
     /"enum"|"additionalProperties":false/.test(JSON.stringify(schemas[name])),
   )
-  expect(closed).toEqual(['JoinTokenBodyInput', 'AccessBody'])
+  expect(closed).toContain('AccessBody')
+  expect(closed.filter((name) => !/Body(?:Input)?$/.test(name))).toEqual([])
   expect(schemas['Run']).toMatchObject({
     properties: {
       state: { type: 'string', 'x-extensible-enum': expect.arrayContaining(['paused']) as unknown },

@@ -30,9 +30,9 @@ export const MAINTENANCE_MESSAGES = {
   'rebooted.api': "the API isn't up yet",
   'rebooted.node': "its Node isn't Ready yet",
   'finding.reboot.overdue':
-    "{host} hasn't returned from its reboot after {seconds/duration}, so no further host is rebooted",
+    "{host} hasn't returned from its reboot after {seconds/duration}, so run {run} reboots no further host",
   'finding.reboot.unhealthy':
-    "{host} isn't healthy {seconds/duration} after its reboot ({what}), so no further host is rebooted",
+    "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
   'finding.reboot.unreachable':
     "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
   'finding.reboot.new-version':
@@ -40,7 +40,7 @@ export const MAINTENANCE_MESSAGES = {
   'finding.reboot.new-settings':
     "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
   'finding.reboot.quorum':
-    'rebooting {host} would leave {left} of {voters} etcd voters, and quorum needs {quorum}; not voting: {others}',
+    'rebooting {host} would leave {left} of {voters} etcd voters in {cluster}, and quorum needs {quorum}; not voting: {others}',
   'finding.reboot.offline': "{host} can't be rebooted, because its Drover agent is unreachable",
   'finding.reboot.skipped': "{host} isn't rebooted, because its Drover agent is unreachable",
   'finding.reboot.outage.one':
@@ -52,15 +52,15 @@ export const MAINTENANCE_MESSAGES = {
   'finding.reboot.not-ready': "{host} isn't drained, because its Node isn't Ready or the API is down",
   'finding.reboot.stays-cordoned': '{host} is cordoned, and stays cordoned after its reboot',
   'finding.reboot.coordinator':
-    'the coordinator runs on {host}, so Drover is unavailable while it reboots; the run continues afterwards',
-  'finding.reboot.k3s-disabled': "k3s on {host} wouldn't start after a reboot, because its unit is disabled",
+    'the coordinator runs on {host}, so the run for {cluster} pauses until it is back or a standby takes over',
+  'finding.reboot.k3s-disabled': "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
   'finding.reboot.no-window': 'the spec of {cluster} has no upgrade.window to wait for',
   'finding.drain.last-node': 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
   'finding.drain.not-ready': "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
-  'finding.maintenance.no-node': '{host} has no Node',
+  'finding.maintenance.no-node': '{host} has no Node in {cluster}',
   'finding.maintenance.api-down': "the API of {cluster} isn't responding",
   'finding.maintenance.replaces-run': "this replaces run {run}, which hasn't finished",
-  'finding.maintenance.replaces-waiting': 'this replaces run {run}, which is waiting for the upgrade window',
+  'finding.maintenance.replaces-waiting': 'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
   'finding.upgrade-unscheduled':
     "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
 } as const

@@ -93,6 +93,8 @@ CREATE INDEX requests_by_time ON request(asked_at);
 CREATE INDEX open_requests ON request(cluster) WHERE state = 'open';
 CREATE INDEX answers_by_time ON request(asked_at) WHERE answer IS NOT NULL;
 CREATE INDEX replays_by_time ON idempotency(at);
+CREATE INDEX rollouts_by_end ON rollout(ended_at);
+CREATE INDEX rollouts_not_approved ON rollout(created_at) WHERE approved_at IS NULL;
 CREATE INDEX rollout_items_by_plan ON rollout_item(forecast_id);
 CREATE INDEX audit_outcomes ON audit("of");
 CREATE INDEX identities_by_name ON cluster_identity(name, seq);`

@@ -10,5 +10,7 @@ CREATE TABLE rollout_item (
   body TEXT NOT NULL CHECK (json_valid(body)), json_version INTEGER NOT NULL,
   PRIMARY KEY (rollout_id, name)
 ) STRICT;
+CREATE INDEX rollouts_by_end ON rollout(ended_at);
+CREATE INDEX rollouts_not_approved ON rollout(created_at) WHERE approved_at IS NULL;
 CREATE INDEX rollout_items_by_plan ON rollout_item(forecast_id);
 `
