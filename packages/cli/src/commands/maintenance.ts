@@ -48,7 +48,7 @@ export const drain: CliCommand = (program, io) => {
   addSharedOptions(
     program
       .command('drain')
-      .description('evict the pods of hosts, and keep their Nodes cordoned until drover uncordon')
+      .description('evict the pods of hosts, and keep their Nodes cordoned until you uncordon them')
       .argument('<host-or-cluster...>', 'hosts of one cluster, or the cluster'),
   )
     .addHelpText('after', '\nExample: drover drain node-2\nDaemonSet pods stay, and emptyDir data is lost.')

@@ -16,15 +16,14 @@ import { sanitizeLine } from '../sanitize-text.ts'
 
 type WaitOption = { readonly wait?: true }
 
-const EXAMPLE_ID = 'ro-abcdefghijklmnop'
 const WAIT_FLAG = ['--wait', 'follow the rollout until it ends or stops'] as const
 
-const subcommand = (group: Command, name: string, example = ''): Command =>
+const subcommand = (group: Command, name: string, example: string): Command =>
   group
     .command(name)
     .argument(name === 'status' ? '[rollout]' : '<rollout>', 'ID of the rollout', parseRolloutId)
     .addOption(outputOption())
-    .addHelpText('after', `\nExample: drover rollout ${name} ${EXAMPLE_ID}${example}`)
+    .addHelpText('after', `\nExample: ${example}`)
 
 const newestRolloutId = async (io: Io): Promise<string> => {
   const [newest] = await io.client().call('rollout.list')
@@ -53,7 +52,7 @@ const planIdOf = ({ id, items }: RolloutResponse, cluster: string): PlanId => {
 }
 
 const addPlanCommands = (group: Command, io: Io): void => {
-  subcommand(group, 'plan', ' edge-1')
+  subcommand(group, 'plan', 'drover rollout plan ro-abcdefghijklmnop edge-1')
     .description("show the summary of a rollout of specs, or one cluster's plan")
     .argument('[cluster]', 'name of the cluster', nameArgument)
     .option(...STEPS_OPTION)
@@ -67,7 +66,7 @@ const addPlanCommands = (group: Command, io: Io): void => {
       const plan = await client.call('forecast.read', { params: { id: planId } })
       printResult(io, plan, renderPlan(plan, { columns: io.columns, steps }))
     })
-  subcommand(group, 'approve', ' --wait')
+  subcommand(group, 'approve', 'drover rollout approve ro-abcdefghijklmnop --wait')
     .description('start a rollout that drover plan -f DIR has planned')
     .option(...WAIT_FLAG)
     .action(async (id: string, { wait }: WaitOption) => {
@@ -90,10 +89,10 @@ const reportHalt = (io: Io, rollout: RolloutResponse): void => {
 }
 
 const addControlCommands = (group: Command, io: Io): void => {
-  subcommand(group, 'pause')
+  subcommand(group, 'pause', 'drover rollout pause ro-abcdefghijklmnop')
     .description('start no more clusters until the rollout is resumed')
     .action(async (id: string) => reportHalt(io, await io.client().call('rollout.pause', { params: { id } })))
-  subcommand(group, 'resume', ' --skip edge-7')
+  subcommand(group, 'resume', 'drover rollout resume ro-abcdefghijklmnop --skip edge-7')
     .description('continue a paused or stopped rollout, and try its failed clusters again')
     .option('--skip <clusters>', 'go on without these clusters, as in a,b', splitNames)
     .option(...WAIT_FLAG)
@@ -103,7 +102,7 @@ const addControlCommands = (group: Command, io: Io): void => {
       printResult(io, { rollout }, text)
       if (wait === true) await followRollout(io, id)
     })
-  subcommand(group, 'skip', ' edge-7')
+  subcommand(group, 'skip', 'drover rollout skip ro-abcdefghijklmnop edge-7')
     .description('take clusters out of a rollout')
     .argument('<cluster...>', 'names of the clusters')
     .action(async (id: string, given: readonly string[]) => {
@@ -119,7 +118,7 @@ const addControlCommands = (group: Command, io: Io): void => {
       const next = isHalted ? [`To continue the rollout: drover rollout resume ${id}`] : []
       printResult(io, { rollout }, [...lines, ...next].map((line) => `${sanitizeLine(line)}\n`).join(''))
     })
-  subcommand(group, 'cancel')
+  subcommand(group, 'cancel', 'drover rollout cancel ro-abcdefghijklmnop')
     .description('end a rollout; changed clusters keep their change')
     .action(async (id: string) =>
       reportHalt(io, await io.client().call('rollout.cancel', { params: { id } })),
@@ -132,7 +131,7 @@ export const rollout: CliCommand = (program, io) => {
     .command('rollout')
     .description('follow and control a change to many clusters; list them with drover get rollouts')
     .addHelpText('after', '\nExample: drover rollout status')
-  subcommand(group, 'status', ' --wait')
+  subcommand(group, 'status', 'drover rollout status ro-abcdefghijklmnop --wait')
     .description(
       'show a rollout, by default the newest; exits with 1 if it has stopped, and 3 if it is paused',
     )

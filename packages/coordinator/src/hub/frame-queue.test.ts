@@ -74,7 +74,7 @@ test('the batcher pauses during a long batch, then also runs the work added in t
   const add = (name: string): void =>
     batcher.add(() => {
       seen.push(name)
-      clock.mockReturnValue(performance.now() + 3)
+      clock.mockReturnValue(performance.now() + 6)
     })
   for (const name of ['one', 'two', 'three']) add(name)
   vi.advanceTimersByTime(1_000)

@@ -13,7 +13,10 @@ const HOUR_MS = 3_600_000
 const siteOf = (clusters: readonly (readonly [version: string, origin: string])[], answer: string | null) => {
   const [requested, state, clock] = [[] as string[], emptyFleetState(), { now: 0 }]
   for (const [index, [version, origin]] of clusters.entries())
-    state.clusters.set(String(index), { spec: { k3s: { version, origin } } } as unknown as ClusterRow)
+    state.clusters.set(String(index), {
+      spec: { k3s: { version, origin } },
+      settled: { roles: {} },
+    } as unknown as ClusterRow)
   const read = async (minor: string) => {
     requested.push(minor)
     return answer === null ? { url: '', version: null, failure: 'refused' } : { url: '', version: answer }

@@ -15,7 +15,10 @@ describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
   // arguments.
   const others = Object.entries(FINDING_REMEDIES).filter(
-    ([code]) => !Object.hasOwn(HOST_CHECKS, code) && !COMPUTED_BY_PLANNER.includes(code) && code !== WITH_COMPUTED_QUOTA,
+    ([code]) =>
+      !Object.hasOwn(HOST_CHECKS, code) &&
+      !COMPUTED_BY_PLANNER.includes(code) &&
+      code !== WITH_COMPUTED_QUOTA,
   )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",

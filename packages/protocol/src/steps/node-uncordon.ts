@@ -7,7 +7,7 @@ import { defineStep } from '../step.ts'
 export const nodeUncordonStep = defineStep({
   kind: 'node.uncordon',
   summary:
-    'Uncordons a Node that Drover has drained for an upgrade or reboot, and removes the label that says so. Any other Node is uncordoned only for `drover uncordon`.',
+    'Uncordons a Node that Drover has drained for an upgrade or reboot, and removes the label that says so. Any other Node is uncordoned only for `drover uncordon HOST`.',
   params: () =>
     z.strictObject({
       cluster: ClusterNameSchema,

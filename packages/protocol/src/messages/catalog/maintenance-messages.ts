@@ -2,7 +2,7 @@
 export const MAINTENANCE_MESSAGES = {
   'step.host.reboot': 'reboot',
   'step.host.reboot.irreversible': "a reboot can't be undone",
-  'step.node.cordon': 'keep {host} cordoned until you run drover uncordon',
+  'step.node.cordon': 'keep {host} cordoned until you run drover uncordon {host}',
   'step.node.cordon.irreversible': 'a Node stays cordoned until someone uncordons it',
   'why.reboot': 'a reboot of {host} was requested',
   'why.drain.reboot': '{host} is about to reboot',
@@ -53,14 +53,16 @@ export const MAINTENANCE_MESSAGES = {
   'finding.reboot.stays-cordoned': '{host} is cordoned, and stays cordoned after its reboot',
   'finding.reboot.coordinator':
     'the coordinator runs on {host}, so the run for {cluster} pauses until it is back or a standby takes over',
-  'finding.reboot.k3s-disabled': "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
+  'finding.reboot.k3s-disabled':
+    "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
   'finding.reboot.no-window': 'the spec of {cluster} has no upgrade.window to wait for',
   'finding.drain.last-node': 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
   'finding.drain.not-ready': "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
   'finding.maintenance.no-node': '{host} has no Node in {cluster}',
   'finding.maintenance.api-down': "the API of {cluster} isn't responding",
   'finding.maintenance.replaces-run': "this replaces run {run}, which hasn't finished",
-  'finding.maintenance.replaces-waiting': 'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
+  'finding.maintenance.replaces-waiting':
+    'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
   'finding.upgrade-unscheduled':
     "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
 } as const
