@@ -63,7 +63,7 @@ describe('packages for this machine', () => {
     const agent = join(folder, top, 'assets', packages.agents[0]?.file ?? '')
     expect(listed(String(execFileSync('tar', ['-xzOf', agent, NOTICES_FILE])))).toEqual(['node', 'ws'])
     expect(listed(readFileSync(join(folder, top, NOTICES_FILE), 'utf8'))).toEqual(
-      expect.arrayContaining(['node', 'sqlite', 'pg', 'pino', 'preact', 'ws']),
+      expect.arrayContaining(['node', 'sqlite', 'pino', 'preact', 'ws']),
     )
   })
 

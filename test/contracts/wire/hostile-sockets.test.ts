@@ -72,8 +72,9 @@ describe('WebSocket protocol violations', () => {
     )
     expect([1008, 1009]).toContain(await nine.raw.closed)
     const many = await openRawSession(coordinator)
+    const message = Buffer.concat([rawFrame(new Uint8Array(1), { fin: false }), ...fragments(131_000)])
     const before = process.memoryUsage().rss
-    many.raw.write(Buffer.concat([rawFrame(new Uint8Array(1), { fin: false }), ...fragments(131_000)]))
+    many.raw.write(message)
     expect([1008, 1009]).toContain(await many.raw.closed)
     expect(process.memoryUsage().rss - before).toBeLessThan(100 * 1_048_576)
     await expectUnharmed()

@@ -26,6 +26,13 @@ import { newId } from '../system/ids.ts'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import { readEtcdCluster } from './read-cluster.ts'
 
+const START_MESSAGES = {
+  request: 'etcd.defrag.requested',
+  fragmented: 'etcd.defrag.fragmented',
+  'near-quota': 'etcd.defrag.near-quota',
+  full: 'etcd.defrag.full',
+} as const
+
 type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 export const DEFRAG_TASK_NAME = 'defragment-etcd'
@@ -57,9 +64,7 @@ export const startDefrag = async (
   const [{ name, uid, settled }, at] = [cluster, context.now()]
   const start = { ...about, id: newId('req'), uid, incarnation: settled.incarnation, startedAt: at }
   const defrag = newDefrag(readEtcdCluster(context.state, cluster, at), start)
-  const code =
-    about.trigger === 'request' ? 'etcd.defrag.requested' : (`etcd.defrag.${about.trigger}` as const)
-  const said = createMessage(code, { cluster: name, who: about.requestedBy })
+  const said = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
   await save(context, cluster, { defrag, events: [{ at, cluster: name, said }] })
   wakeTask(context.state, DEFRAG_TASK_NAME)
   return defrag

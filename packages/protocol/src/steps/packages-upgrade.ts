@@ -21,7 +21,8 @@ export const packagesUpgradeStep = defineStep({
   // An update may restart the network or a storage daemon, so servers take it one at a time.
   class: () => 'disrupt',
   consent: 'allow',
-  describe: ({ install }) => createMessage(`step.packages.upgrade.${install}`),
+  describe: ({ install }) =>
+    createMessage(install === 'all' ? 'step.packages.upgrade.all' : 'step.packages.upgrade.security'),
   touches: () => [{ what: 'unit', name: 'drover-packages.service', how: 'made' }],
   effect: (_view, host, { request }) => ({ hosts: { [host]: { osUpdates: { request } } } }),
   secrets: () => [],

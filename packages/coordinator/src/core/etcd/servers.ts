@@ -22,19 +22,23 @@ export type EtcdCluster = {
   readonly isChanging: boolean
 }
 
-type ProblemName =
-  | 'unreachable'
-  | 'stopped'
-  | 'unhealthy'
-  | 'foreign'
-  | 'corrupt'
-  | 'busy'
-  | 'not-up'
-  | 'superseded'
+const PROBLEMS = {
+  unreachable: ['etcd.problem.unreachable', 'etcd.remedy.unreachable'],
+  stopped: ['etcd.problem.stopped', 'etcd.remedy.stopped'],
+  unhealthy: ['etcd.problem.unhealthy', 'etcd.remedy.unhealthy'],
+  foreign: ['etcd.problem.foreign', 'etcd.remedy.foreign'],
+  corrupt: ['etcd.problem.corrupt', 'etcd.remedy.corrupt'],
+  busy: ['etcd.problem.busy', 'etcd.remedy.busy'],
+  'not-up': ['etcd.problem.not-up', 'etcd.remedy.not-up'],
+  superseded: ['etcd.problem.superseded', 'etcd.remedy.superseded'],
+} as const
 
-export const etcdProblem = (name: ProblemName, args: Readonly<Record<string, string>>): EtcdProblem => ({
-  message: formatMessage(createMessage(`etcd.problem.${name}`, args)),
-  remedy: formatMessage(createMessage(`etcd.remedy.${name}`, args)),
+export const etcdProblem = (
+  name: keyof typeof PROBLEMS,
+  args: Readonly<Record<string, string>>,
+): EtcdProblem => ({
+  message: formatMessage(createMessage(PROBLEMS[name][0], args)),
+  remedy: formatMessage(createMessage(PROBLEMS[name][1], args)),
 })
 
 const agentTooOld = (host: string): EtcdProblem => {

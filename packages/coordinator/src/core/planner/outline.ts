@@ -16,6 +16,13 @@ import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
 import { describeRoleChanges } from './membership/describe-role-changes.ts'
 
+const MAINTENANCE = {
+  reboot: 'outline.reboot',
+  drain: 'outline.drain',
+  uncordon: 'outline.uncordon',
+} as const
+const OS_UPDATE = { security: 'outline.os-update.security', all: 'outline.os-update.all' } as const
+
 /** A summary of what a plan changes. `isFatal` means that the plan can't be approved. */
 export type PlanChange = Pick<PlanOutline, 'does' | 'before' | 'after' | 'steps' | 'right' | 'isFinal'> & {
   readonly isFatal: boolean
@@ -71,9 +78,8 @@ const describeRequest = (cluster: string, { kind, params }: Request): readonly M
       }),
     ]
   if (kind === 'reboot' || kind === 'drain' || kind === 'uncordon')
-    return [createMessage(`outline.${kind}`, { count: params.hosts.length })]
-  if (kind === 'os-update')
-    return [createMessage(`outline.os-update.${params.install}`, { count: params.hosts.length })]
+    return [createMessage(MAINTENANCE[kind], { count: params.hosts.length })]
+  if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], { count: params.hosts.length })]
   if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
   return kind === 'delete-snapshot'
     ? [createMessage('outline.delete-snapshot', { snapshot: params.snapshot })]
