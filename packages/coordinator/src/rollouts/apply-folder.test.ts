@@ -133,6 +133,7 @@ describe("a cluster's turn", () => {
     expect([null, 'edge-1', 'edge-2'].map((cluster) => rolloutAlertsOf(state, cluster).length)).toEqual([
       1, 1, 0,
     ])
+    expect((await fleet.cli(['status'])).out).toContain(`rollout ${id} has stopped`)
     host.script = () => null
     expect(await fleet.cli(['rollout', 'resume', id, '--wait'])).toMatchObject({ code: 0 })
     expect([await outcomeOf(fleet, id), rolloutAlertsOf(state, null)]).toEqual([['done', 'done'], []])

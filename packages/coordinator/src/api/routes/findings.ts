@@ -1,5 +1,6 @@
 import { FINDING_REMEDIES } from '@drover/protocol'
 import { findCoordinatorFindings } from '../../health/coordinator-findings.ts'
+import { findStoppedRollouts } from '../../health/stopped-rollouts.ts'
 import { findingView } from '../../views/waits-and-findings.ts'
 import type { Handlers } from '../types.ts'
 
@@ -9,7 +10,9 @@ import type { Handlers } from '../types.ts'
  */
 export const findingHandlers: Handlers<'finding'> = {
   'finding.list': async (context) =>
-    (await findCoordinatorFindings(context)).map((finding) => findingView(context.state, finding)),
+    [...(await findCoordinatorFindings(context)), ...findStoppedRollouts(context.state)].map((finding) =>
+      findingView(context.state, finding),
+    ),
 
   'finding.remedies': async (_context, { query }) => {
     const codes = query.codes.split(',')

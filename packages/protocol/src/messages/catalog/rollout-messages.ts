@@ -34,8 +34,10 @@ export const ROLLOUT_MESSAGES = {
   'rollout.item.skipped': '{who} skipped it',
   'rollout.item.cancelled': 'the rollout was cancelled',
   'finding.rollout-pending': 'rollout {id} is about to apply another spec to {cluster}',
+  'finding.rollout-stopped': 'rollout {id} has stopped',
 } as const
 
 export const ROLLOUT_FIXES = {
+  'finding.rollout-stopped': 'to see why and how to go on, run drover rollout status {id}',
   'finding.rollout-pending': 'to keep this spec, run drover rollout skip {id} {cluster}',
 } as const
