@@ -1,8 +1,9 @@
 import { DroverError, k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
+import { poll } from '../../host/poll.ts'
 import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../../host/read/node-password.ts'
-import { isUnitRunning } from '../../host/units.ts'
+import { isUnitRunning, type UnitState } from '../../host/units.ts'
 import { startK3sIfNeeded } from '../k3s/start-k3s.ts'
 import { checkEtcdSpaceForRestart } from '../preconditions/etcd-space.ts'
 import { checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
@@ -55,8 +56,14 @@ const startWithoutWaiting = async (host: HostWriter, { order, params: { role } }
   return null
 }
 
-const verifyStarted = async (host: HostReader, { params }: Context): Promise<typeof NOT_AWAITED> => {
-  const unit = await host.units.state(k3sUnitOf(params.role))
+/** systemd gives the old k3s 90 s to stop. One whose etcd is full can take a good part of that. */
+const STOP_POLLING = { intervalMs: 1_000, retries: 120 } as const
+
+const verifyStarted = async (host: HostReader, { params, signal }: Context): Promise<typeof NOT_AWAITED> => {
+  const until = ({ active }: UnitState): boolean => active !== 'deactivating'
+  const unit = await poll(host, { ...STOP_POLLING, signal, until }, () =>
+    host.units.state(k3sUnitOf(params.role)),
+  )
   if (!isUnitRunning(unit)) throw new DroverError('k3s.start', `its service is ${unit.active}`)
   return NOT_AWAITED
 }
