@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol/agent-update'
 import type { Context } from '../context/context.ts'
 import { ABANDON_REASONS } from '../core/run/order.ts'
-import { MAX_UPDATE_ABSENCE_MS, updatingHosts } from '../state/agent-updates.ts'
+import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from '../state/agent-updates.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../state/fleet-state.ts'
 import { readUpdateAttempts, type UpdateAttempt } from '../store/agent-updates.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -124,12 +124,11 @@ export const readStandings = async (
 ): Promise<readonly HostStanding[]> => {
   const { state: fleet } = context
   const attempts = await readUpdateAttempts(context.db, ids)
-  const updating = updatingHosts(fleet)
   const standings: HostStanding[] = []
   for (const host of ids.flatMap((id) => fleet.hosts.get(id) ?? [])) {
     const attempt = attempts.get(host.id)
     const tried = attempt?.release === targetAgentOf(host, target)?.id ? attempt : undefined
-    const standing = updating.has(host.id)
+    const standing = isUpdatingAgent(fleet, host.id)
       ? whileUpdating(context, host)
       : await atRest(context, host, { state: plainStateOf(fleet, host, target), tried })
     standings.push({ host, turn: tried?.turn ?? null, ...standing })

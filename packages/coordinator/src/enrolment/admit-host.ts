@@ -159,8 +159,14 @@ const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
   journalCount: greeting.body.journalHead.count,
 })
 
+/** Only a removed host is missing from memory. Parsing a stored row costs more than the rest of a handshake. */
+const findKnownHost = async ({ db, state }: Deps, key: Uint8Array): Promise<HostRow | null> => {
+  const host = state.hosts.get(hostIdOf(key))
+  return host !== undefined && Buffer.compare(host.publicKey, key) === 0 ? host : readHostByKey(db, key)
+}
+
 const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
-  const known = await readHostByKey(context.db, greeting.nodePub)
+  const known = await findKnownHost(context, greeting.nodePub)
   if (known === null)
     return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
   if (isRedirectedRecently(context, known.id, greeting.body)) return refused('busy', 0)
@@ -172,21 +178,14 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
   const row: HostRow = {
     ...known,
     ...identity(greeting, known.id),
-    ...inMemoryReports(context, known),
     lastSeen: context.now(),
     findings: [...known.findings, ...findings],
   }
   const events = findings.map((message) => ({ at: context.now(), host: row.name, said: message }))
   // After a restart of the coordinator, a whole fleet reconnects with nothing new to store.
-  const { lastSeen, inventory, facts } = known
-  if (isDeepStrictEqual({ ...row, lastSeen, inventory, facts }, known)) bufferHostReport(context, row)
+  if (isDeepStrictEqual({ ...row, lastSeen: known.lastSeen }, known)) bufferHostReport(context, row)
   else await commitHostReport(context, { hosts: [row], events })
   return admitted(row)
-}
-
-const inMemoryReports = (context: Deps, known: HostRow): Partial<HostRow> => {
-  const current = context.state.hosts.get(known.id)
-  return current === undefined ? {} : { inventory: current.inventory, facts: current.facts }
 }
 
 /**

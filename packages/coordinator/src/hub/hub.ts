@@ -85,6 +85,7 @@ export const createHub = <M extends HubMessageSchemas>(options: HubOptions<M>): 
     },
     stop: () => {
       isStopped = true
+      events.onStop?.()
       clearInterval(livenessTimer)
       for (const socket of sockets) socket.close(1001)
     },

@@ -57,6 +57,8 @@ export type RejectedConnection = { address: string; close: number; reason: strin
 export type HubEvents = {
   onOpen?: (session: HubSession) => void
   onClose?: (session: HubSession, code: number) => void
+  /** Called before the hub closes all sessions. */
+  onStop?: () => void
   onDuplicate?: (duplicate: DuplicateSession) => void
   onAck?: (session: HubSession, ids: readonly string[]) => void
   onRejected?: (turnedAway: RejectedConnection) => void

@@ -119,3 +119,12 @@ it('hosts that disconnect together share one commit, and each gets its event', a
   await Promise.all(site.hosts.map((host) => disconnectHost(coordinator, host)))
   expect([transaction.mock.calls.length, hosts]).toEqual([1, site.hosts.map(({ name }) => name)])
 })
+
+it("a coordinator that stops stores its hosts' last contact, but no event for each", async () => {
+  const { coordinator, site } = fixture
+  const [transaction, listener] = [vi.spyOn(coordinator.context.db, 'transaction'), vi.fn<() => void>()]
+  coordinator.context.listen(listener)
+  coordinator.events.onStop?.()
+  await Promise.all(site.hosts.map((host) => disconnectHost(coordinator, host)))
+  expect([transaction.mock.calls.length, listener.mock.calls.length]).toEqual([1, 0])
+})

@@ -9,7 +9,7 @@ import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { isRebootExpected } from '../state/expected-reboot.ts'
-import { updatingHosts } from '../state/agent-updates.ts'
+import { isUpdatingAgent } from '../state/agent-updates.ts'
 import { recordDisconnect } from '../state/flapping.ts'
 import { clusterOfHost } from '../state/fleet-state.ts'
 import { belongsElsewhere, sendTakeoverInfo } from '../takeover/addresses.ts'
@@ -46,6 +46,7 @@ export const createConnectionHandlers = (context: Deps): HubEvents => {
   // the lock itself.
   const runOutsideLock = AsyncLocalStorage.snapshot()
   const waiting: SessionEvent[] = []
+  let isStopping = false
   const enqueue = (event: SessionEvent): void => {
     waiting.push(event)
     runOutsideLock(() => context.withLock(() => handleEvents(context, waiting.splice(0, BATCH_SIZE)))).catch(
@@ -54,7 +55,8 @@ export const createConnectionHandlers = (context: Deps): HubEvents => {
   }
   return {
     onOpen: (session) => enqueue(() => handleOpen(context, session)),
-    onClose: (session, code) => enqueue(async () => handleClose(context, session, code)),
+    onClose: (session, code) => enqueue(async () => handleClose(context, session, { code, isStopping })),
+    onStop: () => void (isStopping = true),
     onRejected: (refusal) =>
       context.log.warn(
         { address: refusal.address, code: refusal.code ?? refusal.close, reason: refusal.reason },
@@ -106,12 +108,16 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
 }
 
 const isDisconnectExpected = ({ state, now }: Deps, id: HostId): boolean =>
-  isRebootExpected(state, id, now()) || updatingHosts(state).has(id)
+  isRebootExpected(state, id, now()) || isUpdatingAgent(state, id)
 
 const isReplaced = ({ hub }: Deps, session: HubSession): boolean =>
   (hub().session(session.nodeId) ?? session) !== session
 
-const handleClose = (context: Deps, session: HubSession, code: number): Awaited<ReturnType<SessionEvent>> => {
+const handleClose = (
+  context: Deps,
+  session: HubSession,
+  { code, isStopping }: { readonly code: number; readonly isStopping: boolean },
+): Awaited<ReturnType<SessionEvent>> => {
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
   if (host === undefined || isReplaced(context, session)) return undefined
@@ -129,6 +135,8 @@ const handleClose = (context: Deps, session: HubSession, code: number): Awaited<
   const row: HostRow = { ...host, lastSeen: lastMessageAt }
   const message = createMessage('host.offline', { host: host.name })
   patchState(context.state, { hosts: [row] })
+  // The coordinator's own stop says nothing about a host, and a large fleet's events would displace the history.
+  if (isStopping) return { hosts: [row] }
   context.log.info({ host: host.name, code }, 'host disconnected')
   wakeFor(context, id)
   return { hosts: [row], events: [{ at: now, host: host.name, said: message }] }

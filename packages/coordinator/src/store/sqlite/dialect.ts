@@ -3,6 +3,7 @@ import {
   type DatabaseConnection,
   Kysely,
   SqliteAdapter,
+  type SqliteDatabase,
   SqliteDriver,
   SqliteIntrospector,
   SqliteQueryCompiler,
@@ -18,10 +19,28 @@ class QueuingAdapter extends SqliteAdapter {
   }
 }
 
+const MAX_CACHED_STATEMENTS = 256
+
+/** Reuses prepared statements. Preparing one costs more than running it, and holds memory until the next GC. */
+const withStatementCache = (database: Database.Database): SqliteDatabase => {
+  const statements = new Map<string, Database.Statement>()
+  return {
+    close: () => void database.close(),
+    prepare: (sql) => {
+      const cached = statements.get(sql)
+      if (cached?.busy === false) return cached
+      if (statements.size >= MAX_CACHED_STATEMENTS) statements.clear()
+      const statement = database.prepare(sql)
+      statements.set(sql, statement)
+      return statement
+    },
+  }
+}
+
 class RollbackOnceDriver extends SqliteDriver {
   readonly #database: Database.Database
   constructor(database: Database.Database) {
-    super({ database })
+    super({ database: withStatementCache(database) })
     this.#database = database
   }
 
