@@ -24,6 +24,7 @@ import { createWebTlsTask } from './tasks/reload-web-tls.ts'
 import { startTasks } from './tasks/runner.ts'
 import { createWebListener } from './web-tls/listener.ts'
 import { createFactsDecoder } from './sessions/facts-decoder.ts'
+import { createNodesDecoder } from './sessions/nodes-decoder.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
 export type RunningCoordinator = {
@@ -117,7 +118,7 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     },
     messages: TO_COORDINATOR_SCHEMAS,
     handlers: createMessageHandlers(context),
-    decoders: { facts: createFactsDecoder(context.state) },
+    decoders: { facts: createFactsDecoder(context.state), nodes: createNodesDecoder() },
     events: createConnectionHandlers(context),
     policy: {
       ...policy,

@@ -24,8 +24,12 @@ export const createNodeListAssembler = (): NodeListAssembler => {
   let pending: PartialReading | null = null
   let latest: { readonly reading: number; readonly nodes: Readonly<Record<string, ObservedNode>> } | null =
     null
+  let lastTaken: NodeListReport | null = null
   return {
-    take: ({ reading, part, parts, nodes }) => {
+    take: (message) => {
+      const { reading, part, parts, nodes } = message
+      if (parts === 1 && message === lastTaken) return
+      lastTaken = message
       if (pending?.reading !== reading || pending.parts !== parts)
         pending = { reading, parts, got: new Map() }
       pending.got.set(part, nodes)

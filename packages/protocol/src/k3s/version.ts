@@ -16,6 +16,7 @@ export const parseK3sVersion = (version: string): readonly [number, number, numb
 }
 
 export const compareK3sVersions = (a: string, b: string): number => {
+  if (a === b) return 0
   const right = parseK3sVersion(b)
   for (const [index, part] of parseK3sVersion(a).entries()) {
     const difference = part - (right[index] ?? 0)
