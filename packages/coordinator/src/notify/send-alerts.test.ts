@@ -154,3 +154,19 @@ it('an e-mail alert is sent through sendmail, or fails with a message that sendm
     /^-i -- ops@example.com\nto: ops@example.com\n.*subject: \[Drover\] This is a test.*\n\nThis is a test/s,
   )
 })
+
+it('after a restart with 10,000 hosts, one that needs two minutes to reconnect causes no alert', async () => {
+  const { got, to } = await listen([])
+  await fixture.startRun()
+  await fixture.until('done')
+  await request('POST /api/v1/receivers', { name: 'hook', to })
+  const { root, clock, stop } = fixture.coordinator
+  await stop()
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  vi.spyOn(fixture.coordinator.context.state.hosts, 'size', 'get').mockReturnValue(10_000)
+  await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
+  await pass(150)
+  await connectAllHosts(fixture.coordinator, fixture.site)
+  await pass(120)
+  expect(got).toEqual([])
+})

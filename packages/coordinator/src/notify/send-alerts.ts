@@ -45,6 +45,8 @@ import { rolloutAlertsOf } from './rollout-alerts.ts'
  * per second.
  */
 const BATCH_SIZE = 5
+/** After a restart, 10,000 hosts have three minutes to reconnect. */
+const RECONNECT_MS_PER_HOST = 18
 
 const isInQuietHours = ({ quiet, timeZone }: NotificationChannelResponse, now: number): boolean => {
   const clock = quiet === null ? null : wallClockOf(timeZone)
@@ -123,12 +125,13 @@ const sendDueAlertsTo = async (
 }
 
 /**
- * Sends the due alerts to every notification channel. Does nothing just after startup, when no host counts as
- * unreachable yet and open alerts would wrongly be resolved.
+ * Sends the due alerts to every notification channel. Does nothing while hosts reconnect after startup, when
+ * open alerts would wrongly be resolved and a large fleet's last hosts reported as unreachable.
  */
 export const sendDueAlerts = async (context: Context): Promise<void> => {
+  const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, context.state.hosts.size * RECONNECT_MS_PER_HOST)
   const channels =
-    context.now() - context.startedAt < UNREACHABLE_AFTER_MS ? [] : await readNotificationChannels(context.db)
+    context.now() - context.startedAt < reconnectMs ? [] : await readNotificationChannels(context.db)
   if (channels.length === 0) return
   const overview = await overviewFeedOf(context).current()
   const backups = findCoordinatorBackupProblems(context.state, context.now())
