@@ -35,6 +35,7 @@ const sourcesOf = (
     state.backupErrors.get(cluster.name),
     backupsOfCluster(state, cluster),
     state.drills.records.get(cluster.uid),
+    state.etcdDefrags.get(cluster.name),
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
     ...rowsOf(state, Object.keys(lost ?? {})),
   ]

@@ -5,6 +5,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { currentConditions } from '../conditions/current.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
 
 const fixture = useSite()
 const health = useHealth(fixture)
@@ -73,4 +74,20 @@ it('in a large fleet, a plan shows as pending as soon as it is made, until it is
   expect(await pending()).toBe(plan.json['id'])
   await fixture.approve(plan)
   expect(await pending()).toBeNull()
+})
+
+it('in a large fleet, the overview is reused for four times as long as its refresh took', async () => {
+  const { context, clock } = fixture.coordinator
+  const feed = overviewFeedOf(context)
+  const offline = async () =>
+    (await feed.current()).hosts.filter(({ silentSince }) => silentSince !== null).length
+  const { plans } = context.state
+  const get = plans.get.bind(plans)
+  vi.spyOn(plans, 'get').mockImplementationOnce((name) => (clock.advance(1_000), get(name)))
+  await offline()
+  await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
+  clock.advance(3_999)
+  expect(await offline()).toBe(0)
+  clock.advance(1)
+  expect(await offline()).toBe(1)
 })

@@ -17,7 +17,10 @@ const JSON_TYPE = 'application/json; charset=utf-8'
  */
 const MAX_VALIDATED_CHARS = 262_144
 
-/** A longer list is streamed: that of 10,000 hosts has tens of megabytes. */
+/**
+ * A longer list is streamed, and like other large responses it isn't validated. That of 10,000 hosts has tens
+ * of megabytes, so its JSON isn't cached either.
+ */
 const MAX_BUFFERED_ITEMS = 1_000
 
 /** Serialises an object with lists of entries. An entry is serialised once, because most outlast the object. */
@@ -51,7 +54,7 @@ const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
         .type(JSON_TYPE)
         .send(
           list.length > MAX_BUFFERED_ITEMS
-            ? streamJsonArray(list, item)
+            ? streamJsonArray(list, (one) => JSON.stringify(form.convertItem(one)))
             : buildJsonArrayBody(await mapYielding(list, item), reply.raw),
         )
     }

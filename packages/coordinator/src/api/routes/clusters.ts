@@ -23,6 +23,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
+import { rowsWithinLimit } from '../middleware/query.ts'
 import type { Handlers } from '../types.ts'
 import { fetchNewestReleases } from '../../releases/newest-releases.ts'
 import { versionsView } from '../../views/versions.ts'
@@ -36,9 +37,9 @@ type Deps = ChangeDeps &
 
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
-  'cluster.list': async (context) => {
+  'cluster.list': async (context, request) => {
     const [{ state, now }, pending] = [context, await pendingPlansOf(context)]
-    return mapYielding([...state.clusters.values()], (cluster) => {
+    return mapYielding(rowsWithinLimit(request, [...state.clusters.values()]), (cluster) => {
       const view = cachedClusterView(state, cluster, {
         now: now(),
         pending: pending.get(cluster.name) ?? null,

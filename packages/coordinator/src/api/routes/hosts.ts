@@ -15,6 +15,7 @@ import { firewallRulesView } from '../../views/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { clusterOfHost } from '../../state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
+import { rowsWithinLimit } from '../middleware/query.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../context/require-host.ts'
 import { findingsWithoutCondition } from '../../state/host-conditions.ts'
@@ -25,9 +26,12 @@ type Deps = ChangeDeps &
 
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {
-  'host.list': async ({ state, now }) =>
+  'host.list': async ({ state, now }, request) =>
     mapYielding(
-      [...state.hosts.values()].filter((host) => host.state !== 'revoked'),
+      rowsWithinLimit(
+        request,
+        [...state.hosts.values()].filter((host) => host.state !== 'revoked'),
+      ),
       createCachedHostViewBuilder(state, now()),
     ),
 
