@@ -7,7 +7,10 @@ export type BenchOptions = {
   readonly file: string | undefined
   readonly site: FaultSiteName | undefined
   readonly minutes: number | undefined
-  /** The size of the simulated fleet and of each of its clusters, and the file for a CPU profile. */
+  /**
+   * The size of the simulated fleet and of each of its clusters, and the path that the names of profiles
+   * start with.
+   */
   readonly hosts?: number | undefined
   readonly clusterSize?: number | undefined
   readonly profile?: string | undefined

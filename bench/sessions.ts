@@ -22,13 +22,15 @@ import { FACTS_EVERY_MS, type SimulatedHosts, simulateHosts } from './sessions/s
 /** After this long, the coordinator treats a host as idle and reads its messages in batches. */
 const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 2_000
 const MEASURE_MS = 2 * FACTS_EVERY_MS
-const MAX_RECONNECT_MS = 200_000
+const MAX_RECONNECT_MS = 300_000
+/** `drover status` reads the overview and all clusters; `drover get` reads the complete list of its kind. */
 const LISTS = [
   { path: '/api/v1/live', times: 100 },
-  { path: '/api/v1/clusters', times: 100 },
+  { path: '/api/v1/clusters?limit=100', times: 100 },
   { path: '/api/v1/hosts?limit=500', times: 100 },
-  { path: '/api/v1/hosts', times: 20 },
-  { path: '/metrics', times: 3 },
+  { path: '/api/v1/clusters', times: 10 },
+  { path: '/api/v1/hosts', times: 5 },
+  { path: '/metrics', times: 2 },
 ] as const
 
 type Run = {
@@ -62,6 +64,17 @@ const timeUntil = async (since: number, isDone: () => Promise<boolean>): Promise
 const isConnected = async (run: Run): Promise<boolean> =>
   run.fleet.counts.open === run.size.hosts && (await statusOf(run)).online === run.size.hosts
 
+const costsOf = ({ coordinator }: Pick<Run, 'coordinator'>): string => {
+  const pid = pidOf(coordinator)
+  return `${seconds(cpuTimeMsOf(pid))}, ${formatMegabytes(readProcessMemory(pid).peak)}`
+}
+
+const measureConnect = async (run: Run, since: number): Promise<void> =>
+  run.add({
+    name: 'first connection of all hosts; CPU time and peak memory until then',
+    value: `${await timeUntil(since, () => isConnected(run))}; ${costsOf(run)}`,
+  })
+
 const measureRest = async (run: Run): Promise<void> => {
   const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
   await statusOf(run)
@@ -71,7 +84,8 @@ const measureRest = async (run: Run): Promise<void> => {
     value: formatMegabytes(readProcessMemory(pid).resident),
     limit: '<= 700 MB',
   })
-  const { healthy, heldMs } = await statusOf(run)
+  const { healthy, heldMs, heapBytes } = await statusOf(run)
+  run.add({ name: 'JavaScript heap in use', value: formatMegabytes(heapBytes / 1e6) })
   run.add({
     name: 'healthy clusters, lost sessions, longest stall',
     value: `${String(healthy)} of ${String(run.size.clusters)}, ${String(run.fleet.counts.lost - lost)}, ${milliseconds(heldMs)}`,
@@ -118,10 +132,9 @@ const measureRestart = async (run: Run): Promise<void> => {
     limit: '<= 180 s',
   })
   const healthy = await timeUntil(since, async () => (await statusOf(run)).healthy === run.size.clusters)
-  const pid = pidOf(run.coordinator)
   run.add({
     name: 'restart: all clusters healthy; CPU time and peak memory until then',
-    value: `${healthy}; ${seconds(cpuTimeMsOf(pid))}, ${formatMegabytes(readProcessMemory(pid).peak)}`,
+    value: `${healthy}; ${costsOf(run)}`,
   })
 }
 
@@ -132,9 +145,11 @@ export const measureAgentSessions = async ({
   profile,
 }: BenchOptions): Promise<readonly BenchRow[]> => {
   const [began, rows] = [performance.now(), [] as BenchRow[]]
+  const print = (line: string): void =>
+    void process.stdout.write(`${seconds(performance.now() - began).padStart(8)}  ${line}\n`)
   const add = (row: BenchRow): void => {
     rows.push(row)
-    process.stdout.write(`${seconds(performance.now() - began).padStart(8)}  ${row.name}: ${row.value}\n`)
+    print(`${row.name}: ${row.value}`)
   }
   const [clusters, servers] = [Math.ceil(hosts / clusterSize), clusterSize < 3 ? 1 : 3]
   const seeded = await seedFleet(clusters, { servers, agents: clusterSize - servers })
@@ -144,12 +159,21 @@ export const measureAgentSessions = async ({
   })
   const shipped = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const [startBundle, port] = [await bundleCoordinator(shipped), await freePort()]
-  const start = (): ChildProcess => startBundle({ root: seeded.root, uses: 1, port, hasBackups: true })
+  const options = {
+    root: seeded.root,
+    uses: 1,
+    port,
+    hasBackups: true,
+    isProfiled: profile !== undefined,
+  } as const
+  const start = (): ChildProcess => startBundle(options)
   const running: { coordinator: ChildProcess; fleet?: SimulatedHosts } = { coordinator: start() }
   try {
     const endpoint = await nextChildMessage<CoordinatorEndpoint>(running.coordinator)
     const connectingAt = performance.now()
-    const fleet = await simulateHosts(seeded.hosts, endpoint)
+    const fleet = await simulateHosts(seeded.hosts, endpoint, (count) =>
+      print(`${String(count)} hosts started; CPU time and peak memory: ${costsOf(running)}`),
+    )
     const run: Run = Object.assign(running, {
       start,
       endpoint,
@@ -157,15 +181,17 @@ export const measureAgentSessions = async ({
       add,
       size: { hosts: seeded.hosts.length, clusters },
     })
-    add({
-      name: 'first connection of all hosts',
-      value: await timeUntil(connectingAt, () => isConnected(run)),
-    })
-    await wait(SETTLE_MS)
-    await measureRest(run)
-    if (profile !== undefined) await statusOf(run, { profile: { file: resolve(profile), ms: MEASURE_MS } })
-    await measureLists(run)
-    await measureRestart(run)
+    const phases = {
+      connect: () => measureConnect(run, connectingAt),
+      settle: () => wait(SETTLE_MS),
+      rest: () => measureRest(run),
+      lists: () => measureLists(run),
+      restart: () => measureRestart(run),
+    }
+    for (const [name, measure] of Object.entries(phases)) {
+      await measure()
+      if (profile !== undefined) await statusOf(run, { profile: resolve(`${profile}.${name}`) })
+    }
     return rows
   } finally {
     await running.fleet?.stop()

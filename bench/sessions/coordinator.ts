@@ -59,23 +59,32 @@ const makeTokens = async (
 /** An API rate limit high enough for the benchmark, which sends far more requests than a user would. */
 const HIGH_RATE_LIMIT = { perSecond: 1_000, burst: 1_000_000, description: '' }
 
-const recordProfile = async ({ file, ms }: NonNullable<CoordinatorCommand['profile']>): Promise<void> => {
+type WriteProfiles = (path: string) => Promise<void>
+
+/** Returns a function that writes the CPU profile since its last call, and the profile of the live heap. */
+const startProfiling = async (): Promise<WriteProfiles> => {
   const session = new Session()
   session.connect()
   await session.post('Profiler.enable')
+  await session.post('Profiler.setSamplingInterval', { interval: 2_000 })
   await session.post('Profiler.start')
-  await wait(ms)
-  writeFileSync(file, JSON.stringify((await session.post('Profiler.stop')).profile))
-  session.disconnect()
+  await session.post('HeapProfiler.startSampling')
+  return async (path) => {
+    writeFileSync(`${path}.cpuprofile`, JSON.stringify((await session.post('Profiler.stop')).profile))
+    const { profile } = await session.post('HeapProfiler.getSamplingProfile')
+    writeFileSync(`${path}.heapprofile`, JSON.stringify(profile))
+    await session.post('Profiler.start')
+  }
 }
 
-const answerCommands = (context: Context): void => {
+const answerCommands = (context: Context, writeProfiles: WriteProfiles | null): void => {
   const delay = monitorEventLoopDelay({ resolution: 20 })
   delay.enable()
   const answer = async ({ profile }: CoordinatorCommand): Promise<void> => {
-    if (profile !== undefined) await recordProfile(profile)
+    if (profile !== undefined) await writeProfiles?.(profile)
     const { clusters } = await overviewFeedOf(context).current()
     const status: CoordinatorStatus = {
+      heapBytes: process.memoryUsage().heapUsed,
       heldMs: delay.max / 1e6,
       online: [...context.state.live.values()].filter(({ online }) => online).length,
       healthy: clusters.filter(({ conditions }) => conditions?.length === 0).length,
@@ -104,6 +113,7 @@ const addBackups = async ({ state }: Context): Promise<void> => {
 
 const serve = async (options: CoordinatorOptions, nativeBinding?: string): Promise<void> => {
   const { root, uses, port = await freePort() } = options
+  const writeProfiles = options.isProfiled === true ? await startProfiling() : null
   const dataDir = dataDirAt(root)
   await initDataDir(dataDir, {
     version: 1,
@@ -121,7 +131,7 @@ const serve = async (options: CoordinatorOptions, nativeBinding?: string): Promi
   process.once('SIGTERM', () => void stop().then(() => process.exit(0)))
   process.once('disconnect', () => process.exit(1))
   if (options.hasBackups === true) await addBackups(context)
-  answerCommands(context)
+  answerCommands(context, writeProfiles)
   const endpoint: CoordinatorEndpoint = {
     url,
     pin: context.keys.pin,

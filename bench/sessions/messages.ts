@@ -16,16 +16,25 @@ export type CoordinatorOptions = {
   readonly uses: number
   readonly port?: number
   readonly hasBackups?: true
+  readonly isProfiled?: boolean
 }
 
-/** Every message is answered with the status. `profile` first records a CPU profile into a file. */
-export type CoordinatorCommand = { readonly profile?: { readonly file: string; readonly ms: number } }
+/**
+ * Every message is answered with the status. `profile` is the path, without extension, of profiles to write
+ * first.
+ */
+export type CoordinatorCommand = { readonly profile?: string }
 
 /**
  * The coordinator's state, and its longest event-loop delay since the previous query, in ms. `healthy` counts
  * the clusters in the overview without a failing or unknown condition.
  */
-export type CoordinatorStatus = { readonly heldMs: number; readonly online: number; readonly healthy: number }
+export type CoordinatorStatus = {
+  readonly heapBytes: number
+  readonly heldMs: number
+  readonly online: number
+  readonly healthy: number
+}
 
 /** Tells the API client process to request `path` sequentially, `times` times. */
 export type ApiTimingJob = {

@@ -73,6 +73,12 @@ const rowOf = (template: HostRow, { keys, reports }: SeededHost, now: number): H
     publicKey: keys.node.publicKey,
     sealKey: keys.sealPub,
     tokenId: null,
+    address: '127.0.0.1',
+    agentVersion: keys.facts.agentVersion,
+    machine: keys.facts.machine,
+    sealSerial: keys.facts.sealSerial,
+    bootCount: keys.facts.bootCount,
+    journalCount: keys.facts.journalHead.count,
     inventory: { ...template.inventory, sections: reports.inventory },
     facts: { value, seenAt: now },
   }
@@ -107,7 +113,12 @@ const addCluster = async (
       encryptSecret({ id: rename(id), value, kek: context.keys.kek, now }),
     ),
   )
-  await commit(context, { hosts: hosts.map(({ row }) => row), clusters: [cluster], secrets })
+  // The hosts have connected before, so their first connection costs the same as one after a restart.
+  const settings = keys.map(({ nodeId, facts }) => ({
+    key: `boots/${nodeId}`,
+    value: { seen: [`${facts.bootId} ${String(facts.bootCount)}`], at: now },
+  }))
+  await commit(context, { hosts: hosts.map(({ row }) => row), clusters: [cluster], secrets, settings })
   return hosts.map(({ seeded }) => seeded)
 }
 

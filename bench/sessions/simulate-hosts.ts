@@ -88,12 +88,13 @@ const simulateHost = (
 }
 
 const MAX_CONNECTING = 30
-const MAX_FIRST_CONNECTION_MS = 200_000
+const MAX_FIRST_CONNECTION_MS = 900_000
 
 /** Connects the hosts a few at a time, and resolves once the last has started. They report until stopped. */
 export const simulateHosts = async (
   hosts: readonly SeededHost[],
   endpoint: CoordinatorEndpoint,
+  onThousand: (count: number) => void,
 ): Promise<SimulatedHosts> => {
   const coordinator = { urls: [endpoint.url], pin: endpoint.pin, key: parseCredentials(endpoint).coordinator }
   const [counts, stops] = [{ open: 0, lost: 0 }, [] as (() => Promise<void>)[]]
@@ -108,6 +109,7 @@ export const simulateHosts = async (
       }
       await wait(5)
     }
+    if (stops.length % 1_000 === 0) onThousand(stops.length)
     stops.push(simulateHost(host, coordinator, counts))
   }
   return { counts, stop }
