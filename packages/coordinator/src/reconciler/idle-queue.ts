@@ -7,7 +7,7 @@ export type IdleQueue = {
   readonly waitingFor: (ms: number) => readonly string[]
 }
 
-const MAX_RUNNING = 8
+const MAX_RUNNING = 2
 
 /** `run` must not reject. */
 export const createIdleQueue = (run: (cluster: string) => Promise<void>): IdleQueue => {
