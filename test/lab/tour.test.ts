@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())(
       const stdout = await lab
         .host('one')
         .must('systemctl show drover-coordinator -p WatchdogUSec -p MemoryMax')
-      expect(stdout.trim().split('\n').toSorted()).toEqual(['MemoryMax=2147483648', 'WatchdogUSec=3min'])
+      expect(stdout.trim().split('\n').toSorted()).toEqual(['MemoryMax=3221225472', 'WatchdogUSec=3min'])
     })
 
     test('the uninstall commands restore all three hosts to their original state', async () => {
