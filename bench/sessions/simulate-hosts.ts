@@ -88,7 +88,7 @@ const simulateHost = (
 }
 
 const MAX_CONNECTING = 30
-const MAX_FIRST_CONNECTION_MS = 900_000
+const MAX_FIRST_CONNECTION_MS = 1_200_000
 
 /** Connects the hosts a few at a time, and resolves once the last has started. They report until stopped. */
 export const simulateHosts = async (
