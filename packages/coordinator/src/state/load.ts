@@ -70,7 +70,7 @@ const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<R
   return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
 }
 
-const loadWaits = async (db: Db, state: FleetState, now: Time): Promise<void> => {
+const loadWaits = async (db: Db, state: MutableFleetState, now: Time): Promise<void> => {
   for (const { cluster, key, since } of await readWaits(db))
     state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
 }
