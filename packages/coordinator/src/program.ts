@@ -117,17 +117,14 @@ const commandsOf = ({
     install: async (args) => installService(here, args),
     init: async (args) => {
       const { urlFile } = ARGUMENT_PARSERS.init(args)
-      const databaseUrl =
-        urlFile === undefined ? undefined : await readDatabaseUrlFile(urlFile, terminal)
+      const databaseUrl = urlFile === undefined ? undefined : await readDatabaseUrlFile(urlFile, terminal)
       print(
         JSON.stringify(await runInitCommand(args, { ...target, databaseUrl }, (text) => err(`${text}\n`))),
       )
       err(INIT_NEXT_STEPS)
     },
-    migrate: async (args) =>
-      runMigrateCommand(ARGUMENT_PARSERS.migrate(args), { ...target, ...terminal }),
-    standby: async (args) =>
-      runStandbyCommand(ARGUMENT_PARSERS.standby(args), { ...target, ...terminal }),
+    migrate: async (args) => runMigrateCommand(ARGUMENT_PARSERS.migrate(args), { ...target, ...terminal }),
+    standby: async (args) => runStandbyCommand(ARGUMENT_PARSERS.standby(args), { ...target, ...terminal }),
     recover: async (args) => print(JSON.stringify(await runRecoverCommand(args, target))),
     backup: async (args) => print(await runBackupCommand(ARGUMENT_PARSERS.backup(args), target)),
     export: async (args) => runExportCommand(ARGUMENT_PARSERS.export(args), { ...target, version, out }),

@@ -9,6 +9,7 @@ import {
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 import { rawDataToBytes, type HandshakeResult } from './handshake.ts'
+import { sessionTimesOf } from './session-times.ts'
 import { createWriteLimiter, type WriteLimiter } from './write-limiter.ts'
 import {
   LinkClosed,
@@ -46,8 +47,9 @@ type SessionState<M extends LinkMessageSchemas> = {
 export const runSession = <M extends LinkMessageSchemas>(
   options: LinkOptions<M>,
   from: HandshakeResult & { ok: true },
-  times: LinkTimeouts,
+  defaults: LinkTimeouts,
 ): AgentSession => {
+  const times = sessionTimesOf(defaults, from.accept.limits)
   const { socket, sessionId } = from
   const { keys, coordinator, reports } = options
   const channel = createFrameChannel({ sends: 'a2c', sessionId, key: keys.node, peer: coordinator.key })

@@ -20,7 +20,7 @@ import { unreachableError } from './connect.ts'
 import { createFailover, type Exchange, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
-import { tryParseJson } from './parse-pasted-json.ts'
+import { tryParseJson } from '../input/parse-pasted-json.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864
 const TIMEOUT_MS = 30_000

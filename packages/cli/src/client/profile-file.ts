@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import * as z from 'zod'
 import { decodeText } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
-import { parsePastedJson } from './parse-pasted-json.ts'
+import { parsePastedJson } from '../input/parse-pasted-json.ts'
 
 /**
  * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.

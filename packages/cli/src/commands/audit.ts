@@ -13,7 +13,7 @@ import type { Io } from '../io.ts'
 import { readAudit } from '../queries/audit.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
 import { parseDurationMinutes, outputOption } from '../input/arguments.ts'
-import { tryParseJson } from '../client/parse-pasted-json.ts'
+import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { printResult, printFormatted } from '../output.ts'
 
 type Options = { readonly since?: string; readonly head?: string }

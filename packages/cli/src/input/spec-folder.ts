@@ -4,7 +4,7 @@ import { compareNames, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isMap, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { tryParseJson } from '../client/parse-pasted-json.ts'
+import { tryParseJson } from './parse-pasted-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
 
 /** `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. */

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { tryParseJson } from '../client/parse-pasted-json.ts'
+import { tryParseJson } from '../input/parse-pasted-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
 const CoordinatorConfigSchema = z.object({

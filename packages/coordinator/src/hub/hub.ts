@@ -17,6 +17,7 @@ import { createSessionRegistry, type SessionRegistry } from './session-registry.
 import { createBatcher, type Batcher } from './batcher.ts'
 import { limitUnauthenticatedBytes } from './limit-unauthenticated-bytes.ts'
 import { unmapIpv4 } from '../system/unmap-ipv4.ts'
+import { offeredLimits } from './offered-limits.ts'
 import type { HubHandler, HubMessageSchemas, HubOptions, HubSession } from './types.ts'
 import { validateUpgrade, upgradeRefusalResponse, type UpgradeRefusal } from './upgrade.ts'
 
@@ -128,7 +129,10 @@ const connectionContext = <M extends HubMessageSchemas>(
     identity,
     bootId: identity.bootId,
     remoteAddress: origin.address,
-    offer: (hello?: HelloBody) => ({ ...options.handshake.offer(hello), limits: offeredLimits(policy) }),
+    offer: (hello?: HelloBody) => ({
+      ...options.handshake.offer(hello),
+      limits: offeredLimits(policy, roster.size()),
+    }),
     budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),
     decide: withSessionLimit(options.handshake.decide, internals),
   }
@@ -147,13 +151,6 @@ const connectionContext = <M extends HubMessageSchemas>(
     leave: origin.leave,
   }
 }
-
-const offeredLimits = (policy: HubLimits) => ({
-  heartbeatMs: policy.times.heartbeat,
-  deadMs: policy.times.dead,
-  controlBody: MESSAGE_BODY_LIMITS.control,
-  inventoryEveryMs: Math.ceil(1000 / policy.perNode.inventory.perSecond),
-})
 
 /**
  * Wraps the admission policy so that hosts are refused with `busy` while the maximum number of sessions is
