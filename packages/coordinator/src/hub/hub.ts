@@ -1,7 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import {
-  MESSAGE_BODY_LIMITS,
   SUBPROTOCOL,
   WIRE_LIMITS,
   type CloseCode,
