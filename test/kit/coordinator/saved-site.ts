@@ -56,7 +56,8 @@ const revive = (saved: Saved): ScriptedHost => {
     name: saved.name,
     ip: saved.ip,
     labels: saved.labels,
-    facts: saved.facts,
+    // The hosts of a released fixture lack the newer facts.
+    facts: { ...makeScriptedHost({ name: saved.name, ip: saved.ip }).facts, ...saved.facts },
     ledger: [...saved.ledger],
     keys: {
       ...keys,

@@ -3,7 +3,7 @@ import type { ScriptedHost } from './scripted-host.ts'
 
 /** Builds a scripted host's report of its last OS update, which always installs the same two packages. */
 export const scriptedOsUpdatesOf = ({ facts, ledger }: ScriptedHost): ReportedFacts['osUpdates'] => {
-  const { request: served, ...rest } = facts.osUpdates ?? {} // The hosts of a released fixture lack this fact.
+  const { request: served, ...rest } = facts.osUpdates
   const order = ledger.findLast(({ request }) => request === served)
   if (order === undefined) return rest
   const { request, install } = STEPS['packages.upgrade'].params.parse(order.params)

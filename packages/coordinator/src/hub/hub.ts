@@ -1,11 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import {
-  SUBPROTOCOL,
-  WIRE_LIMITS,
-  type CloseCode,
-  type HelloBody,
-} from '@drover/protocol/wire'
+import { SUBPROTOCOL, WIRE_LIMITS, type CloseCode, type HelloBody } from '@drover/protocol/wire'
 import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { rateLimitKeyOfIp } from './address-key.ts'

@@ -103,7 +103,7 @@ it("a copied backup gets no integrity check, which would block the event loop un
   await writeCopiedBackup(file, (copy) => copyDatabase(fixture.opened.db, copy), {
     version: MIGRATIONS.length,
   })
-  expect(pragma.mock.calls.join()).not.toContain('integrity_check')
+  expect(JSON.stringify(pragma.mock.calls)).not.toContain('integrity_check')
 })
 
 it('a backup is a SQLite file with the same rows, and is marked as a backup', async () => {

@@ -64,7 +64,7 @@ const copyTable = async (from: Db, to: Db, table: Table): Promise<CopiedTable> =
   for await (const rows of batchesOf(to, table)) {
     addToChecksum(written, rows)
     // PostgreSQL ends a transaction that is idle for a minute, and reading a large table back takes longer.
-    await from.selectNoFrom(({ lit }) => lit(1).as('alive')).execute()
+    await from.selectNoFrom((eb) => eb.lit(1).as('alive')).execute()
   }
   if (read.sum !== written.sum)
     throw new DroverError(
