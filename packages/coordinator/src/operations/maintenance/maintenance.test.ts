@@ -108,7 +108,9 @@ describe('three servers and an agent', () => {
     await site.pass()
     const refused = await site.drover('reboot node-3 --yes')
     expect(refused.code).toBe(3)
-    expect(refused.out).toContain('rebooting node-3 would leave 1 of 3 etcd voters, and quorum needs 2')
+    expect(refused.out).toContain(
+      'rebooting node-3 would leave 1 of 3 etcd voters in home, and quorum needs 2',
+    )
     await site.drover('reboot node-3 node-4 --yes')
     await site.until(() => site.log.length > 0)
     setK3s('node-4', 'active')
