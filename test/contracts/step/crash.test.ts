@@ -6,8 +6,15 @@ import { STEP_TEST_CASES, orderForCase } from './step-case.ts'
 
 const harness = createStepCrashHarness()
 
-// These tests sample the crash points. crash.slow.test.ts covers all of them.
-describe.each(STEP_TEST_CASES)('step %s', (kind) => {
+// These tests sample the crash points of the steps that can cost a host or its data. crash.slow.test.ts covers
+// all points of all steps.
+const RISKY_CASES = STEP_TEST_CASES.filter((kind) =>
+  /^(?:k3s\.(?:config|start|to-etcd|restore)|binary\.install|etcd\.remove|firewall\.stage|agent\.update|host\.reboot)$/.test(
+    kind,
+  ),
+)
+
+describe.each(RISKY_CASES)('step %s', (kind) => {
   it(
     'a step killed at every fifth journal crash point resumes and ends as if uninterrupted',
     { timeout: 120_000 },
@@ -19,7 +26,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   )
 })
 
-describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+describe.each(RISKY_CASES)('step %s', (kind) => {
   it(
     'a step killed at every tenth crash point in its host changes resumes and ends as if uninterrupted',
     { timeout: 120_000 },
