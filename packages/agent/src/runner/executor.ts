@@ -1,7 +1,6 @@
 import {
   DroverError,
   type ErrorCode,
-  NO_CLUSTER,
   type ScheduledJob,
   type Order,
   type OrderReport,
@@ -11,6 +10,7 @@ import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
+import { belongsInSideQueue } from './side-queue.ts'
 import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
 import {
   type Supervisor,
@@ -156,30 +156,14 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   }
 }
 
-/** The steps that make room in a full etcd mustn't wait behind one that needs the API. */
-const isEtcdRescue = ({ kind, params }: Order): boolean =>
-  kind.startsWith('etcd.') && (params as { readonly full?: unknown } | null)?.full === true
-
 const orderOf = ({ options }: ExecutorState, { records: [first] }: JournaledAttempt): Order | null =>
   first?.type === 'RECEIVED' ? verifyOrder(first, options.coordinatorKey()) : null
 
-/**
- * An uncordon mustn't wait behind the drain of another Node. That drain's PodDisruptionBudget may be waiting
- * for a pod that can run only on the cordoned Node.
- */
-const passesDrain = (state: ExecutorState, { kind }: Order): boolean =>
-  kind === 'node.uncordon' &&
+const isDraining = (state: ExecutorState): boolean =>
   state.book.all().some((entry) => isAttemptUnfinished(entry) && orderOf(state, entry)?.kind === 'node.drain')
 
-const belongsInSideQueue = (state: ExecutorState, order: Order): boolean =>
-  order.kind !== 'agent.update' &&
-  (order.cluster === NO_CLUSTER ||
-    order.kind === 'backup.drill' ||
-    isEtcdRescue(order) ||
-    passesDrain(state, order))
-
 const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue =>
-  order !== null && belongsInSideQueue(state, order) ? state.sideQueue : state.queue
+  order !== null && belongsInSideQueue(order, () => isDraining(state)) ? state.sideQueue : state.queue
 
 /** An uncordon may be in either queue, so an attempt that is sent again stays where it is. */
 const requeue = (state: ExecutorState, entry: JournaledAttempt): void => {

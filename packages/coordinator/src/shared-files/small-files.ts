@@ -43,7 +43,7 @@ const SMALL_FILES: readonly SmallFile[] = [
   keyFile('tls.key'),
   keyFile('tls.crt'),
   {
-    // The list only grows, so that an older database readmits nobody.
+    // The list only grows, so that an older database readmits no removed host.
     path: 'removed',
     read: (home) => openRevocations(home).all().toSorted().join('\n'),
     write: (home, text) => openRevocations(home).add(text.split('\n').filter((id) => id !== '')),

@@ -32,7 +32,7 @@ const LOCK_RETRY_MS = 5_000
 const propertiesOf = ({ title, limitSeconds }: PackageCommand): readonly string[] => [
   `Description=Drover: ${title}`,
   `Environment=${NONINTERACTIVE_ENV.join(' ')}`,
-  // Only a success leaves the unit active, which tells it apart from a command that somebody stopped.
+  // Only a success leaves the unit active, which distinguishes it from a command that was stopped.
   'RemainAfterExit=yes',
   ...(limitSeconds === undefined
     ? ['KillMode=process', 'OOMPolicy=continue']

@@ -2,7 +2,7 @@ import { COORDINATORS_HEADER } from '@drover/protocol/wire'
 import type { Context } from '../../context/context.ts'
 import type { Api } from '../types.ts'
 
-/** On PostgreSQL, tells clients where to look after a failover. */
+/** On PostgreSQL, lists the addresses that clients try after a failover. */
 export const useCoordinatorsHeader = (
   app: Api,
   { state, settings }: Pick<Context, 'state' | 'settings'>,

@@ -10,7 +10,7 @@ type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
 
 type Approved = Pick<Plan, 'spec' | 'settled'>
 
-/** `form` tells `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
+/** `form` separates `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
 const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => {
   const settings = Object.entries(spec === undefined ? {} : k3sOptionsFor(spec, role, host)).flatMap(
     ([option, value]) =>

@@ -69,7 +69,7 @@ export const REBOOT_KIND: RolloutKind = {
     (item.cluster === null ? startHost : startCluster)(context, rollout, item),
   progress: (context, rollout, item) =>
     (item.cluster === null ? hostProgress : itemRunProgress)(context, rollout, item),
-  // Nobody reviews these plans, so they must not replace a run that someone still means to finish.
+  // These plans aren't reviewed, so they must not replace a run that someone still means to finish.
   obstacle: ({ state }, rollout, { cluster }) => {
     const run = state.runs.get(cluster ?? '')
     if (run === undefined || isRunOver(run) || run.state.kind === 'cancelled') return null
