@@ -5,24 +5,29 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { nativeArch, type Arch } from './package/runtime.ts'
 import { buildRelease } from './release/build-release.ts'
+import { requireGatePass } from './release/gate-record.ts'
+import { hasUncommittedChanges } from './release/git.ts'
 import { ReleaseError } from './release/release-error.ts'
-import { hasUncommittedChanges, readReleaseTime } from './release/release-time.ts'
+import { readReleaseTime } from './release/release-time.ts'
 import { checkRequiredTools } from './release/required-tools.ts'
 import { CREATE_KEY_HINT, openSigner, type Signer } from './release/signer.ts'
 import { findSystemLibraries } from './release/system-libraries.ts'
 
-const HELP = `Builds everything that is published into dist/release.
+const HELP = `Builds everything that is published into dist/release. The commit must have passed
+\`npm run test:release\` in this clone.
 
-  npm run release -- [--key KEY [--passphrase-file FILE]] [--fast]
+  npm run release -- [--key KEY [--passphrase-file FILE] | --untested] [--fast]
 
   --key KEY               sign with this gpg key: its ID or name, or a file with the exported secret key.
                           Without it, nothing is signed and there is no apt repository
   --passphrase-file FILE  read the key's passphrase from this file instead of asking
+  --untested              build unsigned files for your own use, without that pass
   --fast                  only this machine's architecture, with fast compression`
 
 const OPTIONS = {
   key: { type: 'string' },
   'passphrase-file': { type: 'string' },
+  untested: { type: 'boolean', default: false },
   fast: { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h', default: false },
 } as const
@@ -61,9 +66,14 @@ const printSummary = (signer: Signer | null): void => {
 }
 
 const main = async (): Promise<void> => {
-  const { key, 'passphrase-file': passphraseFile, fast, help } = readOptions()
+  const { key, 'passphrase-file': passphraseFile, untested, fast, help } = readOptions()
   if (help) return console.log(HELP)
   checkKeyOptions(key, passphraseFile)
+  if (untested && key !== undefined)
+    throw new ReleaseError(
+      "an untested build can't be signed. Leave out --untested, after:\n  npm run test:release",
+    )
+  const tested = untested ? 'It is NOT TESTED, so do not publish it.' : requireGatePass(root)
   const arches: readonly Arch[] = fast ? [nativeArch()] : ['amd64', 'arm64']
   checkRequiredTools({ arches, fast, isSigned: key !== undefined })
   for (const arch of arches) findSystemLibraries(arch) // throws now instead of after minutes
@@ -71,6 +81,7 @@ const main = async (): Promise<void> => {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   using signer = key === undefined ? null : openSigner({ key, passphraseFile, time })
   console.log(`Building Drover ${version} for ${arches.join(' and ')}${signer === null ? ', unsigned' : ''}.`)
+  console.log(tested)
   if (!fast) console.log('The first build compresses Node for minutes; later ones use the cache.')
   const places = { root, cache: join(root, 'node_modules/.cache/drover-package') }
   await buildRelease({ places, out, version, arches, fast, time, signer, say: (line) => console.log(line) })

@@ -1,7 +1,8 @@
 // Runs `npm run test:slow`, or selected parts of it: `npm run test:slow -- ha backup`. Lab tests mostly wait,
-// so they run in parallel with the CPU-bound tests.
+// so they run in parallel with the CPU-bound tests. Guests run last, and alone.
+import { setUpTests } from './test/set-up-tests.ts'
 import { type ParallelCommands, runCommandStages } from './test/run-lanes.ts'
-import { SLOW_TEST_GROUPS, findSlowTestFiles } from './test/slow-parts.ts'
+import { GUEST_TEST_FILES, SLOW_TEST_GROUPS, findSlowTestFiles } from './test/slow-parts.ts'
 
 const names = Object.keys(SLOW_TEST_GROUPS)
 const requested = process.argv.slice(2)
@@ -14,11 +15,16 @@ if (unknown !== undefined) {
 const files = findSlowTestFiles(
   (requested.length > 0 ? requested : names).flatMap((name) => SLOW_TEST_GROUPS[name] ?? []),
 )
-const byLane = Object.groupBy(files, (file) => (file.startsWith('test/lab/') ? 'lab' : 'local'))
-const lanes: ParallelCommands = Object.fromEntries(
-  Object.entries(byLane).map(([lane, paths]) => [
+const laneOf = (file: string) => {
+  if (GUEST_TEST_FILES.includes(file)) return 'guests'
+  return file.startsWith('test/lab/') ? 'lab' : 'local'
+}
+const { guests, ...others }: ParallelCommands = Object.fromEntries(
+  Object.entries(Object.groupBy(files, laneOf)).map(([lane, paths]) => [
     lane,
     ['vitest', 'run', '--project=slow*', ...paths] as const,
   ]),
 )
-process.exitCode = (await runCommandStages([lanes], console.log)) ? 0 : 1
+setUpTests({ withGuests: guests !== undefined })
+const stages = guests === undefined ? [others] : [others, { guests }]
+process.exitCode = (await runCommandStages(stages, console.log)) ? 0 : 1

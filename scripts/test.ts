@@ -1,6 +1,8 @@
 // Runs `npm test`. Lab tests run last, because they need both cores and a CPU-starved etcd loses its leader.
 import { runCommandStages } from './test/run-lanes.ts'
+import { setUpTests } from './test/set-up-tests.ts'
 
+setUpTests({ withGuests: false })
 const isOk = await runCommandStages(
   [
     {

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { git } from './git.ts'
 import { ReleaseError } from './release-error.ts'
 
 /**
@@ -18,11 +18,3 @@ export const readReleaseTime = (root: string, sourceDateEpoch: string | undefine
     "git can't read the last commit here, so the release has no date. Set one:\n  export SOURCE_DATE_EPOCH=$(date +%s)",
   )
 }
-
-/** Whether the sources differ from the last commit, so that nobody else could build the same release. */
-export const hasUncommittedChanges = (root: string): boolean => {
-  const { status, stdout } = git(root, ['status', '--porcelain'])
-  return status === 0 && stdout !== ''
-}
-
-const git = (root: string, args: readonly string[]) => spawnSync('git', args, { cwd: root, encoding: 'utf8' })

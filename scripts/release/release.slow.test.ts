@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { lacksReleaseTools, openTestKeyring } from '../../test/kit/release/test-key.ts'
+import { RELEASE_GATE } from '../test/slow-parts.ts'
+import { readCleanCommit, recordPass } from './gate-record.ts'
 
 const root = join(import.meta.dirname, '../..')
 const sh = (script: string, cwd: string): string =>
@@ -15,11 +17,17 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
   const keyring = openTestKeyring(work)
   const [keyFile, passphraseFile] = [join(work, 'Signer.asc'), join(work, 'pass phrase')]
 
-  /** Copies the sources and their packages, without build output or caches. */
+  /** Copies the sources and their packages, without build output or caches, and commits them. */
   const copyRepository = (to: string): void => {
     mkdirSync(to)
     const without = ['./.git', './dist', './toolchain', './node_modules/.cache'].map((x) => `--exclude=${x}`)
     execFileSync('sh', ['-c', `tar -c ${without.join(' ')} . | tar -xC "$0"`, to], { cwd: root })
+    sh('git init -q; git add -A; git -c user.name=Test -c user.email=test@example.com commit -qm Copy', to)
+  }
+  /** This file is part of the release gate, so the copies can't run the gate themselves. */
+  const pretendGatePassed = (clone: string): void => {
+    const run = { root: clone, commit: readCleanCommit(clone), k3s: 'a pretended k3s' }
+    for (const file of RELEASE_GATE.flatMap(({ files }) => files)) recordPass(run, file)
   }
   const release = (clone: string, args: readonly string[], { umask = '022', TZ = 'UTC' } = {}) =>
     spawnSync(
@@ -43,13 +51,14 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
   beforeAll(() => {
     mkdirSync(scratch)
     for (const clone of [first, second]) copyRepository(clone)
+    pretendGatePassed(first)
     keyring.createKey('Signer', { passphrase: 'open sesame' })
     keyring.createKey('Expired one', { isExpired: true })
     keyring.createKey('Expired two', { isExpired: true })
     writeFileSync(passphraseFile, 'open sesame\n')
     writeFileSync(join(work, 'wrong'), 'wrong\n')
     writeFileSync(join(work, 'public.asc'), keyring.gpg('--armor', '--export', 'Signer'))
-    writeFileSync(join(first, 'key.asc'), '')
+    writeFileSync(join(first, 'node_modules/key.asc'), '')
   })
   afterAll(() => {
     keyring.close()
@@ -62,9 +71,10 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
     [['--key', 'Expired'], /matches 2 secret keys/],
     [['--key', 'Expired one'], /can't sign: it has expired/],
     [['--key', join(work, 'public.asc')], /holds no secret gpg key/],
-    [['--key', 'key.asc'], /inside the repository/],
+    [['--key', 'node_modules/key.asc'], /inside the repository/],
     [['--key', keyFile, '--passphrase-file', join(work, 'wrong')], /Bad passphrase.*--passphrase-file/],
     [['--passphrase-file', passphraseFile], /needs --key/],
+    [['--untested', '--key', 'Signer'], /can't be signed[^]*npm run test:release/],
     [['--quick'], /Unknown option[^]*--fast/],
   ])('%j fails before the build, without a stack trace or a leftover keyring', (args, message) => {
     const { status, stdout, stderr } = release(first, ['--fast', ...args])
@@ -73,12 +83,21 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
     expect([existsSync(join(first, 'dist')), readdirSync(scratch)]).toEqual([false, []])
   })
 
-  test('without a key, the packages are built, and the output says that they are unsigned', () => {
-    expect(release(first, ['--fast'])).toMatchObject({
-      status: 0,
-      stdout: expect.stringMatching(/NOT SIGNED[^]*npm run release -- --key/) as string,
+  test("a commit that hasn't passed the release gate is refused, with the command to run", () => {
+    expect(release(second, ['--fast'])).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/hasn't passed[^]*\n {2}npm run test:release\n/) as string,
     })
-    const out = join(first, 'dist/release')
+    expect(existsSync(join(second, 'dist'))).toBe(false)
+  })
+
+  test('--untested builds the packages without a pass, and says that they are untested and unsigned', () => {
+    expect(release(second, ['--fast', '--untested'])).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/NOT TESTED[^]*NOT SIGNED[^]*npm run release -- --key/) as string,
+    })
+    const out = join(second, 'dist/release')
     const checked = sh('sha256sum --check SHA256SUMS', out)
     for (const part of ['.deb', '.rpm', '64.tar.gz', '.oci.tar', 'compose.yaml', '.cdx.json', 'drover-cli-'])
       expect(checked).toContain(part)
@@ -88,6 +107,7 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
   test('with a key, gpg and rpm accept the signatures, and no secret key is left anywhere', () => {
     const done = release(first, ['--fast', '--key', keyFile, '--passphrase-file', passphraseFile])
     expect([done.status, done.stderr]).toEqual([0, ''])
+    expect(done.stdout).toContain('passed the release gate on a pretended k3s')
     const out = join(first, 'dist/release')
     sh(
       `gpg --homedir ${keyring.home} --dearmor <drover-signing-key.asc >${work}/key.gpg
@@ -103,6 +123,7 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
   })
 
   test('another folder, umask and time zone, and the same key by name, give the same bytes', () => {
+    pretendGatePassed(second)
     const args = ['--fast', '--key', 'Signer', '--passphrase-file', passphraseFile]
     const done = release(second, args, { umask: '077', TZ: 'Asia/Tokyo' })
     expect([done.status, done.stderr]).toEqual([0, ''])

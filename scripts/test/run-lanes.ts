@@ -6,16 +6,23 @@ import { createInterface } from 'node:readline'
 export type ParallelCommands = Readonly<Record<string, readonly [string, ...string[]]>>
 
 type Print = (line: string) => void
-type Result = { readonly isOk: boolean; readonly summary: string; readonly counts: readonly number[] }
+/** How a command ended. `counts` are its passed, failed and skipped tests, or empty if it printed none. */
+export type LaneResult = {
+  readonly isOk: boolean
+  readonly seconds: number
+  readonly summary: string
+  readonly counts: readonly number[]
+}
 
 /** Matches the last line that `TotalsReporter` prints. */
 const COUNTS = /^(\d+) passed, (\d+) failed, (\d+) skipped$/
 
-const runLane = async (
+/** Runs one command, and prints its output with `name` as a prefix. */
+export const runLane = async (
   name: string,
   [command, ...args]: ParallelCommands[string],
   print: Print,
-): Promise<Result> => {
+): Promise<LaneResult> => {
   const began = performance.now()
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
   let counts: readonly number[] = []
@@ -26,8 +33,8 @@ const runLane = async (
     })
   await once(child, 'close').catch((error: unknown) => print(`[${name}] ${String(error)}`))
   const isOk = child.exitCode === 0
-  const seconds = ((performance.now() - began) / 1000).toFixed(0)
-  return { isOk, counts, summary: `${name}: ${isOk ? 'ok' : 'FAILED'} (${seconds} s)` }
+  const seconds = Math.round((performance.now() - began) / 1000)
+  return { isOk, seconds, counts, summary: `${name}: ${isOk ? 'ok' : 'FAILED'} (${String(seconds)} s)` }
 }
 
 /**
@@ -38,7 +45,7 @@ export const runCommandStages = async (
   stages: readonly ParallelCommands[],
   print: Print,
 ): Promise<boolean> => {
-  const results: Result[] = []
+  const results: LaneResult[] = []
   for (const lanes of stages)
     results.push(
       ...(await Promise.all(Object.entries(lanes).map(([name, argv]) => runLane(name, argv, print)))),

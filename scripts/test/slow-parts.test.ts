@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { SLOWEST_TEST_FILES } from './longest-first.ts'
-import { TEST_FILES_RUN_ALONE, SLOW_TEST_GROUPS, findSlowTestFiles } from './slow-parts.ts'
+import { RELEASE_GATE, TEST_FILES_RUN_ALONE, SLOW_TEST_GROUPS, findSlowTestFiles } from './slow-parts.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -13,9 +13,10 @@ it('each slow test file is in exactly one group, and no group is empty', () => {
   expect(parts.filter((files) => files.length === 0)).toEqual([])
 })
 
-it('every test file that is listed to run first or alone exists', () => {
+it('every test file that is listed to run first, alone or in the release gate exists', () => {
+  const gate = RELEASE_GATE.flatMap(({ files }) => files)
   expect(
-    [...SLOWEST_TEST_FILES, ...TEST_FILES_RUN_ALONE].filter((path) => !existsSync(join(root, path))),
+    [...SLOWEST_TEST_FILES, ...TEST_FILES_RUN_ALONE, ...gate].filter((path) => !existsSync(join(root, path))),
   ).toEqual([])
 })
 

@@ -2,6 +2,7 @@ import { globSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
+const GUESTS = 'test/lab/guest-*'
 
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -26,15 +27,8 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{addons,bundle,charts,files,image-proxy,os-updates,packages,secrets,two-vms,two-vps}',
     'test/lab/steps/os-updates',
   ],
+  guests: [GUESTS],
 }
-
-/**
- * Lab test files that must not run in parallel with others. They cut a host's power at an exact moment, and
- * fail when other lab tests run at the same time.
- */
-export const TEST_FILES_RUN_ALONE = ['ha-kills', 'restore-onto', 'rotate'].map(
-  (name) => `test/lab/${name}.slow.test.ts`,
-)
 
 /** Returns the slow test files that match the patterns, relative to the repository's root. */
 export const findSlowTestFiles = (patterns: readonly string[]): string[] =>
@@ -42,3 +36,50 @@ export const findSlowTestFiles = (patterns: readonly string[]): string[] =>
     patterns.map((pattern) => `${pattern}.slow.test.ts`),
     { cwd: root, exclude: ['**/node_modules', '**/dist'] },
   ).toSorted()
+
+/** The test files that boot QEMU guests. Software emulation needs every core. */
+export const GUEST_TEST_FILES = findSlowTestFiles([GUESTS])
+
+/**
+ * Lab test files that must not run in parallel with others. Those without guests cut a host's power at an
+ * exact moment, and fail when other lab tests run at the same time.
+ */
+export const TEST_FILES_RUN_ALONE = [
+  ...['ha-kills', 'restore-onto', 'rotate'].map((name) => `test/lab/${name}.slow.test.ts`),
+  ...GUEST_TEST_FILES,
+]
+
+/** Test files that run together, `parallel` at a time and in this order. */
+export type TestStage = { readonly parallel: number; readonly files: readonly string[] }
+
+const stage = (parallel: number, names: readonly string[]): TestStage => ({
+  parallel,
+  files: names.map((name) => `${name}.slow.test.ts`),
+})
+
+/**
+ * What `npm run test:release` runs, longest first in each stage. The lab waits for the CPU-bound files,
+ * because a starved etcd loses its leader.
+ */
+export const RELEASE_GATE: readonly TestStage[] = [
+  stage(2, [
+    'test/kit/sim/every-crash-point',
+    'test/contracts/step/crash',
+    'packages/coordinator/src/reconciler/crash',
+    'packages/coordinator/src/commands/recovery/crash',
+    'test/kit/sim/rollout',
+    'scripts/release/release',
+    'test/contracts/failover',
+    'test/contracts/shared-files',
+  ]),
+  stage(2, [
+    'test/lab/agent-update',
+    'test/lab/disaster-recovery',
+    'test/lab/install-packages',
+    'test/lab/upgrade-ha',
+    'test/lab/ha-lifecycle',
+    'test/lab/ha-restore',
+    'test/lab/steps/firewall-lockouts',
+  ]),
+  stage(1, ['test/lab/guest-quick-start']),
+]

@@ -1,0 +1,10 @@
+import { spawnSync } from 'node:child_process'
+
+export const git = (root: string, args: readonly string[]) =>
+  spawnSync('git', args, { cwd: root, encoding: 'utf8' })
+
+/** Whether the sources differ from the last commit, so that nobody else could build the same release. */
+export const hasUncommittedChanges = (root: string): boolean => {
+  const { status, stdout } = git(root, ['status', '--porcelain', '--untracked-files=normal'])
+  return status === 0 && stdout !== ''
+}

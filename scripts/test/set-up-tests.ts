@@ -1,0 +1,21 @@
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+
+const describeK3s = (): string => {
+  const binary = process.env['K3S_BIN'] ?? ''
+  if (binary === '') return 'the k3s stand-in'
+  const { status, stdout } = spawnSync(binary, ['--version'], { encoding: 'utf8' })
+  if (status === 0) return stdout.split('\n')[0] ?? ''
+  console.error(`K3S_BIN=${binary} does not answer to --version`)
+  return process.exit(1)
+}
+
+/** Installs what the tests need. Prints and returns the name of the k3s that they will use. */
+export const setUpTests = ({ withGuests }: { readonly withGuests: boolean }): string => {
+  const args = [join(import.meta.dirname, '../set-up.ts'), ...(withGuests ? ['--guests'] : [])]
+  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
+  if (status !== 0) process.exit(status ?? 1)
+  const k3s = describeK3s()
+  console.log(`Testing on ${k3s}. K3S_BIN selects a real k3s.`)
+  return k3s
+}
