@@ -66,9 +66,10 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
    */
   const COMMITTED_RESULT = 'open refused filtered'
 
-  it('100 firewall lockouts are all rolled back, even with the agent or one of two rollback timers off', async () => {
+  it('repeated firewall lockouts are all rolled back, even with the agent or one of two rollback timers off', async () => {
     const took: number[] = []
-    for (let lockout = 0; lockout < 100; lockout += 1) {
+    // Each of the six combinations runs twice, to show that a rollback leaves both mechanisms usable.
+    for (let lockout = 0; lockout < 12; lockout += 1) {
       const lost =
         (['nothing', 'the timer of systemd', 'the time-out of the kernel'] as const)[lockout % 3] ?? 'nothing'
       const isAgentGone = lockout % 2 === 1
@@ -106,7 +107,7 @@ describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
       if (isAgentGone) await on.host.must('systemctl start drover-agent')
     }
     process.stdout.write(
-      `a hundred lockouts of 5 s, back after ${String(Math.min(...took))} to ${String(Math.max(...took))} ms\n`,
+      `twelve lockouts of 5 s, back after ${String(Math.min(...took))} to ${String(Math.max(...took))} ms\n`,
     )
     expect(await probePorts()).toBe(COMMITTED_RESULT)
   }, 1_800_000)

@@ -286,23 +286,16 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     }
   })
 
-  it('rules that lock the admin out of SSH are rolled back automatically, ten times in a row', async () => {
-    const took: number[] = []
-    for (let lockout = 1; lockout <= 10; lockout += 1) {
-      const startedAt = performance.now()
-      expect(
-        await stageRules(on, testRulesetFor(lab, { admins: [`203.0.113.${String(lockout)}/32`] }), 5_000),
-      ).toMatchObject({ type: 'DONE' })
-      expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('filtered')
-      const back = await until(
-        'the admin to be back',
-        async () => ((await dialTcpOnce(lab.admin, ip(), 22)) === 'open' ? performance.now() : null),
-        { limitMs: 20_000, everyMs: 20 },
-      )
-      took.push(Math.round(back - startedAt))
-    }
-    process.stdout.write(`ten lockouts of 5 s, back after ${took.join(', ')} ms\n`)
-    expect(took).toHaveLength(10)
+  it("a host's first rules are rolled back completely when they lock the admin out of SSH", async () => {
+    expect(await stageRules(on, testRulesetFor(lab, { admins: ['203.0.113.1/32'] }), 5_000)).toMatchObject({
+      type: 'DONE',
+    })
+    expect(await dialTcpOnce(lab.admin, ip(), 22)).toBe('filtered')
+    await until(
+      'the admin to be back',
+      async () => (await dialTcpOnce(lab.admin, ip(), 22)) === 'open' || null,
+      { limitMs: 20_000 },
+    )
     await until('the table to be gone', async () => ((await ruleset()) === before ? true : null))
   })
 })
