@@ -26,15 +26,17 @@ const JOIN_STAGES = ['a quarter', 'half', 'three quarters'] as const
 type JoinStage = (typeof JOIN_STAGES)[number]
 type PartitionedFrom = 'the cluster' | 'the coordinator'
 
-const CASES: readonly [JoinStage, PartitionedFrom, PartitionDirection][] = JOIN_STAGES.flatMap((stage) =>
-  (['the cluster', 'the coordinator'] as const).flatMap((from) =>
-    (['in', 'out', 'both'] as const).map((direction): [JoinStage, PartitionedFrom, PartitionDirection] => [
-      stage,
-      from,
-      direction,
-    ]),
-  ),
-)
+const DIRECTIONS = ['in', 'out', 'both'] as const
+type Case = readonly [JoinStage, PartitionedFrom, PartitionDirection]
+
+/**
+ * etcd's members dial each other, so every direction is tried at every stage. The coordinator has one TCP
+ * connection, which stalls in any direction, so each stage gets one of them.
+ */
+const CASES = JOIN_STAGES.flatMap((stage, index): Case[] => [
+  ...DIRECTIONS.map((direction): Case => [stage, 'the cluster', direction]),
+  [stage, 'the coordinator', DIRECTIONS[index] ?? 'both'],
+])
 
 describe.skipIf(skipOrFail())('network partition of a joining server', () => {
   let site: Site

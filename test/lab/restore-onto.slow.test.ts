@@ -15,10 +15,9 @@ agents:
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
+// disaster-recovery.slow.test.ts has the other two pairs: SQLite onto an agent, and etcd onto a new host.
 describe.skipIf(skipOrFail()).each([
   ['a spare host', 'the only server', ['one']],
-  ['a spare host', 'each of three servers', ['one', 'two', 'three']],
-  ['an agent', 'the only server', ['one']],
   ['an agent', 'each of three servers', ['one', 'two', 'three']],
 ])('restoring onto %s after %s is lost', (target, _what, servers) => {
   const isAgent = target === 'an agent'
