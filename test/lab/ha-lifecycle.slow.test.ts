@@ -3,10 +3,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EtcdResponseSchema, PlanSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { readFakeK3sEvents } from './drover/ledger.ts'
 import { etcdMembersOn, etcdVotersOn } from './drover/etcd-members.ts'
-import { readStepJournals } from './drover/journal-triggers.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -14,8 +12,6 @@ import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', import.meta.url))
 const SERVERS = ['one', 'three', 'two'] as const
-const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
-const HAS_NEXT = (process.env['K3S_NEXT_BIN'] ?? '') !== ''
 const LONG_TIMEOUT = { timeoutMs: 580_000 }
 
 describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
@@ -137,27 +133,25 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     )
   })
 
-  test.skipIf(IS_REAL && !HAS_NEXT)(
-    "a k3s upgrade restarts the servers before the agent, and keeps etcd's members and data",
-    async () => {
-      await until('every host to be reachable again', async () =>
-        (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
-      )
-      const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
-      await site.must(['artifacts', 'import', next.path, '--version', next.version])
-      const memberIds = async () => (await etcdMembersOn(host('one'))).map(({ id }) => id).toSorted()
-      const [before, since] = [await memberIds(), Date.now()]
-      const file = site.spec('next', text.replace('VERSION', next.version))
-      await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
-      await allReady(next.version)
-      const restartOf = (name: string): number =>
-        readStepJournals(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
-      expect(restartOf('four')).toBeGreaterThan(Math.max(...SERVERS.map(restartOf)))
-      expect(await memberIds()).toEqual(before)
-      expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/after\n')
-      expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
-    },
-  )
+  test('a restore with every host online brings back a deleted object and drops a newer one', async () => {
+    await until('every host to be reachable again', async () =>
+      (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
+    )
+    await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
+    await kubectl('delete', 'configmap', 'after', '-n', 'default')
+    await kubectl('create', 'configmap', 'later', '-n', 'default')
+    await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)
+    for (const name of SERVERS) {
+      expect(await etcdVotersOn(host(name))).toEqual([...SERVERS])
+      const configMaps = await kubectlVia(name, 'get', 'configmaps', '-n', 'default', '-o', 'name')
+      expect(configMaps).toContain('configmap/after\n')
+      expect(configMaps).not.toContain('configmap/later\n')
+    }
+    await allReady(site.k3s.version)
+    if (site.k3s.isReal) return
+    const events = SERVERS.flatMap((name) => readFakeK3sEvents(host(name)))
+    expect(events.filter(({ event }) => event === 'reset')).toHaveLength(1)
+  })
 
   test('deleting the cluster uninstalls k3s from every host', async () => {
     await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)

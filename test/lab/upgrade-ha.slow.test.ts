@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { EtcdResponseSchema, RunResponseSchema, type RunResponse } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
+import { etcdMembersOn } from './drover/etcd-members.ts'
 import { type K3sBinary, nextK3sBinary } from './drover/k3s-binary.ts'
 import { readStepJournals } from './drover/journal-triggers.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
@@ -92,6 +93,8 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
     return etcd.members.find((member) => member.leader)?.host ?? ''
   }
 
+  const memberIds = async () => (await etcdMembersOn(site.lab.host('one'))).map(({ id }) => id).toSorted()
+
   beforeAll(async () => {
     site = await openSite({
       name: 'upgrade-ha',
@@ -105,19 +108,22 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
   }, 900_000)
   afterAll(() => site.close())
 
-  test("an upgrade survives a coordinator crash, restarts the etcd leader last and keeps a user's cordon", async () => {
+  test("an upgrade survives a coordinator crash, restarts followers, leader and agent in turn, and keeps etcd and a user's cordon", async () => {
     await kubectl('cordon', 'four')
-    const [led, since] = [await leader(), Date.now()]
+    await kubectl('create', 'configmap', 'kept', '-n', 'default')
+    const [led, members, since] = [await leader(), await memberIds(), Date.now()]
     await apply(next.version)
     await waitForDrainedNodes()
     await site.killCoordinator()
     await site.startCoordinator()
     await waitForRunState('done')
-    const restarts = SERVERS.map((name) => ({
+    const restarts = ALL.map((name) => ({
       name,
       at: readStepJournals(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     })).toSorted((a, b) => a.at - b.at)
-    expect(restarts.at(-1)?.name).toBe(led)
+    expect(restarts.slice(-2).map(({ name }) => name)).toEqual([led, 'four'])
+    expect(await memberIds()).toEqual(members)
+    expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/kept\n')
     const after = { version: next.version, isCordoned: false, isMarked: false }
     expect(await nodes()).toEqual({
       one: after,
@@ -126,6 +132,7 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
       four: { ...after, isCordoned: true },
     })
     await kubectl('uncordon', 'four')
+    expect(await apply(next.version)).toContain('Nothing to do')
   })
 
   test('pausing a k3s patch downgrade uncordons the drained Nodes, and resuming completes it', async () => {
