@@ -133,10 +133,15 @@ const runUnit = (root: string, state: FakeHostState, args: readonly string[]): v
   const unit = String(args[0]).replace('--unit=', '')
   if (args.includes('--cluster-reset')) beginClusterReset(state, unit, args)
   else if (unit === 'drover-drill') runSimDrill(root)
-  else if (args.includes('ufw')) runSimUfw(root, args.slice(args.indexOf('ufw') + 1))
-  else if (args.includes('certificate')) state.ledger.push('certificates aside')
   else if (unit === PACKAGES_UNIT) runSimPackageManager(root, state, args)
-  else if (!args.includes('--wait')) state.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)
+  else state.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)
+}
+
+const runCommand = (root: string, command: readonly string[]): RunResult => {
+  if (command[0] === 'ufw') runSimUfw(root, command.slice(1))
+  if (command.includes('certificate'))
+    updateHostState(root, ({ ledger }) => ledger.push('certificates aside'))
+  return ok
 }
 
 const runTool = (root: string, { tool, args, stdin }: ToolCall): RunResult =>
@@ -206,6 +211,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       log: async (name, after) => readUnitLog(root, name, after),
       ...createUnitActions(async (verb, unit) => simSystemctl(root, verb, unit)),
       reload: async () => simDaemonReload(root),
+      run: async ({ command }) => runCommand(root, command),
     },
     tools: {
       has: async (tool) => hasTool(root, tool),

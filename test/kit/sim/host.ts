@@ -166,6 +166,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       },
       ...createUnitActions(async (verb, name) => runSystemctl(sim, machine, { verb, name, by })),
       reload: async () => daemonReload(machine),
+      run: async () => OK,
     },
     tools: {
       has: async () => true,

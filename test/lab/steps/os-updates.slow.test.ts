@@ -37,7 +37,10 @@ const launch = async (on: StepTestHost, order: string): Promise<string> => {
     ...(await on.host.exec([tool, ...args.map((arg) => (arg === process.execPath ? LAB_NODE_BINARY : arg))])),
     timedOut: false,
   })
-  const launcher = createUnitLauncher({ tools: { change }, units: {} as never }, '/opt/drover/steps.cjs')
+  const launcher = createUnitLauncher(
+    { tools: { change, read: change }, units: {} as never },
+    '/opt/drover/steps.cjs',
+  )
   await launcher.start({ order, attempt: 1 } as never, 600_000)
   return order
 }

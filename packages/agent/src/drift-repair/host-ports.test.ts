@@ -41,18 +41,14 @@ it('restores hostPort rules only for running pods that are missing from the chai
     timedOut: false,
   }
   const host = withHostOverrides(fakeHostAt(root), {
-    tools: {
-      read: async () => ok,
-      change: async (_, args, stdin = '') => (ran.push([args, JSON.parse(stdin)]), ok),
-    },
+    tools: { read: async () => ok },
+    units: { run: async ({ command, env, stdin = '' }) => (ran.push([command, env, JSON.parse(stdin)]), ok) },
   })
   await restoreHostPorts(host, await findMissingHostPorts(host))
   expect(ran).toEqual([
     [
-      expect.arrayContaining([
-        '--setenv=CNI_CONTAINERID=flushed',
-        '/var/lib/rancher/k3s/data/current/bin/portmap',
-      ]),
+      ['/var/lib/rancher/k3s/data/current/bin/portmap'],
+      expect.objectContaining({ CNI_CONTAINERID: 'flushed' }),
       {
         type: 'portmap',
         name: 'cbr0',

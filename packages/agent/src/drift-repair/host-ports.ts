@@ -58,5 +58,5 @@ export const findMissingHostPorts = async (host: HostReader): Promise<readonly P
 export const restoreHostPorts = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
   const found = { CNI_PATH: CNI_PLUGINS_DIR, PATH: [...TOOL_FOLDERS, K3S_TOOLS_FOLDER].join(':') }
   for (const { env, stdin } of pods)
-    await runUnconfined(host.tools, [`${CNI_PLUGINS_DIR}/portmap`], { env: { ...env, ...found }, stdin })
+    await runUnconfined(host, [`${CNI_PLUGINS_DIR}/portmap`], { env: { ...env, ...found }, stdin })
 }

@@ -1,30 +1,44 @@
 import { DroverError } from '@drover/protocol'
+import { isKnownTo, OLDEST_SYSTEMD, parseSystemdVersion, type UnitProperty } from '../core/unit-properties.ts'
 import type { ToolsWriter } from './tools.ts'
 
 /** A command that systemd runs as a transient unit, so that it outlives the caller. */
 export type TransientUnitCommand = {
   readonly unit: string
-  /** Extra options for systemd-run. */
-  readonly options?: readonly string[]
-  /** Properties of the unit, each `Name=value`. */
-  readonly properties: readonly string[]
+  /** Extra options for systemd-run. `--wait` and `--pipe` aren't among them, because they need D-Bus. */
+  readonly options?: readonly ('--collect' | `--${'setenv' | 'on-active' | 'timer-property'}=${string}`)[]
+  /** A `oneshot` counts as started only when its command has ended. The default is `exec`. */
+  readonly type?: 'exec' | 'oneshot'
+  readonly properties: readonly UnitProperty[]
   readonly command: readonly string[]
 }
 
+type Tools = Pick<ToolsWriter, 'read' | 'change'>
+
+const omitUnknown = async (
+  tools: Tools,
+  properties: readonly UnitProperty[],
+): Promise<readonly UnitProperty[]> => {
+  if (properties.every((property) => isKnownTo(OLDEST_SYSTEMD, property))) return properties
+  const version = parseSystemdVersion((await tools.read('systemctl', ['--version'])).stdout)
+  return properties.filter((property) => isKnownTo(version, property))
+}
+
 /**
- * Starts a command as a transient systemd unit and resolves once it is running. Throws DroverError step.tool
- * if systemd can't start it.
+ * Starts a command as a transient systemd unit and resolves once it has started. This is the only caller of
+ * systemd-run, which uses systemd's private socket here and passes no file descriptors. Throws DroverError
+ * step.tool if systemd can't start the unit.
  */
 export const runAsUnit = async (
-  tools: Pick<ToolsWriter, 'change'>,
-  { unit, options = [], properties, command }: TransientUnitCommand,
+  tools: Tools,
+  { unit, options = [], type = 'exec', properties, command }: TransientUnitCommand,
 ): Promise<void> => {
   const ran = await tools.change('systemd-run', [
     `--unit=${unit}`,
     ...options,
     '--quiet',
-    '--service-type=exec',
-    ...properties.map((property) => `--property=${property}`),
+    `--service-type=${type}`,
+    ...(await omitUnknown(tools, properties)).map((property) => `--property=${property}`),
     '--',
     ...command,
   ])

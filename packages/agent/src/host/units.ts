@@ -1,4 +1,6 @@
+import type { UnitProperty } from '../core/unit-properties.ts'
 import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
+import type { RunResult } from './tools.ts'
 
 /** A unit's state as reported by `systemctl show`. */
 export type UnitState = {
@@ -33,6 +35,19 @@ export type UnitsReader = {
   readonly log: (unit: string, after: string) => Promise<LogLines>
 }
 
+/** A command to run to its end in a transient unit. */
+export type UnitCommand = {
+  /** What it is, for the unit's description. */
+  readonly title: string
+  readonly command: readonly string[]
+  readonly limitSeconds: number
+  /** By default, the unit gets a new name. */
+  readonly unit?: string
+  readonly properties?: readonly UnitProperty[]
+  readonly env?: Readonly<Record<string, string>>
+  readonly stdin?: string
+}
+
 type UnitAction = (unit: string) => Promise<void>
 
 /** Access to systemd units, including starting and stopping them. */
@@ -47,6 +62,11 @@ export type UnitsWriter = UnitsReader & {
   readonly resetFailed: UnitAction
   /** Runs `systemctl daemon-reload`. */
   readonly reload: () => Promise<void>
+  /**
+   * Runs a command outside the caller's sandbox. It goes on if the caller is killed. Without an exit code,
+   * `stderr` starts with the reason.
+   */
+  readonly run: (command: UnitCommand) => Promise<RunResult>
 }
 
 /** A systemctl verb that acts on one unit. */
@@ -55,7 +75,7 @@ export type UnitVerb = 'start' | 'restart' | 'stop' | 'enable' | 'disable' | 're
 /** Builds the per-unit methods of UnitsWriter from a function that runs a systemctl verb. */
 export const createUnitActions = (
   run: (verb: UnitVerb, unit: string) => Promise<void>,
-): Omit<UnitsWriter, keyof UnitsReader | 'reload'> => ({
+): Omit<UnitsWriter, keyof UnitsReader | 'reload' | 'run'> => ({
   start: (unit) => run('start', unit),
   restart: (unit) => run('restart', unit),
   stop: (unit) => run('stop', unit),
@@ -73,4 +93,5 @@ export const UNITS_MUTATIONS: HostSubsystem<UnitsReader, UnitsWriter> = {
   disable: targetFromFirstArg,
   resetFailed: targetFromFirstArg,
   reload: () => '',
+  run: ({ title }) => title,
 }

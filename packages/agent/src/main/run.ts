@@ -156,7 +156,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
         log,
       }),
     ...factSourcesOf(host),
-    collect: createInventoryCollector(children),
+    collect: createInventoryCollector(host.units, children),
     output: {
       onLink: (state) => {
         const status = toAgentStatus(state, readHostProxies)

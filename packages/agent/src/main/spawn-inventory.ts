@@ -3,9 +3,10 @@ import process from 'node:process'
 import * as z from 'zod'
 import type { InventorySectionName } from '@drover/protocol'
 import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
-import { runProgram, toolPath } from '../host/real/exec.ts'
+import { runProgram } from '../host/real/exec.ts'
+import type { UnitsWriter } from '../host/units.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
-import { type ChildInvocation, childInvocation } from '../runner/child-process.ts'
+import { childInvocation } from '../runner/child-process.ts'
 
 const TIMEOUT_SECONDS = 60
 
@@ -22,44 +23,27 @@ const LineSchema = z.strictObject({ sections: z.looseObject({}), failed: z.recor
  * JSON.
  */
 export const createInventoryCollector = (
+  units: Pick<UnitsWriter, 'run'>,
   program: string,
 ): ((sections: readonly InventorySectionName[], fresh: boolean) => Promise<InventoryOutput>) => {
-  const systemdRun =
-    existsSync('/run/systemd/system') && process.geteuid?.() === 0 ? toolPath('systemd-run') : null
+  const canStartUnits = existsSync('/run/systemd/system') && process.geteuid?.() === 0
   return async (sections, fresh) => {
     const child = childInvocation(program, ['inventory', ...(fresh ? ['--fresh'] : []), ...sections])
-    const result = await runProgram({
-      ...commandOf(systemdRun, child),
-      timeoutMs: (TIMEOUT_SECONDS + 5) * 1000,
-    })
+    const [file, ...args] = child.command
+    const result = await (canStartUnits
+      ? units
+          .run({ ...child, title: 'inventory', limitSeconds: TIMEOUT_SECONDS, properties: ['Nice=10'] })
+          .catch((error: unknown) => ({ code: null, stdout: '', stderr: String(error) }))
+      : runProgram({ file, args, timeoutMs: TIMEOUT_SECONDS * 1000 }))
     const lines = result.stdout.trimEnd().split('\n')
     if (result.code !== 0 || lines.length !== 1) {
-      throw new Error(
-        `the inventory child ended with ${result.timedOut ? 'a timeout' : String(result.code)}: ${result.stderr.trim().slice(0, 400)}`,
-      )
+      const exit = result.code === null ? '' : ` with exit code ${String(result.code)}`
+      // One line, because `drover up` finds it in the journal by its first words.
+      const cause = result.stderr.trim().replaceAll(/\s+/g, ' ').slice(0, 400)
+      throw new Error(`the inventory failed${exit}: ${cause}`)
     }
     const read = parseJsonBytesAs(LineSchema, utf8(lines[0] ?? ''))
     if (!read.ok) throw new Error(`the inventory child returned something unexpected: ${read.reason}`)
     return read.value as InventoryOutput
-  }
-}
-
-const commandOf = (
-  systemdRun: string | null,
-  { command, setenv }: ChildInvocation,
-): { readonly file: string; readonly args: readonly string[] } => {
-  if (systemdRun === null) return { file: command[0], args: command.slice(1) }
-  const unit = [
-    '--quiet',
-    '--pipe',
-    '--wait',
-    '--collect',
-    '--service-type=exec',
-    `--property=RuntimeMaxSec=${String(TIMEOUT_SECONDS)}`,
-    '--property=Nice=10',
-  ]
-  return {
-    file: systemdRun,
-    args: [...unit, setenv, '--description=Drover inventory', '--', ...command],
   }
 }

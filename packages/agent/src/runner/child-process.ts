@@ -2,8 +2,7 @@
 export type ChildInvocation = {
   /** Node and its arguments. */
   readonly command: readonly [string, ...string[]]
-  /** An option for systemd-run. */
-  readonly setenv: string
+  readonly env: Readonly<Record<string, string>>
 }
 
 /**
@@ -16,5 +15,5 @@ export const childInvocation = (
   [name, ...args]: readonly [string, ...string[]],
 ): ChildInvocation => ({
   command: [process.execPath, '--min-semi-space-size=8', program, name, ...args],
-  setenv: `--setenv=NODE_COMPILE_CACHE=/run/drover/compile-cache/${name}`,
+  env: { NODE_COMPILE_CACHE: `/run/drover/compile-cache/${name}` },
 })

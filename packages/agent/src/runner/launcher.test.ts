@@ -13,8 +13,13 @@ const UNIT: UnitState = {
   invocation: '',
   stale: false,
 }
-const hostWith = (ran: string[][], unit: UnitState, code = 0): Parameters<typeof createUnitLauncher>[0] => ({
+const hostWith = (
+  ran: string[][],
+  unit: UnitState,
+  { code = 0, systemd = 'systemd 252 (252.39-1~deb12u2)' } = {},
+): Parameters<typeof createUnitLauncher>[0] => ({
   tools: {
+    read: async () => ({ code: 0, stdout: `${systemd}\n+PAM +AUDIT\n`, stderr: '', timedOut: false }),
     change: async (tool, args) => {
       ran.push([tool, ...args])
       return { code, stdout: '', stderr: 'refused', timedOut: false }
@@ -42,9 +47,20 @@ describe('createUnitLauncher', () => {
     ])
   })
 
+  it.each([
+    ['systemd 239 (239-82.el8)', false],
+    ['systemd 243', true],
+    ['something else', true],
+  ])('with %s, whether a step gets OOMPolicy is %s, and it keeps its sandbox', async (systemd, expected) => {
+    const ran: string[][] = []
+    await createUnitLauncher(hostWith(ran, UNIT, { systemd }), '/children.cjs').start(ID, 1)
+    expect(ran[0]?.includes('--property=OOMPolicy=stop')).toBe(expected)
+    expect(ran[0]).toContain('--property=LockPersonality=yes')
+  })
+
   it("the launcher's error includes systemd's output when a step's unit fails to start", async () => {
     await expect(
-      createUnitLauncher(hostWith([], UNIT, 1), '/children.cjs').start(ID, 1),
+      createUnitLauncher(hostWith([], UNIT, { code: 1 }), '/children.cjs').start(ID, 1),
     ).rejects.toMatchObject({
       code: 'step.tool',
       evidence: 'refused',

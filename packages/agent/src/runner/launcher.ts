@@ -40,14 +40,17 @@ const HARDENING_PROPERTIES = [
 
 /** Runs steps as transient systemd units. `program` is the path of children.cjs. */
 export const createUnitLauncher = (
-  host: { readonly tools: Pick<ToolsWriter, 'change'>; readonly units: Pick<UnitsReader, 'state'> },
+  host: { readonly tools: Pick<ToolsWriter, 'read' | 'change'>; readonly units: Pick<UnitsReader, 'state'> },
   program: string,
 ): Launcher => ({
   start: (id, limitMs) => {
-    const { command, setenv } = childInvocation(program, ['run-step', id.order, String(id.attempt)])
+    const { command, env } = childInvocation(program, ['run-step', id.order, String(id.attempt)])
     return runAsUnit(host.tools, {
       unit: stepUnitName(id),
-      options: ['--collect', setenv],
+      options: [
+        '--collect',
+        ...Object.entries(env).map(([name, value]) => `--setenv=${name}=${value}` as const),
+      ],
       properties: [
         ...UNIT_PROPERTIES,
         ...HARDENING_PROPERTIES,

@@ -73,7 +73,7 @@ describe('k3s.rotate for CAs', () => {
     await writeCas(root)
     const submitted: string[] = []
     const dying = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
-      if (name !== 'tools.change') return go()
+      if (name !== 'units.run') return go()
       submitted.push(textOf(root, `${next}/1/tls/server-ca.crt`), textOf(root, `${next}/1/tls/service.key`))
       if (submitted.length === 2) throw new Error('killed')
       return go()

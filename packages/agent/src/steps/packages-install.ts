@@ -11,7 +11,6 @@ import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { hasIscsiSessions, INITIATOR_FILE, readInitiatorName } from '../host/read/iscsi.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../host/read/packages.ts'
-import { runAsUnit } from '../host/run-as-unit.ts'
 import { runPackageCommand } from './packages/run-package-command.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
@@ -60,11 +59,10 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
     const evidence = output.slice(-20).join('\n')
     throw new DroverError('packages.failed', `couldn't install ${wanted.join(', ')}`, { evidence })
   }
-  await runAsUnit(host.tools, {
-    unit: 'drover-packages-module',
-    options: ['--wait', '--collect'],
-    properties: ['SuccessExitStatus=1'],
+  await host.units.run({
+    title: 'loading kernel modules',
     command: ['/sbin/modprobe', '--all', ...modules],
+    limitSeconds: 100,
   })
   await host.units.enable(unit)
   await ((await renameInitiator(host, context)) ? host.units.restart(unit) : host.units.start(unit))

@@ -46,7 +46,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { request, install } = context.params
   const manager = await readUpdatingManager(host)
   if (manager === null) throw new DroverError('packages.unsupported', UNSUPPORTED)
-  const listInstalled = (): Promise<string> => runUnconfined(host.tools, LIST_INSTALLED[manager])
+  const listInstalled = (): Promise<string> => runUnconfined(host, LIST_INSTALLED[manager])
   const noted = await host.files.text(PACKAGES_BEFORE)
   const before = noted?.startsWith(`${request}\n`) === true ? noted : `${request}\n${await listInstalled()}`
   await host.files.write(PACKAGES_BEFORE, before, 0o600)

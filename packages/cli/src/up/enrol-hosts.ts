@@ -136,6 +136,17 @@ const runJoin = async ({ host, line }: Join): Promise<string | CliError> => {
 const isReported = (host: HostResponse | undefined): boolean =>
   host?.online === true && Object.keys(host.inventory).length >= 3 && host.stale.length === 0
 
+/** The Drover agent has no way to send this error, so it is read from the journal. */
+const missingInventoryProblem = async (host: SshHost): Promise<CliError> => {
+  const { stdout } = await host.root.run(
+    "journalctl -u drover-agent -n 200 -o cat | grep -E '^(the |reading the )?inventory' | tail -n 1",
+  )
+  const cause = stdout.trim() === '' ? '' : `:${outputExcerpt({ stdout, stderr: '' })}`
+  return new CliError(1, `${host.label} is enrolled, but hasn't sent its inventory within 2 min${cause}`, {
+    remedy: `To see its log: ${rootCommandLine(host, 'journalctl -u drover-agent')}`,
+  })
+}
+
 /** Waits until the coordinator knows enough about each host to plan with it. */
 const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHost, string>) => {
   const began = io.now()
@@ -149,12 +160,7 @@ const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHo
     missing = [...ids.keys()].filter((ssh) => !isReported(hostOf(ssh)))
     if (missing.length === 0) return hostOf
     if (io.now() - began < INVENTORY_TIMEOUT_MS) continue
-    const problems = missing.map(
-      (ssh) =>
-        new CliError(1, `${ssh.label} is enrolled, but hasn't sent its inventory within 2 min`, {
-          remedy: `To see why: ${rootCommandLine(ssh, 'journalctl -u drover-agent')}`,
-        }),
-    )
+    const problems = await mapLimited(missing, MAX_PARALLEL_INSTALLS, missingInventoryProblem)
     throwProblems(session, problems, 'The hosts stay enrolled.')
   }
 }

@@ -1,6 +1,7 @@
 import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
 import { MIB } from '../disk-space.ts'
 import type { K3sFlag } from '../k3s/settings/flags.ts'
+import type { UnitProperty } from '../unit-properties.ts'
 
 export const DRILL_UNIT = 'drover-drill'
 
@@ -47,11 +48,11 @@ export const drillSeconds = ({ bytes }: Size): number => Math.min(2400, 300 + Ma
 export const drillUnitProperties = (
   snapshot: Size,
   liveFolders: readonly string[] = [],
-): readonly string[] => [
+): readonly UnitProperty[] => [
   'PrivateNetwork=yes',
   'ProtectSystem=strict',
   'TemporaryFileSystem=/etc/rancher /run /tmp /var',
-  ...liveFolders.map((folder) => `InaccessiblePaths=-${folder}`),
+  ...liveFolders.map((folder) => `InaccessiblePaths=-${folder}` as const),
   `BindPaths=${FOLDER}`,
   'ProtectHome=yes',
   'PrivateDevices=yes',

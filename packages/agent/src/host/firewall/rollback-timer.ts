@@ -1,4 +1,5 @@
 import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
+import { runAsUnit } from '../run-as-unit.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 import { isUnitStopped } from '../units.ts'
 import { FIREWALL_PATHS } from './paths.ts'
@@ -26,23 +27,15 @@ export const armRollbackTimer = async (
 ): Promise<void> => {
   await disarmRollbackTimer(host)
   await host.files.write(FIREWALL_PATHS.revert, transaction, 0o600)
-  const args = [
-    `--unit=${SERVICE}`,
-    '--collect',
-    '--quiet',
-    `--on-active=${String(windowMs)}ms`,
-    '--timer-property=AccuracySec=100ms',
-  ]
-  const ran = await host.tools.change('systemd-run', [
-    ...args,
-    '--',
-    'nft',
-    '-j',
-    '-f',
-    FIREWALL_LAYOUT.revert,
-  ])
-  if (ran.code !== 0)
+  await runAsUnit(host.tools, {
+    unit: SERVICE,
+    options: ['--collect', `--on-active=${String(windowMs)}ms`, '--timer-property=AccuracySec=100ms'],
+    properties: [],
+    command: ['nft', '-j', '-f', FIREWALL_LAYOUT.revert],
+  }).catch((error: unknown) => {
+    if (!(error instanceof DroverError)) throw error
     throw new DroverError('step.tool', "the rollback timer can't be started, so nothing was changed", {
-      evidence: ran.stderr,
+      evidence: error.evidence,
     })
+  })
 }

@@ -22,11 +22,15 @@ import { createHttpClient, createLoopbackClient } from './loopback.ts'
 import { probeEtcdPeer } from './probe-etcd-peer.ts'
 import { killProcess, readMounts, readProcesses } from './processes.ts'
 import { createFileReader } from './read-files.ts'
+import { runInUnit } from './run-in-unit.ts'
 import { setSysctl } from './set-sysctl.ts'
 import { runUnitVerb, readUnitLog, readUnitState, reloadUnits, runTool } from './systemd.ts'
 import { getUploadStatus, sendFile, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 import { k3sPrograms } from '../read/k3s-programs.ts'
+
+/** Its pause ignores a step's signal, because a command's files are needed until its unit has ended. */
+const SYSTEMD = { tools: { read: runTool, change: runTool }, units: { state: readUnitState }, pause: wait }
 
 /** Returns a request whose certificates are read from `data`. */
 const withCertificatesIn = (data: string, request: LoopbackRequest): LoopbackRequest => {
@@ -53,7 +57,13 @@ export const createRealHost = (
   const files = { ...createFileReader(''), ...createFileWriter('') }
   return createHostFromSubsystems({
     files,
-    units: { state: readUnitState, log: readUnitLog, ...createUnitActions(runUnitVerb), reload: reloadUnits },
+    units: {
+      state: readUnitState,
+      log: readUnitLog,
+      ...createUnitActions(runUnitVerb),
+      reload: reloadUnits,
+      run: (command) => runInUnit(SYSTEMD, command),
+    },
     tools: {
       has: async (tool) => toolPath(tool) !== null,
       read: (tool, args) => runTool(tool, args),

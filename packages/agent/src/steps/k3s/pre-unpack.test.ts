@@ -22,9 +22,9 @@ beforeEach(async () => {
   fixture.root = createFakeHostDir()
   unpack(K3S, 'old')
   const host = withHostOverrides(fakeHostAt(fixture.root), {
-    tools: {
-      change: async (_tool, args) => {
-        unpack(/K3S_DATA_DIR=(\S+)/.exec(args.join(' '))?.[1] ?? '', 'new')
+    units: {
+      run: async ({ env }) => {
+        unpack(env?.['K3S_DATA_DIR'] ?? '', 'new')
         return { code: 0, stdout: '', stderr: '', timedOut: false }
       },
     },

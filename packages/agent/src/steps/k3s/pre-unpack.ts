@@ -3,7 +3,6 @@ import { firstReleaseWith } from '@drover/protocol/systems'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
-import { runAsUnit } from '../../host/run-as-unit.ts'
 import { readSelinuxMode } from '../../host/read/selinux.ts'
 import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
@@ -36,16 +35,15 @@ export const preUnpackK3s = async (
 ): Promise<void> => {
   await removePreUnpackedK3s(host)
   if (firstReleaseWith('K3S_DATA_DIR', version) !== null || (await readSelinuxMode(host)) !== 'off') return
-  try {
-    await runAsUnit(host.tools, {
-      unit: 'drover-k3s-unpack',
-      options: ['--wait', '--collect', `--setenv=K3S_DATA_DIR=${STAGING_DIR}`],
-      properties: ['Nice=10', 'RuntimeMaxSec=300'],
-      command: [k3sPrograms(host).nextBinary, 'kubectl', 'version', '--client'],
-    })
-  } catch {
-    return removePreUnpackedK3s(host)
-  }
+  const { code } = await host.units.run({
+    title: 'unpacking k3s',
+    unit: 'drover-k3s-unpack',
+    command: [k3sPrograms(host).nextBinary, 'kubectl', 'version', '--client'],
+    env: { K3S_DATA_DIR: STAGING_DIR },
+    properties: ['Nice=10'],
+    limitSeconds: 300,
+  })
+  if (code !== 0) return removePreUnpackedK3s(host)
   if (await host.files.has(STAGING_DIR)) await host.files.write(STAGED_HASH_FILE, sha256, 0o644)
 }
 

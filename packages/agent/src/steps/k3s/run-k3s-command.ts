@@ -1,6 +1,5 @@
 import { DroverError, type ErrorCode } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
-import { runAsUnit } from '../../host/run-as-unit.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { poll } from '../../host/poll.ts'
 import { k3sPrograms } from '../../host/read/k3s-programs.ts'
@@ -28,15 +27,14 @@ const waitForEarlierRun = async (host: HostWriter, unit: string): Promise<void> 
  */
 export const runK3sCommand = async (host: HostWriter, { unit, args, fails }: K3sCommand): Promise<void> => {
   await waitForEarlierRun(host, unit)
-  try {
-    await runAsUnit(host.tools, {
-      unit,
-      options: ['--wait', '--collect'],
-      properties: ['WorkingDirectory=/', 'UMask=0077', `RuntimeMaxSec=${String(TIMEOUT_SECONDS)}`],
-      command: [k3sPrograms(host).binary, ...args],
-    })
-  } catch {
-    const { lines } = await host.units.log(unit, '')
-    throw new DroverError(fails.code, fails.message, { evidence: lines.slice(-40).join('\n') })
-  }
+  const { code, stdout, stderr } = await host.units.run({
+    title: `k3s ${args.slice(0, 2).join(' ')}`,
+    unit,
+    command: [k3sPrograms(host).binary, ...args],
+    properties: ['WorkingDirectory=/', 'UMask=0077'],
+    limitSeconds: TIMEOUT_SECONDS,
+  })
+  if (code === 0) return
+  const evidence = `${stdout}\n${stderr}`.trim().split('\n').slice(-40).join('\n')
+  throw new DroverError(fails.code, fails.message, { evidence })
 }

@@ -38,10 +38,10 @@ const runOrThrow = async (update: Update, wanted: PackageCommand, code: ErrorCod
 }
 
 const selectSecurityUpdates = async (
-  { tools }: HostWriter,
+  host: HostWriter,
   packages: readonly string[],
 ): Promise<readonly string[]> => {
-  const sources = parseSecuritySources(await runUnconfined(tools, APT_POLICY))
+  const sources = parseSecuritySources(await runUnconfined(host, APT_POLICY))
   if (sources.size === 0)
     throw new DroverError(
       'packages.sources',
@@ -49,7 +49,7 @@ const selectSecurityUpdates = async (
     )
   const selected: string[] = []
   for (let at = 0; at < packages.length; at += POLICY_BATCH) {
-    const policy = await runUnconfined(tools, [...APT_POLICY, ...packages.slice(at, at + POLICY_BATCH)])
+    const policy = await runUnconfined(host, [...APT_POLICY, ...packages.slice(at, at + POLICY_BATCH)])
     selected.push(...parsePackagesNewerIn(policy, sources))
   }
   return selected
@@ -61,14 +61,14 @@ const updateWithApt = async (update: Update): Promise<void> => {
   await runOrThrow(update, CONFIGURE_PENDING, null)
   await runOrThrow(update, REFRESH_SOURCES['apt-get'], 'packages.sources')
   await runOrThrow(update, FIX_DEPENDENCIES, null)
-  const all = parseAptUpgrades(await runUnconfined(host.tools, SIMULATE_APT_UPGRADE))
+  const all = parseAptUpgrades(await runUnconfined(host, SIMULATE_APT_UPGRADE))
   const command = aptUpgradeCommand(install === 'all' ? all : await selectSecurityUpdates(host, all))
-  const automatic = new Set((await runUnconfined(host.tools, [APT_MARK, 'showauto'])).split('\n'))
+  const automatic = new Set((await runUnconfined(host, [APT_MARK, 'showauto'])).split('\n'))
   // A newer version may repair a package that can't be configured. Without one, that is a failure.
   await runOrThrow(update, command ?? FIX_DEPENDENCIES, 'packages.upgrade')
   // Naming a package that nothing depends on marks it as manually installed, which hides it from autoremove.
   const named = all.filter((name) => automatic.has(name))
-  if (named.length > 0) await runUnconfined(host.tools, [APT_MARK, 'auto', ...named])
+  if (named.length > 0) await runUnconfined(host, [APT_MARK, 'auto', ...named])
 }
 
 const updateWithDnf = async (update: Update): Promise<void> => {

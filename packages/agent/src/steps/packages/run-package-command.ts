@@ -1,6 +1,7 @@
 import { DroverError, type StepKind } from '@drover/protocol'
 import { NONINTERACTIVE_ENV, type PackageCommand } from '../../core/package-commands.ts'
 import { parseLockFailure } from '../../core/parse/linux/package-output.ts'
+import type { UnitProperty } from '../../core/unit-properties.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { poll } from '../../host/poll.ts'
@@ -29,14 +30,14 @@ export type PackageOutcome = {
 const UNITS = Array.from({ length: 20 }, (_, at) => `drover-packages${at === 0 ? '' : `-${String(at + 1)}`}`)
 const LOCK_RETRY_MS = 5_000
 
-const propertiesOf = ({ title, limitSeconds }: PackageCommand): readonly string[] => [
+const propertiesOf = ({ title, limitSeconds }: PackageCommand): readonly UnitProperty[] => [
   `Description=Drover: ${title}`,
   `Environment=${NONINTERACTIVE_ENV.join(' ')}`,
   // Only a success leaves the unit active, which distinguishes it from a command that was stopped.
   'RemainAfterExit=yes',
   ...(limitSeconds === undefined
-    ? ['KillMode=process', 'OOMPolicy=continue']
-    : [`RuntimeMaxSec=${String(limitSeconds)}`]),
+    ? (['KillMode=process', 'OOMPolicy=continue'] as const)
+    : [`RuntimeMaxSec=${String(limitSeconds)}` as const]),
 ]
 
 const hasEnded = (state: UnitState | null): boolean =>

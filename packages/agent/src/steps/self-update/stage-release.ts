@@ -42,7 +42,7 @@ const downloadFile = async (host: HostWriter, context: Context, file: ReleaseFil
 const assertProgramsStart = async (host: HostWriter, { id }: Target): Promise<void> => {
   for (const program of ['agent.cjs', 'children.cjs']) {
     const command = [joinPath(STAGING_FOLDER, 'node'), joinPath(STAGING_FOLDER, program), '--version']
-    await runUnconfined(host.tools, command).catch((error: unknown) => {
+    await runUnconfined(host, command).catch((error: unknown) => {
       if (!(error instanceof DroverError) || error.code !== 'step.tool') throw error
       throw new DroverError('update.failed', `${program} of ${id} doesn't start`, {
         evidence: error.evidence,

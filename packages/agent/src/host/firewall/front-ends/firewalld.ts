@@ -21,7 +21,7 @@ const fileOf = (policy: FirewalldPolicy, suffix = ''): AbsolutePath =>
   absolutePath(`/etc/firewalld/policies/${policy}.xml${suffix}`)
 
 const run = (host: BaseHostWriter, ...args: readonly string[]): Promise<string> =>
-  runUnconfined(host.tools, ['firewall-cmd', ...args])
+  runUnconfined(host, ['firewall-cmd', ...args])
 
 const readOurs = async (host: BaseHostReader, policy: FirewalldPolicy): Promise<readonly string[]> =>
   parseFirewalldPolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
@@ -88,10 +88,5 @@ export const firewalld: FirewallFrontEnd = {
       for (const suffix of ['', '.old']) await host.files.remove(fileOf(policy, suffix))
   },
   turn: async (host, to) =>
-    void (await runUnconfined(host.tools, [
-      'systemctl',
-      to === 'on' ? 'enable' : 'disable',
-      '--now',
-      'firewalld',
-    ])),
+    void (await runUnconfined(host, ['systemctl', to === 'on' ? 'enable' : 'disable', '--now', 'firewalld'])),
 }

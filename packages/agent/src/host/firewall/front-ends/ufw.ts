@@ -27,7 +27,7 @@ const change = async (
   action: 'add' | 'delete',
   rules: readonly string[],
 ): Promise<void> => {
-  for (const rule of rules) await runUnconfined(host.tools, ['ufw', ...ufwArguments(action, rule)])
+  for (const rule of rules) await runUnconfined(host, ['ufw', ...ufwArguments(action, rule)])
 }
 
 /**
@@ -49,5 +49,5 @@ export const ufw: FirewallFrontEnd = {
       await change(host, 'delete', (await compare(host, [])).surplus)
   },
   turn: async (host, to) =>
-    void (await runUnconfined(host.tools, ['ufw', '--force', to === 'on' ? 'enable' : 'disable'])),
+    void (await runUnconfined(host, ['ufw', '--force', to === 'on' ? 'enable' : 'disable'])),
 }
