@@ -18,6 +18,9 @@ const PACKAGES = {
     'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross',
 } as const
 
+/** For lab hosts with their own kernel. Only the option `--guests` adds these. */
+const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
+
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {
   '--lab-only': [PACKAGES.lab, PACKAGES.packaging, PACKAGES.page],
@@ -30,7 +33,10 @@ const isInstalled = (name: string): boolean =>
     'install ok installed',
   )
 
-const wanted = (subset ?? Object.values(PACKAGES)).flatMap((names) => names.split(' '))
+const wanted = [
+  ...(subset ?? Object.values(PACKAGES)),
+  ...(process.argv.includes('--guests') ? [GUEST_PACKAGES] : []),
+].flatMap((names) => names.split(' '))
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')
 const missing = isDebian ? wanted.filter((name) => !isInstalled(name)) : []
 

@@ -23,6 +23,8 @@ export interface HostExtra {
   readonly what: string
   readonly why: string
   readonly when: 'always' | 'node' | 'k3sReal'
+  /** True if a guest doesn't need it. */
+  readonly onlyContainers?: true
   readonly files?: (needs: LabHostRequirements) => ExtraFile[]
   /** Symlinks to create, as a map from the path in the host to the target. */
   readonly links?: Readonly<Record<string, string>>
@@ -86,11 +88,16 @@ export const hostExtras: readonly HostExtra[] = [
     ],
   },
   {
-    what: 'addresses by systemd-networkd, kept while a cable is out',
+    what: 'addresses by systemd-networkd or NetworkManager, kept while a cable is out',
     why: 'an installer of Debian would have configured them; Debian keeps them without a carrier',
     when: 'always',
     files: ({ state, gateway }) =>
-      state.nics.map((nic, place) => networkFile(nic, place === 0 ? gateway : null)),
+      state.nics.map((nic, place) =>
+        (state.guest?.networkManager === true ? connectionFile : networkFile)(
+          nic,
+          place === 0 ? gateway : null,
+        ),
+      ),
   },
   {
     what: 'SSH host keys',
@@ -104,6 +111,7 @@ export const hostExtras: readonly HostExtra[] = [
       'nspawn mounts the cgroup v1 controllers read-only and kubelet makes groups in them; containers need shared mounts; ' +
       'a writable /sys makes networkd wait for a udev that no container runs',
     when: 'always',
+    onlyContainers: true,
     files: () => [{ path: '/etc/systemd/system/lab-prepare.service', text: prepareUnit }],
     links: { '/etc/systemd/system/sysinit.target.wants/lab-prepare.service': '../lab-prepare.service' },
   },
@@ -111,6 +119,7 @@ export const hostExtras: readonly HostExtra[] = [
     what: 'no start limit for k3s and k3s-agent',
     why: 'systemd refuses a sixth start within ten seconds, which tests reach on a fast machine and not on a slow one',
     when: 'always',
+    onlyContainers: true,
     files: () =>
       ['k3s', 'k3s-agent'].map((unit) => ({
         path: `/usr/lib/systemd/system/${unit}.service.d/40-lab.conf`,
@@ -121,6 +130,7 @@ export const hostExtras: readonly HostExtra[] = [
     what: '/var/lib/rancher on a real folder',
     why: 'the host stands on an overlay, and containerd cannot stack its own overlays on one',
     when: 'always',
+    onlyContainers: true,
     binds: [{ at: '/var/lib/rancher', of: 'folder' }],
   },
   {
@@ -146,6 +156,7 @@ export const hostExtras: readonly HostExtra[] = [
     what: 'containerd: restrict_oom_score_adj',
     why: "test machines lack CAP_SYS_RESOURCE, and runc ends with `can't get final child's PID from pipe: EOF` there",
     when: 'k3sReal',
+    onlyContainers: true,
     files: () => [
       {
         path: `${beforeK3s}/agent/etc/containerd/config-v3.toml.d/50-lab.toml`,
@@ -160,6 +171,7 @@ export const hostExtras: readonly HostExtra[] = [
       'as /etc/rancher/k3s/config.yaml.d is where Drover writes. The service writes it, so that the host check ' +
       'finds the setting also before an install',
     when: 'always',
+    onlyContainers: true,
     files: () =>
       ['k3s', 'k3s-agent'].map((unit) => ({
         path: `/usr/lib/systemd/system/${unit}.service.d/45-lab-cgroup-v1.conf`,
@@ -176,10 +188,9 @@ export const hostExtras: readonly HostExtra[] = [
 
 /** Selects the additions that apply to a host. */
 export function hostExtrasFor(needs: LabHostRequirements): HostExtra[] {
-  return hostExtras.filter(
-    ({ when }) =>
-      when === 'always' || (when === 'node' && needs.node) || (when === 'k3sReal' && needs.k3sReal),
-  )
+  return hostExtras
+    .filter(({ onlyContainers }) => onlyContainers !== true || needs.state.guest === undefined)
+    .filter(({ when }) => when === 'always' || needs[when])
 }
 
 function networkFile(nic: PluggedNic, gateway: string | null): ExtraFile {
@@ -188,5 +199,15 @@ function networkFile(nic: PluggedNic, gateway: string | null): ExtraFile {
   return {
     path: join('/etc/systemd/network', `10-${nic.name}.network`),
     text: `${[...lines, 'ConfigureWithoutCarrier=yes', 'IgnoreCarrierLoss=yes'].join('\n')}\n`,
+  }
+}
+
+function connectionFile(nic: PluggedNic, gateway: string | null): ExtraFile {
+  const address = [nic.address, ...(gateway === null ? [] : [stripPrefixLength(gateway)])].join(',')
+  const connection = `[connection]\nid=${nic.name}\ntype=ethernet\ninterface-name=${nic.name}\n`
+  return {
+    path: `/etc/NetworkManager/system-connections/${nic.name}.nmconnection`,
+    text: `${connection}[ipv4]\nmethod=manual\naddress1=${address}\n[ipv6]\nmethod=link-local\n`,
+    mode: 0o600,
   }
 }

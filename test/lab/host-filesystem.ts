@@ -1,6 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stdoutOrThrow, runCommand, runOrThrow } from './command.ts'
+import { createGuestDisk } from './guest/disk.ts'
 import { hostExtrasFor, type ExtraFile, type HostExtra, type LabHostRequirements } from './host-extras.ts'
 import { writeHostState } from './lab-state.ts'
 import { labHostFolder } from './paths.ts'
@@ -17,9 +18,12 @@ export interface HostFilesystemSpec {
   readonly copyOf?: string
 }
 
-/** Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer. */
+/**
+ * Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer.
+ * A guest's disk is then made from that root.
+ */
 export async function createHostFilesystem(plan: HostFilesystemSpec): Promise<void> {
-  const { name } = plan.needs.state
+  const { name, guest } = plan.needs.state
   const folder = labHostFolder(plan.lab, name)
   for (const part of ['upper', 'work', 'root', 'folders']) {
     mkdirSync(join(folder, part), { recursive: true, mode: 0o755 })
@@ -30,6 +34,7 @@ export async function createHostFilesystem(plan: HostFilesystemSpec): Promise<vo
   await runOrThrow(['mount', '-t', 'overlay', `drover-lab-${name}`, '-o', layers, join(folder, 'root')])
   for (const path of plan.without) rmSync(join(folder, 'root', path), { recursive: true, force: true })
   for (const extra of hostExtrasFor(plan.needs)) await addExtra(folder, extra, plan)
+  if (guest !== undefined) await createGuestDisk(folder, plan.image, guest)
 }
 
 const COPY_ATTEMPTS = 5

@@ -1,4 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
+import type { GuestSpec } from './guest/image.ts'
 import type { Bridge, LabHostState, PluggedNic } from './lab-state.ts'
 import { firstBridge, withLastAddressPart } from './network.ts'
 import type { DebianSuite } from './root-image.ts'
@@ -14,6 +15,8 @@ export interface NicSpec {
 /** Describes a lab host to create. */
 export interface HostSpec {
   readonly name: string
+  /** Boots a QEMU guest instead of a container. */
+  readonly guest?: GuestSpec
   /** Defaults to one NIC on the first bridge. The default route uses the first NIC. */
   readonly nics?: readonly NicSpec[]
   /** 32 hex digits. Defaults to a random ID, or to the source host's ID with `copyOf`. */
@@ -24,13 +27,13 @@ export interface HostSpec {
   readonly node?: boolean
   /** Adds what a real k3s needs in a lab host. */
   readonly k3sReal?: boolean
-  /** The Debian release. Defaults to bookworm. */
+  /** The Debian release. Defaults to bookworm for a container, and to trixie for a guest. */
   readonly suite?: DebianSuite
   /** Extra Debian packages to preinstall, e.g. `keepalived`. */
   readonly installed?: readonly string[]
   /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without?: readonly string[]
-  /** Another lab host, powered off or idle, whose files and machine-id are cloned. */
+  /** Another container, powered off or idle, whose files and machine-id are cloned. */
   readonly copyOf?: string
 }
 
@@ -59,7 +62,13 @@ export function resolveHostSpec(
     mac: nic.mac ?? stableMac(`${lab} ${index} ${position}`),
   })
   const machineId = spec.machineId ?? copied ?? randomBytes(16).toString('hex')
-  return { name: spec.name, index, machineId, nics: nics.map(plug) }
+  return {
+    name: spec.name,
+    index,
+    machineId,
+    nics: nics.map(plug),
+    ...(spec.guest === undefined ? {} : { guest: spec.guest }),
+  }
 }
 
 function addressOf(nic: NicSpec, bridges: readonly Bridge[], index: number): string {

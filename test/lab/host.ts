@@ -1,15 +1,15 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stdoutOrThrow, runCommand, type ExecOptions, type ExecResult } from './command.ts'
-import { cgroupPids, createJoinableCgroup } from './cgroups.ts'
-import { createPowerControl, type PowerControl } from './host-power.ts'
+import { createGuestMachine } from './guest/machine.ts'
+import { createContainerMachine } from './container-machine.ts'
+import { consoleFile, HOST_PATH, type PowerControl } from './machine.ts'
 import type { LabHostState } from './lab-state.ts'
 import { stripPrefixLength, runInNamespace } from './network.ts'
 import { labHostFolder } from './paths.ts'
-import { cgroupExecPrefix } from './vantage.ts'
 
-/** A lab host: a container with its own systemd, filesystem and NICs. */
+/** A lab host with its own systemd, filesystem and NICs: a container, or a QEMU guest with its own kernel. */
 export interface Host extends PowerControl {
   readonly name: string
   /** Address of the first NIC, without prefix. */
@@ -17,12 +17,12 @@ export interface Host extends PowerControl {
   readonly machineId: string
   /**
    * The host's root directory on this machine. It doesn't include the running host's `/run`, `/tmp` or
-   * `/proc`.
+   * `/proc`. A guest's is empty, because its files are on its disk.
    */
   readonly root: string
   /** Path of the host's console log. */
   readonly console: string
-  /** Returns the PID of the host's init on this machine, or undefined if the host is off. */
+  /** Returns the PID of the host's init or QEMU on this machine, or undefined if the host is off. */
   leader(): number | undefined
   /** Runs a command in the running host. A non-zero exit code doesn't throw, and 124 means a timeout. */
   exec(argv: readonly string[], options?: ExecOptions): Promise<ExecResult>
@@ -32,11 +32,11 @@ export interface Host extends PowerControl {
   must(script: string, options?: ExecOptions): Promise<string>
   /** Starts a long-running command in the host. */
   spawn(argv: readonly string[], options?: SpawnOptions): ChildProcess
-  /** Writes a file atomically, creating parent directories. Also works while the host is off. */
+  /** Writes a file atomically, creating parent directories. Also works while a container is off. */
   writeFile(path: string, data: string | Uint8Array, mode?: number): Promise<void>
-  /** Reads a file as UTF-8. Also works while the host is off. */
+  /** Reads a file as UTF-8. Also works while a container is off. */
   readFile(path: string): Promise<string>
-  /** Returns a unit's journal across all boots. Also works while the host is off. */
+  /** Returns a unit's journal across all boots. Also works while a container is off. */
   journal(unit: string): Promise<string>
   /** Takes down the host's link to a bridge until `linkUp` is called, even across reboots. */
   linkDown(bridge: string): Promise<void>
@@ -44,19 +44,31 @@ export interface Host extends PowerControl {
   linkUp(bridge: string): Promise<void>
 }
 
-const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 /** Creates the handle for a lab host whose directory already exists. */
 export function createHostHandle(lab: string, state: LabHostState): Host {
   const folder = labHostFolder(lab, state.name)
   const root = join(folder, 'root')
-  const leader = initPidFinder(lab, state.name)
+  const {
+    leader,
+    enter: enterMachine,
+    ...power
+  } = state.guest === undefined
+    ? createContainerMachine(lab, state)
+    : createGuestMachine(lab, state, state.guest)
   const enter = (argv: readonly string[], options: ExecOptions = {}): string[] => {
-    const pid = leader()
-    if (pid === undefined) throw new Error(`host ${state.name} is off`)
+    if (leader() === undefined) throw new Error(`host ${state.name} is off`)
     const env = Object.entries(options.env ?? {}).map(([key, value]) => `${key}=${value}`)
-    const inside = ['env', '-i', '-C', options.cwd ?? '/root', path, 'HOME=/root', 'LANG=C.UTF-8', ...env]
-    const group = cgroupExecPrefix(createJoinableCgroup(lab, `${state.name}.exec`))
-    return [...group, 'nsenter', '-t', String(pid), '-a', '--', ...inside, ...argv]
+    const inside = [
+      'env',
+      '-i',
+      '-C',
+      options.cwd ?? '/root',
+      HOST_PATH,
+      'HOME=/root',
+      'LANG=C.UTF-8',
+      ...env,
+    ]
+    return enterMachine([...inside, ...argv])
   }
   const exec = async (argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> => {
     const { env: _env, cwd: _cwd, ...others } = options
@@ -67,18 +79,17 @@ export function createHostHandle(lab: string, state: LabHostState): Host {
   // Runs a command in the host, or in a chroot of its filesystem if the host is off.
   const execOrChroot = async (argv: readonly string[], options?: ExecOptions): Promise<string> => {
     const result =
-      leader() === undefined
+      leader() === undefined && state.guest === undefined
         ? await runCommand(['chroot', root, ...argv], options)
         : await exec(argv, options)
     return stdoutOrThrow(argv, result)
   }
-  const power = createPowerControl({ lab, state, leader, exec })
   return {
     name: state.name,
     address: stripPrefixLength(state.nics[0]?.address ?? ''),
     machineId: state.machineId,
     root,
-    console: join(folder, 'console.log'),
+    console: consoleFile(lab, state.name),
     leader,
     exec,
     sh,
@@ -98,26 +109,6 @@ export function createHostHandle(lab: string, state: LabHostState): Host {
     ...power,
     linkDown: (bridge) => setCable(lab, state, { bridge, plugged: false }),
     linkUp: (bridge) => setCable(lab, state, { bridge, plugged: true }),
-  }
-}
-
-/**
- * Returns a function that finds the host's init: the process with PID 1 in a PID namespace directly below
- * ours.
- */
-function initPidFinder(lab: string, host: string): () => number | undefined {
-  const isLeader = (pid: number): boolean => {
-    const [, ids = ''] = /^NSpid:\t(.*)$/m.exec(statusOf(pid)) ?? []
-    return /^\d+\t1$/.test(ids) && /^Name:\tsystemd$/m.test(statusOf(pid))
-  }
-  return () => cgroupPids(lab, host).find(isLeader)
-}
-
-function statusOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/status`, 'utf8')
-  } catch {
-    return ''
   }
 }
 

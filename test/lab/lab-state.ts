@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { GuestSpec } from './guest/image.ts'
 import { labHostFolder, labFolder, labsRootFolder } from './paths.ts'
 
 /** A virtual switch in the lab. The lab's router has an address on it and forwards traffic for its hosts. */
@@ -42,6 +43,7 @@ export interface LabHostState {
   readonly index: number
   readonly machineId: string
   readonly nics: readonly PluggedNic[]
+  readonly guest?: GuestSpec
 }
 
 export const currentProcessOwner = (): LabOwner => ({

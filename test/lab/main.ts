@@ -19,6 +19,7 @@ npm run lab -- boot HOST            boots a host that is off
   -o json       list and status as JSON
   --node        up: gives the hosts the Node that the stand-in for k3s needs
   --k3s-real    up: gives the hosts what a real k3s needs in a lab
+  --guest       up: makes the first host a QEMU guest with its own kernel
   -h, --help    this text
 `
 
@@ -27,6 +28,7 @@ const options = {
   output: { type: 'string', short: 'o', default: 'wide' },
   node: { type: 'boolean', default: false },
   'k3s-real': { type: 'boolean', default: false },
+  guest: { type: 'boolean', default: false },
   all: { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h', default: false },
 } as const
@@ -62,7 +64,11 @@ const commands: Readonly<Record<string, (parseCommandLine: CommandLine) => Promi
     const needs = { node: values.node, k3sReal: values['k3s-real'] }
     const lab = await openLab({
       name: values.lab,
-      hosts: names.map((name) => ({ name, ...needs })),
+      hosts: names.map((name, place) => ({
+        name,
+        ...needs,
+        ...(values.guest && place === 0 ? { guest: {} } : {}),
+      })),
       say: printLine,
     })
     lab.keep()

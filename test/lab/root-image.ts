@@ -10,10 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { nativeArch } from '../../scripts/package/runtime.ts'
 import { aptMirror } from './apt-mirror.ts'
 import { runCommand, runOrThrow } from './command.ts'
 import { withFileLock } from './file-lock.ts'
+import { bootstrapGuest, finishGuestImage, guestPackages, type GuestSpec } from './guest/image.ts'
 import { labCacheFolder } from './paths.ts'
+import { unmountAll } from './teardown.ts'
 
 /** The Debian releases available for lab hosts. */
 export type DebianSuite = 'bookworm' | 'trixie'
@@ -55,6 +58,7 @@ const RECIPE_VERSION = 2
 export interface RootImageSpec {
   readonly suite?: DebianSuite
   readonly installed?: readonly string[]
+  readonly guest?: GuestSpec
 }
 
 /**
@@ -62,46 +66,47 @@ export interface RootImageSpec {
  * takes about a minute, and later calls use the cache.
  */
 export async function ensureRootImage(
-  { suite = 'bookworm', installed = [] }: RootImageSpec = {},
+  { guest, suite = guest === undefined ? 'bookworm' : 'trixie', installed = [] }: RootImageSpec = {},
   log: (line: string) => void = () => {},
 ): Promise<string> {
-  const all = [...packages, ...installed]
+  const all = [...packages, ...installed, ...(guest === undefined ? [] : guestPackages(guest))]
   const hash = createHash('sha256')
     .update(JSON.stringify({ suite, packages: all, besideRoot: ETCD_PACKAGE, recipe: RECIPE_VERSION }))
     .digest('hex')
     .slice(0, 16)
   const image = join(labCacheFolder(), hash)
   if (existsSync(image)) return join(image, 'root')
-  await withFileLock(join(labCacheFolder(), 'image.lock'), async () => {
+  await withFileLock(`${image}.lock`, async () => {
     if (existsSync(image)) return
-    log(`building the root image of the lab hosts, ${suite} (once, a minute or two)`)
-    removeUnfinished()
-    const unfinished = join(labCacheFolder(), `unfinished-${process.pid}`)
-    await debootstrap(unfinished, suite, all)
-    await extractEtcd(join(unfinished, 'root'))
-    generalizeImage(join(unfinished, 'root'))
+    log(`building the root image of the lab hosts, ${suite} (once, some minutes)`)
+    const unfinished = `${image}.unfinished`
+    const root = join(unfinished, 'root')
+    await unmountAll(unfinished)
+    rmSync(unfinished, { recursive: true, force: true })
+    await debootstrap(root, { suite, all, guest })
+    generalizeImage(root)
+    if (guest !== undefined) await finishGuestImage(root, guest)
     renameSync(unfinished, image)
   })
   return join(image, 'root')
 }
 
-async function debootstrap(folder: string, suite: DebianSuite, all: readonly string[]): Promise<void> {
-  mkdirSync(folder, { recursive: true, mode: 0o755 })
-  const argv = ['debootstrap', '--variant=minbase', `--include=${[...all, ETCD_PACKAGE].join(',')}`]
-  const result = await runCommand([...argv, suite, join(folder, 'root'), aptMirror(suite)], {
-    timeoutMs: 15 * 60_000,
-  })
-  if (result.code === 0) return
-  const log = `${result.stdout}\n${result.stderr}`.trim().split('\n').slice(-12).join('\n')
-  rmSync(folder, { recursive: true, force: true })
-  throw new Error(`debootstrap ended with ${result.code}; its last lines:\n${log}`)
-}
-
-// Deletes partly built images. The caller holds the image lock, so no other process can still be building
-// one.
-function removeUnfinished(): void {
-  const names = readdirSync(labCacheFolder()).filter((name) => name.startsWith('unfinished-'))
-  for (const name of names) rmSync(join(labCacheFolder(), name), { recursive: true, force: true })
+async function debootstrap(
+  root: string,
+  { suite, all, guest }: { suite: DebianSuite; all: readonly string[]; guest: GuestSpec | undefined },
+): Promise<void> {
+  mkdirSync(root, { recursive: true, mode: 0o755 })
+  // The stand-in doesn't run on another architecture, because it needs this machine's Node.js.
+  const withEtcd = guest?.arch === undefined || guest.arch === nativeArch()
+  const include = [...all, ...(withEtcd ? [ETCD_PACKAGE] : [])]
+  const args = ['--variant=minbase', `--include=${include.join(',')}`, suite, root, aptMirror(suite)]
+  const argv = guest === undefined ? ['debootstrap', ...args] : bootstrapGuest(root, guest, args)
+  const result = await runCommand(argv, { timeoutMs: 60 * 60_000 })
+  if (result.code !== 0) {
+    const log = `${result.stdout}\n${result.stderr}`.trim().split('\n').slice(-12).join('\n')
+    throw new Error(`debootstrap ended with ${result.code}; its last lines:\n${log}`)
+  }
+  if (withEtcd) await extractEtcd(root)
 }
 
 /** Copies the etcd binary out of the image and purges its package. */

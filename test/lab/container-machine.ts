@@ -1,30 +1,15 @@
-import { spawn } from 'node:child_process'
-import { closeSync, openSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { runOrThrow, type ExecOptions, type ExecResult } from './command.ts'
-import { cgroupPids, killCgroup, signalProcess } from './cgroups.ts'
+import { runCommand, runOrThrow, type ExecOptions, type ExecResult } from './command.ts'
+import { cgroupPids, createJoinableCgroup, killCgroup, signalProcess } from './cgroups.ts'
 import type { LabHostState } from './lab-state.ts'
-import { labHostFolder, labFolder } from './paths.ts'
-
-/** Power controls of a lab host. */
-export interface PowerControl {
-  /** Simulates a power cut. Every process in the host is dead when this resolves. */
-  powerCut(): Promise<void>
-  /**
-   * Boots a powered-off host from its existing files. Returns the milliseconds until systemd and the network
-   * were up.
-   */
-  boot(): Promise<number>
-  /** Reboots the host cleanly. */
-  reboot(): Promise<number>
-  /** Shuts the host down cleanly. */
-  shutdown(): Promise<void>
-}
+import { consoleTail, HOST_PATH, type Machine, type PowerControl, spawnWithConsole } from './machine.ts'
+import { labFolder } from './paths.ts'
+import { cgroupExecPrefix } from './vantage.ts'
 
 /** The parts of a lab host that its power controls need. */
-export interface PowerTarget {
+interface PowerTarget {
   readonly lab: string
   readonly state: LabHostState
   readonly leader: () => number | undefined
@@ -41,7 +26,21 @@ const WAIT_FOR_BOOT_SCRIPT = `up() {
 }
 until up "$@"; do sleep 0.03; done`
 
-export function createPowerControl(host: PowerTarget): PowerControl {
+/** Controls a systemd-nspawn container. */
+export function createContainerMachine(lab: string, state: LabHostState): Machine {
+  const leader = initPidFinder(lab, state.name)
+  const enter: Machine['enter'] = (argv) => {
+    const pid = leader()
+    if (pid === undefined) throw new Error(`host ${state.name} is off`)
+    const group = cgroupExecPrefix(createJoinableCgroup(lab, `${state.name}.exec`))
+    return [...group, 'nsenter', '-t', String(pid), '-a', '--', ...argv]
+  }
+  const exec: PowerTarget['exec'] = async (argv, options) =>
+    runCommand(enter(['env', '-i', HOST_PATH, ...argv]), options)
+  return { leader, enter, ...createPowerControl({ lab, state, leader, exec }) }
+}
+
+function createPowerControl(host: PowerTarget): PowerControl {
   const supervisorGroup = `${host.state.name}.keeper`
   const isOn = (): boolean => cgroupPids(host.lab, supervisorGroup).length > 0
   return {
@@ -60,7 +59,8 @@ export function createPowerControl(host: PowerTarget): PowerControl {
     boot: async () => {
       if (isOn()) throw new Error(`host ${host.state.name} is on`)
       const startedAt = performance.now()
-      await waitForBoot(host, startSupervisor(host))
+      const supervisor = ['sh', SUPERVISOR_SCRIPT, 'keep', labFolder(host.lab), host.state.name]
+      await waitForBoot(host, spawnWithConsole(host.lab, host.state.name, supervisor))
       return Math.round(performance.now() - startedAt)
     },
     reboot: async () => {
@@ -97,9 +97,9 @@ async function waitForBoot(host: PowerTarget, ended: () => boolean, previousInit
   const argv = ['sh', '-c', WAIT_FOR_BOOT_SCRIPT, 'sh', ...nics.map((nic) => nic.name)]
   for (const limit = Date.now() + BOOT_TIMEOUT_MS; ; await delay(20)) {
     if (Date.now() > limit)
-      throw new Error(`host ${name} does not boot; its console says:\n${consoleTail(host)}`)
+      throw new Error(`host ${name} does not boot; its console says:\n${consoleTail(host.lab, name)}`)
     if (ended())
-      throw new Error(`host ${name} ended while it booted; its console says:\n${consoleTail(host)}`)
+      throw new Error(`host ${name} ended while it booted; its console says:\n${consoleTail(host.lab, name)}`)
     const pid = host.leader()
     if (pid === undefined || pid === previousInitPid) continue
     try {
@@ -117,25 +117,22 @@ async function killHost({ lab, state }: PowerTarget): Promise<void> {
   await runOrThrow(['sh', SUPERVISOR_SCRIPT, 'unplug', labFolder(lab), state.name])
 }
 
-// Starts the host's supervisor script, detached because a lab may outlive this process. Returns a function
-// that reports whether it has exited.
-function startSupervisor({ lab, state }: PowerTarget): () => boolean {
-  const log = openSync(join(labHostFolder(lab, state.name), 'console.log'), 'a')
-  const child = spawn('sh', [SUPERVISOR_SCRIPT, 'keep', labFolder(lab), state.name], {
-    detached: true,
-    stdio: ['ignore', log, log],
-    cwd: '/',
-    env: { PATH: process.env['PATH'], SYSTEMD_NSPAWN_API_VFS_WRITABLE: 'yes', LANG: 'C.UTF-8' },
-  })
-  closeSync(log)
-  child.unref()
-  return () => child.exitCode !== null || child.signalCode !== null
+/**
+ * Returns a function that finds the host's init: the process with PID 1 in a PID namespace directly below
+ * ours.
+ */
+function initPidFinder(lab: string, host: string): () => number | undefined {
+  const isLeader = (pid: number): boolean => {
+    const [, ids = ''] = /^NSpid:\t(.*)$/m.exec(statusOf(pid)) ?? []
+    return /^\d+\t1$/.test(ids) && /^Name:\tsystemd$/m.test(statusOf(pid))
+  }
+  return () => cgroupPids(lab, host).find(isLeader)
 }
 
-function consoleTail({ lab, state }: PowerTarget): string {
-  return readFileSync(join(labHostFolder(lab, state.name), 'console.log'), 'utf8')
-    .trim()
-    .split('\n')
-    .slice(-15)
-    .join('\n')
+function statusOf(pid: number): string {
+  try {
+    return readFileSync(`/proc/${pid}/status`, 'utf8')
+  } catch {
+    return ''
+  }
 }
