@@ -1,20 +1,15 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { runCommand, runOrThrow } from './command.ts'
 import { captureHostFingerprint, type HostFingerprint, leftoversOfK3s } from './drover/host-fingerprint.ts'
 import { waitForJournalRecord } from './drover/journal-triggers.ts'
-import { prepareK3sBinary } from './drover/k3s-binary.ts'
-import { createLaptop, type Laptop } from './drover/laptop.ts'
-import { parseReadmeTour } from './drover/read-tour.ts'
+import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import type { Host } from './host.ts'
-import { type Lab, openLab } from './lab.ts'
+import type { Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }
-const ARCHIVE = `dist/drover-${version}-linux-amd64.tar.gz`
-const NAMES = ['one', 'two', 'three'] as const
+const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
+  version: string
+}
 
 const fingerprintOf = (host: Host): Promise<HostFingerprint> =>
   captureHostFingerprint(host, { without: ['/root'] })
@@ -22,58 +17,30 @@ const fingerprintOf = (host: Host): Promise<HostFingerprint> =>
 describe.skipIf(skipOrFail())(
   'the README tour, typed on a laptop, with the third host behind a jump host',
   () => {
-    const blocks = parseReadmeTour(readFileSync(`${root}README.md`, 'utf8'))
-    const [build = '', unpack = '', up = '', use = '', uninstall = ''] = blocks
-    /** Each block runs in a new shell, which needs the PATH of the installation again. */
-    const inShell = (block: string): string => `${/^export PATH=.*$/m.exec(unpack)?.[0] ?? ''}\n${block}`
-    const work = `/tmp/drover-tour-${String(process.pid)}`
+    let tour: QuickStart
     let lab: Lab
-    let laptop: Laptop
     let bare: readonly HostFingerprint[] = []
-    let building: Promise<string>
 
     beforeAll(async () => {
-      building = runOrThrow(['sh', '-euc', `${build.trim()} -- --fast`], { cwd: root, timeoutMs: 280_000 })
-      building.catch(() => undefined)
-      const k3s = await prepareK3sBinary(work)
-      process.stdout.write(`tour: on ${k3s.description}\n`)
-      lab = await openLab({
-        name: `tour-${String(process.pid)}`,
-        hosts: NAMES.map((name) => ({ name, node: !k3s.isReal, k3sReal: k3s.isReal })),
-      })
-      laptop = createLaptop(lab, { home: `${work}/home`, k3s })
-      await Promise.all(lab.hosts().map((host) => laptop.trust(host)))
+      tour = await openQuickStart({ name: 'tour', hosts: ['one', 'two', 'three'].map((name) => ({ name })) })
+      lab = tour.lab
+      const { laptop } = tour
       laptop.configureSsh('Host 10.0.0.13\n  ProxyJump root@10.0.0.12')
       await laptop.block('ip daddr 10.0.0.13')
       // The first login creates /run/motd.dynamic.
       await Promise.all(lab.hosts().map(({ address }) => laptop.must(`ssh root@${address} true`)))
       bare = await Promise.all(lab.hosts().map(fingerprintOf))
     })
-    afterAll(async () => {
-      await lab.close()
-      await runCommand(['rm', '-rf', work])
-    })
+    afterAll(() => tour.close())
 
-    test('the README tour has exactly the code blocks that this test runs', () => {
-      expect(blocks.map((block) => block.split(' ').slice(0, 2).join(' '))).toEqual([
-        'npm run',
-        'mkdir -p',
-        'drover up',
-        'kubectl get',
-        'drover delete',
-      ])
-    })
-
-    test('the archive builds, and its drover command runs where it is unpacked', async () => {
-      await building
-      mkdirSync(`${laptop.home}/dist`)
-      symlinkSync(`${root}${ARCHIVE}`, `${laptop.home}/${ARCHIVE}`)
-      expect(await laptop.must(`${unpack}drover --version`)).toContain(version)
+    test('the first block installs the drover command and puts it on the PATH', async () => {
+      expect(await tour.type(tour.blocks.install)).toContain('Installed')
+      expect(await tour.type('drover --version')).toContain(version)
     })
 
     test("`drover up` asks once, and completes although the coordinator's host reboots midway", async () => {
       const since = Date.now()
-      const terminal = laptop.onTerminal(inShell(`${up.trim()} ${laptop.k3sOptions}`))
+      const terminal = tour.typeOnTerminal(tour.blocks.up)
       await terminal.answer(/Go ahead\? \[y\/N\]/, 'y\n')
       await terminal.answer(/Approved\. Run/, '')
       await waitForJournalRecord({ host: lab.host('one'), kind: 'k3s.start', type: 'RECEIVED', since })
@@ -85,7 +52,7 @@ describe.skipIf(skipOrFail())(
     })
 
     test('kubectl and drover work from the laptop', async () => {
-      const stdout = await laptop.must(inShell(use))
+      const stdout = await tour.type(tour.blocks.use)
       expect(stdout.match(/^(?:one|two|three) +Ready/gm)).toHaveLength(3)
       expect(stdout).toContain('API up')
     })
@@ -98,7 +65,9 @@ describe.skipIf(skipOrFail())(
     })
 
     test('the uninstall commands restore all three hosts to their original state', async () => {
-      expect(await laptop.must(inShell(uninstall))).toMatch(/run run-[a-z2-7]{16} done\nDone: \d+ steps? in /)
+      expect(await tour.type(tour.blocks.uninstall)).toMatch(
+        /run run-[a-z2-7]{16} done\nDone: \d+ steps? in /,
+      )
       const after = await Promise.all(lab.hosts().map(fingerprintOf))
       expect(after.map((now, at) => leftoversOfK3s(bare[at] ?? [], now))).toEqual([[], [], []])
     })

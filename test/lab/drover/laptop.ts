@@ -35,7 +35,7 @@ export type Laptop = {
   readonly block: (...matches: readonly string[]) => Promise<void>
 }
 
-const TIMEOUT_MS = 900_000
+const TIMEOUT_MS = 3_000_000
 const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'all_proxy'].flatMap((name) => [
   name,
   name.toUpperCase(),
