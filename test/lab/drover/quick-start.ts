@@ -44,10 +44,13 @@ const makeClone = async (clone: string, fresh: boolean): Promise<void> => {
 }
 
 /** The lab reaches no registry, so the laptop's npm runs on this machine's network, with its settings. */
-const provideNpm = (home: string): void => {
+const provideNpm = (home: string, fresh: boolean): void => {
   const settings = Object.entries(process.env)
     .filter(([name]) => /^(?:PATH|\w+_proxy)$/i.test(name))
     .map(([name, value = '']) => `${name}=${value}`)
+  // pnpm would reinstall a shared checkout's packages if its store had moved.
+  if (!fresh)
+    settings.push(`XDG_DATA_HOME=${process.env['XDG_DATA_HOME'] ?? join(homedir(), '.local/share')}`)
   const npm = ['nsenter', `--net=/proc/${String(process.pid)}/ns/net`, 'env', ...settings, 'npm']
   writeFileSync(join(home, 'bin/npm'), `#!/bin/sh\nexec ${shellLine(npm)} "$@"\n`, { mode: 0o755 })
   if (existsSync(join(homedir(), '.npmrc'))) symlinkSync(join(homedir(), '.npmrc'), join(home, '.npmrc'))
@@ -80,7 +83,7 @@ export const openQuickStart = async ({
   const laptop = createLaptop(lab, { home: join(work, 'home'), k3s })
   await Promise.all(lab.hosts().map((host) => laptop.trust(host)))
   await makeClone(join(laptop.home, 'drover'), freshClone)
-  provideNpm(laptop.home)
+  provideNpm(laptop.home, freshClone)
   const state = join(work, 'shell-state')
   writeFileSync(state, 'cd ~/drover\n')
   const inShell = (text: string): string =>
