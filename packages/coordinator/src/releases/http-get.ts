@@ -38,5 +38,5 @@ export const readResponseText = async (response: IncomingMessage): Promise<strin
 export const describeFetchError = (error: unknown, limitMs: number): string => {
   if (error instanceof Error && ['TimeoutError', 'AbortError'].includes(error.name))
     return `no answer within ${String(limitMs / 1000)} s`
-  return error instanceof Error ? error.message.slice(0, 200) || 'no connection' : 'no connection'
+  return error instanceof Error ? error.message.slice(0, 400) || 'no connection' : 'no connection'
 }

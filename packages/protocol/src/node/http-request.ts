@@ -8,6 +8,7 @@ import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { type ProxySettings, proxyFor } from '../net/proxy.ts'
+import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
 import { proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
 
 /** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
@@ -36,8 +37,8 @@ const sendChunks = async (request: ClientRequest, chunks: Chunks): Promise<void>
 }
 
 /**
- * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates normally. Redirects are
- * not followed.
+ * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates against Node's and the
+ * system's CAs. Redirects are not followed.
  */
 export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
   const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
@@ -48,7 +49,7 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
     const sent = begin(url, { ...way, method, headers, ca, timeout: timeoutMs, signal }, resolve)
     sent.setTimeout(timeoutMs) // The option doesn't reach the socket of a tunnel.
     sent.on('timeout', () => sent.destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)))
-    sent.on('error', reject)
+    sent.on('error', (error) => reject(ca === undefined ? explainUnknownCa(error) : error))
     if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
     else sent.end(body)
   })
@@ -63,6 +64,7 @@ const httpsTransport = async (
   url: URL,
   { proxies, headers, signal, timeoutMs, ca }: HttpRequestOptions,
 ): Promise<Transport> => {
+  if (ca === undefined) trustSystemCas()
   const socket = await tunnelIfProxied(
     url,
     proxies,
@@ -78,6 +80,7 @@ const httpsTransport = async (
 const httpTransport = (url: URL, { proxies, headers }: HttpRequestOptions): Transport => {
   const proxy = proxyFor(url, proxies)
   if (proxy === null) return { way: { agent: false }, headers }
+  if (proxy.secure) trustSystemCas()
   const login = proxyAuthorization(proxy)
   return {
     way: {

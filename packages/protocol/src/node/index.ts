@@ -26,6 +26,7 @@ export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenPart
 export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
 export { tunnelIfProxied } from './tunnel.ts'
 export { sendHttpRequest } from './http-request.ts'
+export { trustSystemCas } from './system-cas.ts'
 export { followRedirects, isInsecureUrl } from './follow-redirects.ts'
 export {
   encodeBackupHeader,

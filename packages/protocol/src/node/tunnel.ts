@@ -7,6 +7,7 @@ import {
   type ProxyServer,
   formatProxyUrl,
 } from '../net/proxy.ts'
+import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
 
 /** The proxy and destination of a tunnel. Only the proxy resolves the destination's name. */
 export type TunnelOptions = {
@@ -29,6 +30,7 @@ export const openTunnel = ({ proxy, url, signal }: TunnelOptions): Promise<Socke
   new Promise((resolve, reject) => {
     const { host, port } = proxy
     const to = `${url.hostname}:${url.port === '' ? '443' : url.port}`
+    if (proxy.secure) trustSystemCas()
     const socket = proxy.secure ? connectTls({ host, port, servername: host }) : connect({ host, port })
     let received = Buffer.alloc(0)
     const finish = (fault: string | null): void => {
@@ -40,7 +42,7 @@ export const openTunnel = ({ proxy, url, signal }: TunnelOptions): Promise<Socke
     }
     const abort = (): void => finish("didn't connect in time")
     const closed = (): void => finish(`hung up on the way to ${to}`)
-    const failed = (error: Error): void => finish(`can't be reached: ${error.message}`)
+    const failed = (error: Error): void => finish(`can't be reached: ${explainUnknownCa(error).message}`)
     const onData = (bytes: Buffer): void => {
       received = Buffer.concat([received, bytes])
       const end = received.indexOf('\r\n\r\n')

@@ -1,4 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
+import { trustSystemCas } from '@drover/protocol/node'
 import type { Client, CustomTypesConfig } from 'pg'
 import type { PostgresTarget } from './parse-url.ts'
 import { decodeText } from './text-encoding.ts'
@@ -18,6 +19,7 @@ const tlsOptionsOf = ({ host, sslMode, tls }: PostgresTarget): ConnectionOptions
 }
 
 const connectWith = async (target: PostgresTarget, ssl: ConnectionOptions | false): Promise<Client> => {
+  if (ssl !== false && ssl.rejectUnauthorized === true && ssl.ca === undefined) trustSystemCas()
   // Imported here, so that a coordinator on SQLite never loads it.
   const { default: pg } = await import('pg')
   const { INT8, NUMERIC, TEXT } = pg.types.builtins

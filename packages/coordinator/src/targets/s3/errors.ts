@@ -91,12 +91,14 @@ export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverErr
 
 /** Names the cause of a request that got no complete response. */
 export const connectionErrorOf = (error: unknown, host: string): DroverError => {
-  const { code = '', message, name } = error as NodeJS.ErrnoException
+  const { code = '', message, name, cause } = error as NodeJS.ErrnoException
   const unreachable = (reason: string): DroverError =>
     new DroverError('target.unreachable', `${host} can't be reached: ${reason}`)
   if (name === 'AbortError') return unreachable('it is too slow to respond')
   if (/CERT|UNABLE_TO_VERIFY/.test(code))
-    return unreachable(`its certificate isn't trusted (${message}); for a private CA, use --ca-file FILE`)
+    return unreachable(
+      `its certificate isn't trusted (${cause instanceof Error ? cause.message : message}); for a private CA, use --ca-file FILE`,
+    )
   if (message.includes('wrong version number'))
     return unreachable(`it doesn't speak HTTPS; to send requests without TLS, use --endpoint http://${host}`)
   return unreachable(message.slice(0, 200) || code)
