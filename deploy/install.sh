@@ -660,6 +660,7 @@ uninstall() {
   systemctl daemon-reload
   systemctl reset-failed drover-agent.service 2>/dev/null || true
   rm -rf "$CURRENT" "$RELEASES" "$RUN_DIR" "$RESTART_MARK" "$CONFIG_DIR/agent.json" "$PROXY_FILE" "$RELEASE_KEY_FILE"
+  rm -f /etc/needrestart/conf.d/drover.conf
   [ -L /opt/drover ] || rm -rf /opt/drover
   remove_recovery_command
   remove_state
