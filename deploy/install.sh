@@ -259,6 +259,8 @@ check_system() {
   [ "$(uname -s)" = Linux ] || fault "this system is $(uname -s); the Drover agent needs Linux"
   [ "$ARCH" != none ] || fault "this machine is $(uname -m); the Drover agent supports x86_64 and aarch64"
   [ -d /run/systemd/system ] || fault 'systemd is not the init system'
+  systemd=$(systemctl --version 2>/dev/null | sed -n '1s/^systemd \([0-9][0-9]*\).*/\1/p')
+  [ "${systemd:-239}" -ge 239 ] || fault "systemd $systemd is too old; the Drover agent needs 239 or newer"
   if command -v getconf >/dev/null 2>&1; then
     glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null || true)
     case $glibc in

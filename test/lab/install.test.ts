@@ -361,12 +361,14 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
       await bare.must(
         'mount -t tmpfs -o size=20m none /opt; mount -o bind /etc/systemd/system /etc/systemd/system; mount -o remount,bind,ro /etc/systemd/system; mv /usr/bin/ip /usr/bin/ip.away; mv /bin/gzip /bin/gzip.away',
       )
+      await bare.writeFile('/usr/sbin/systemctl', "#!/bin/sh\necho 'systemd 237'\n", 0o755)
       const { code, stderr } = await script(bare, LINE(), token('good'))
       await bare.must(
-        'mv /usr/bin/ip.away /usr/bin/ip; mv /bin/gzip.away /bin/gzip; umount /opt /etc/systemd/system',
+        'rm /usr/sbin/systemctl; mv /usr/bin/ip.away /usr/bin/ip; mv /bin/gzip.away /bin/gzip; umount /opt /etc/systemd/system',
       )
       expect(code).toBe(1)
       for (const fault of [
+        'systemd 237 is too old',
         'has 20 MB free',
         '/etc/systemd/system cannot be written to',
         'ip is missing (package iproute2)',
