@@ -30,7 +30,7 @@ const section = (step: AnyStep): string => `## ${step.kind}
 
 ${step.summary}
 
-- Class: ${step.class(step.example)}; consent on the host: ${step.consent}; times out after ${String(step.timeout / 1000)} s
+- Class: ${step.class(step.example)}; consent on the host: ${step.consent}; times out after ${String(step.timeout / 1000)} s without progress
 - If it fails: ${undoOf(step)}
 - Secrets sent with it, encrypted to the host: ${step.secrets(step.example).join(', ') || 'none'}
 - Touches: ${

@@ -45,7 +45,9 @@ export {
   type ClusterViewPatch,
   splitFactsBySource,
   STALE_AFTER_MS,
+  etcdStaleAfterMs,
 } from './view.ts'
+export { maxDurationMs, TIME_LIMITS_MS } from './time-limits.ts'
 export {
   REQUESTS,
   type RequestKind,

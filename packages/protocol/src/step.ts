@@ -3,6 +3,7 @@ import type { HostId, Ms } from './ids.ts'
 import { once } from './once.ts'
 import type { Message } from './message.ts'
 import type { View, ClusterViewPatch } from './view.ts'
+import { TIME_LIMITS_MS } from './time-limits.ts'
 
 /**
  * How disruptive a step is, which determines what may run concurrently. Only one `disrupt`, `membership` or
@@ -53,6 +54,7 @@ export type StepDefinition<K extends string, P, R> = {
   readonly effect: (view: View, host: HostId, params: P) => ClusterViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
+  /** How long the step may go without progress. With progress, it may last `maxDurationMs` of this. */
   readonly timeout: Ms
   readonly undo: 'undoes' | { readonly irreversible: Message }
   /** One sentence for the reference page. */
@@ -62,7 +64,11 @@ export type StepDefinition<K extends string, P, R> = {
 }
 
 /** A step definition whose schemas are built on first use, to save memory. */
-type LazyStepDefinition<K extends string, P, R> = Omit<StepDefinition<K, P, R>, 'params' | 'result'> & {
+type LazyStepDefinition<K extends string, P, R> = Omit<
+  StepDefinition<K, P, R>,
+  'params' | 'result' | 'timeout'
+> & {
+  readonly timeout?: Ms
   readonly params: () => z.ZodType<P>
   readonly result: () => z.ZodType<R>
 }
@@ -73,6 +79,7 @@ export const defineStep = <const K extends string, P, R>(
 ): StepDefinition<K, P, R> => {
   const [params, result] = [once(definition.params), once(definition.result)]
   return Object.freeze({
+    timeout: TIME_LIMITS_MS.step,
     ...definition,
     get params() {
       return params()

@@ -124,6 +124,8 @@ export type HostView = {
    */
   readonly own: SelfReportedFacts
   readonly seenAt: Time | null
+  /** How long the host took to read those facts. */
+  readonly readMs?: number | undefined
   /** Facts about the host from other sources. A key is omitted if no source reports it. */
   readonly external: Partial<ExternalFacts>
 }
@@ -149,3 +151,9 @@ export type ClusterViewPatch = {
  * membership change, when servers report every second.
  */
 export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const
+
+/**
+ * The age at which a server's etcd status is stale during a membership change. Facts are as old as the start
+ * of their read, so on a slow host they age by two reads before the next ones arrive.
+ */
+export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs

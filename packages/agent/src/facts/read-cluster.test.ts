@@ -171,7 +171,12 @@ describe('createKubeApiPoller', () => {
 
   it('polling the API server returns null when /readyz times out', async () => {
     handlers['/readyz'] = () => undefined
-    expect(await read()).toBeNull()
+    expect(await createKubeApiPoller({ url, tls: folder }, 50)()).toBeNull()
+  })
+
+  it('an API server that answers after seconds is ready', async () => {
+    handlers['/readyz'] = (response) => void setTimeout(() => response.end('ok'), 2200)
+    expect(await read()).toMatchObject({ ready: true, nodes: [{ name: 'one' }] })
   })
 
   it("rejects a server certificate that the cluster's CA didn't sign", async () => {

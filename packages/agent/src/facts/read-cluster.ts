@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { Agent, request } from 'node:https'
-import { DRAINED_LABEL, type ObservedNode } from '@drover/protocol'
+import { DRAINED_LABEL, type ObservedNode, TIME_LIMITS_MS } from '@drover/protocol'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
 import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import { parseVoterConditions } from '../core/parse/kubernetes/voter-conditions.ts'
@@ -23,7 +23,6 @@ const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=${encodeURIComponent(DRAINED_LABEL)}`
 /** Matches the interval at which k3s updates the EtcdIsVoter condition. */
 const VOTERS_CACHE_MS = 15_000
-const TIMEOUT_MS = 2_000
 const MAX_BODY_BYTES = 8_388_608
 
 /** The URL of a server's Kubernetes API, and the folder with k3s's admin credentials. */
@@ -33,7 +32,7 @@ export type KubeApiEndpoint = { readonly url: string; readonly tls: string }
 export type KubeApiStatus = { readonly ready: boolean; readonly nodes: readonly ObservedNode[] | null }
 
 /**
- * Queries this host's API server. Returns null if it doesn't respond within 2 s or its certificate isn't the
+ * Queries this host's API server. Returns null if it doesn't respond in time or its certificate isn't the
  * cluster's. `refresh` bypasses cached values.
  */
 export type KubeApiPoller = (refresh?: boolean) => Promise<KubeApiStatus | null>
@@ -43,9 +42,12 @@ type ApiResponse = { readonly status: number; readonly body: string }
 
 /**
  * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
- * connection.
+ * connection. Each request gets `timeoutMs`, and a poll twice that, so that the other facts stay fresh.
  */
-export const createKubeApiPoller = (source: KubeApiEndpoint): KubeApiPoller => {
+export const createKubeApiPoller = (
+  source: KubeApiEndpoint,
+  timeoutMs: number = TIME_LIMITS_MS.response,
+): KubeApiPoller => {
   let agent: Agent | null = null
   let voters: { readonly at: number; readonly conditions: ReadonlyMap<string, boolean> } = {
     at: Number.NEGATIVE_INFINITY,
@@ -57,8 +59,12 @@ export const createKubeApiPoller = (source: KubeApiEndpoint): KubeApiPoller => {
     if (credentials === null) return null
     // Created on first use, so that hosts that aren't servers needn't load HTTP.
     const httpAgent = (agent ??= new Agent({ keepAlive: true, maxSockets: 1, timeout: 60_000 }))
-    const get = (path: string, accept: string): Promise<ApiResponse | null> =>
-      sendRequest({ url: source.url + path, accept, credentials, agent: httpAgent })
+    const endsAt = performance.now() + 2 * timeoutMs
+    const get = (path: string, accept: string): Promise<ApiResponse | null> => {
+      const leftMs = Math.max(0, Math.min(timeoutMs, Math.ceil(endsAt - performance.now())))
+      const signal = AbortSignal.timeout(leftMs)
+      return sendRequest({ url: source.url + path, accept, credentials, agent: httpAgent, signal })
+    }
     const ready = await get('/readyz', 'text/plain')
     if (ready === null) return null
     if (ready.status !== 200) return { ready: false, nodes: null }
@@ -127,6 +133,7 @@ type ApiRequest = {
   readonly accept: string
   readonly credentials: Credentials
   readonly agent: Agent
+  readonly signal: AbortSignal
 }
 
 const sendRequest = (apiRequest: ApiRequest): Promise<ApiResponse | null> =>
@@ -135,7 +142,7 @@ const sendRequest = (apiRequest: ApiRequest): Promise<ApiResponse | null> =>
       ...apiRequest.credentials,
       agent: apiRequest.agent,
       headers: { accept: apiRequest.accept },
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: apiRequest.signal,
     }
     const sent = request(apiRequest.url, options, (response) => {
       const chunks: Buffer[] = []

@@ -72,19 +72,22 @@ export const createHostFactsReader = ({
   }
   return async (refresh) => {
     if (refresh) cache.clear()
-    const read = await Promise.all(
-      OWN_FACT_NAMES.map(async (name): Promise<[string, unknown]> => [
+    const pending = new Map(
+      OWN_FACT_NAMES.map((name) => [
         name,
-        await cached(name, CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS, () => readFact(name)),
+        cached(name, CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS, () => readFact(name)),
       ]),
     )
-    const facts = Object.fromEntries(read) as ReportedFacts
-    return {
-      facts,
-      cluster: isApiExpected(facts)
+    // The API is asked while etcd is, so that their delays don't add up.
+    const readCluster = async (): Promise<KubeApiStatus | null> =>
+      isApiExpected((await pending.get('k3s')) as ReportedFacts['k3s'])
         ? ((await cached('cluster', DEFAULT_CACHE_MS, () => cluster(refresh))) as KubeApiStatus | null)
-        : null,
-    }
+        : null
+    const [read, status] = await Promise.all([
+      Promise.all([...pending].map(async ([name, value]) => [name, await value] as const)),
+      readCluster(),
+    ])
+    return { facts: Object.fromEntries(read) as ReportedFacts, cluster: status }
   }
 }
 
@@ -92,4 +95,4 @@ export const createHostFactsReader = ({
 export const readFacts = (tools: ReadFactsOptions): Promise<HostPollResult> =>
   createHostFactsReader(tools)(true)
 
-const isApiExpected = ({ k3s }: ReportedFacts): boolean => k3s?.role === 'server' && isK3sRunning(k3s)
+const isApiExpected = (k3s: ReportedFacts['k3s']): boolean => k3s?.role === 'server' && isK3sRunning(k3s)

@@ -11,7 +11,7 @@ import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { withTimeout } from '../resident/shared/with-timeout.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import { type CheckResult, type HostContext, type K3sCheck, type K3sContext, unknown } from './check.ts'
-import { ADMISSION_TIMEOUT_MS, createAdmissionCheck } from './checks/admission.ts'
+import { createAdmissionCheck } from './checks/admission.ts'
 import { checkApi, createEndpointCheck } from './checks/api.ts'
 import { checkBoot } from './checks/boot.ts'
 import { createComponentsCheck } from './checks/components.ts'
@@ -24,12 +24,14 @@ import { createWritesCheck } from './checks/writes.ts'
 import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
 import type { HealthProbes } from './probes.ts'
+import { createWarmUp, type WarmUp } from './warm-up.ts'
 
 /**
  * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`
- * leaves time to report within the 20 s that the coordinator waits.
+ * leaves time to report within the 20 s that the coordinator waits. `timeout` outlasts the admission check's
+ * request.
  */
-const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 20_000, request: 16_000, notify: 200 }
+const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, request: 16_000, notify: 200 }
 
 const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components']
 
@@ -79,6 +81,7 @@ export type HealthMonitorOptions = {
 type State = HealthMonitorOptions & {
   readonly runners: Readonly<Record<HealthCheck, CheckRunner>>
   readonly k3sChecks: ReturnType<typeof createK3sChecks>
+  readonly warmUp: WarmUp
   /** Null outside a cluster. */
   role: Role | null
   upSince: number | null
@@ -107,9 +110,10 @@ const readK3sContext = async (context: HostContext, time: Pick<K3sContext, 'now'
 }
 
 const runK3sChecks = async (state: State, context: HostContext, isRequested: boolean): Promise<void> => {
-  const { runners } = state
+  const { runners, warmUp } = state
   const { host, role } = context
   await runners.k3s.run(async () => ({ ...(await state.diagnoseK3s(host, role)), graceMs: 0 }), isRequested)
+  warmUp.observe(runners.k3s.result(), state.monotonic())
   const checks = state.k3sChecks.filter(([name]) => runsOn(role, name))
   if (runners.k3s.result()?.status !== 'passed') {
     state.upSince = null
@@ -121,7 +125,10 @@ const runK3sChecks = async (state: State, context: HostContext, isRequested: boo
   let shared: Promise<K3sContext> | undefined
   await Promise.all(
     checks.map(([name, check]) =>
-      runners[name].run(async () => check(await (shared ??= readK3sContext(context, time))), isRequested),
+      runners[name].run(
+        async () => warmUp.excuse(await check(await (shared ??= readK3sContext(context, time))), now),
+        isRequested,
+      ),
     ),
   )
 }
@@ -148,10 +155,7 @@ const createRunners = (
   options: Omit<Parameters<typeof createCheckRunner>[0], 'timeoutMs'>,
 ): State['runners'] =>
   Object.fromEntries(
-    HEALTH_CHECKS.map((name) => {
-      const timeoutMs = name === 'admission' ? ADMISSION_TIMEOUT_MS + 2_000 : TIMING.timeout
-      return [name, createCheckRunner({ ...options, timeoutMs })]
-    }),
+    HEALTH_CHECKS.map((name) => [name, createCheckRunner({ ...options, timeoutMs: TIMING.timeout })]),
   ) as State['runners']
 
 const readStartTime = async (host: HostReader): Promise<number | undefined> =>
@@ -173,7 +177,14 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
     }, TIMING.notify)
   }
   const runners = createRunners({ monotonic, onChange, onMiss })
-  const state: State = { ...options, runners, k3sChecks: createK3sChecks(), role: null, upSince: null }
+  const state: State = {
+    ...options,
+    runners,
+    k3sChecks: createK3sChecks(),
+    warmUp: createWarmUp(),
+    role: null,
+    upSince: null,
+  }
   const round = (isRequested: boolean): Promise<void> => {
     lastRoundAt = monotonic()
     return runRound(state, isRequested).catch((error: unknown) => {

@@ -1,4 +1,4 @@
-import { K3S_LAYOUT, type Role } from '@drover/protocol'
+import { K3S_LAYOUT, type Role, TIME_LIMITS_MS } from '@drover/protocol'
 import type * as z from 'zod'
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader } from '../host/host.ts'
@@ -26,8 +26,6 @@ export const API_CREDENTIALS = {
   agent: credentials(AGENT_FOLDER, 'client-k3s-controller'),
 } as const
 
-export const API_TIMEOUT_MS = 5_000
-
 /** Thrown by a check that can't tell, because the Kubernetes API doesn't give it what it needs. */
 export class ApiUnavailableError extends Error {}
 
@@ -48,7 +46,7 @@ export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: 
     probes.request({
       ...API_CREDENTIALS[role],
       url: url + path,
-      timeoutMs: API_TIMEOUT_MS,
+      timeoutMs: TIME_LIMITS_MS.response,
       maxBytes: 1_048_576,
       ...options,
     })

@@ -1,4 +1,4 @@
-import { ETCD_PORTS, K3S_LAYOUT } from '@drover/protocol'
+import { ETCD_PORTS, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { type EtcdCount, parseEtcdCount } from '../core/parse/etcd/count.ts'
 import { parseEtcdHealth } from '../core/parse/etcd/gateway.ts'
 import { type EtcdListMember, parseEtcdMembers } from '../core/parse/etcd/members.ts'
@@ -11,7 +11,7 @@ import { type AbsolutePath, absolutePath } from './path.ts'
 /** A request to save a snapshot of this host's etcd member to a new file. `onBytes` reports progress. */
 export type EtcdSnapshotRequest = { readonly to: AbsolutePath; readonly onBytes: (bytes: number) => void }
 
-/** Read-only queries to this host's etcd member. They return null if it doesn't respond within 2 s. */
+/** Read-only queries to this host's etcd member. They return null if it doesn't respond in time. */
 export type EtcdReader = {
   /** Returns the etcd member's status. Both voters and learners answer this query. */
   readonly status: () => Promise<EtcdStatus | null>
@@ -30,11 +30,11 @@ export type EtcdReader = {
    */
   readonly createRevision: (key: string) => Promise<number | null>
   /**
-   * Counts Kubernetes objects, waiting up to 5 s. A `linearizable` read succeeds only once this member has
-   * caught up with the leader. Any other read uses the member's local data.
+   * Counts Kubernetes objects. A `linearizable` read succeeds only once this member has caught up with the
+   * leader. Any other read uses the member's local data.
    */
   readonly countObjects: (linearizable: boolean) => Promise<EtcdCount | null>
-  /** Returns true if another member responds at its peer URL within one second. */
+  /** Returns true if another member responds at its peer URL in time. */
   readonly canReachPeer: (peer: string) => Promise<boolean>
 }
 
@@ -71,13 +71,14 @@ export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
 }
 
 const TLS = `${K3S_LAYOUT.data}/server/tls/etcd`
-const TIMEOUT_MS = 2_000
-/** The timeout for reads that the leader must confirm, which slow disks can delay. */
-const LINEARIZABLE_TIMEOUT_MS = 5_000
 /** The key prefix of all Kubernetes objects. */
 const OBJECT_KEY_PREFIX = '/registry/'
 
-const gatewayRequest = (path: string, wanted: object, timeoutMs = TIMEOUT_MS): LoopbackRequest => ({
+const gatewayRequest = (
+  path: string,
+  wanted: object,
+  timeoutMs: number = TIME_LIMITS_MS.response,
+): LoopbackRequest => ({
   url: `https://127.0.0.1:${String(ETCD_PORTS.gateway)}${path}`,
   ca: absolutePath(`${TLS}/server-ca.crt`),
   cert: absolutePath(`${TLS}/client.crt`),
@@ -101,7 +102,7 @@ export const ETCD_SNAPSHOT_REQUEST: LoopbackRequest = gatewayRequest('/v3/mainte
 
 const HEALTH: LoopbackRequest = {
   url: `http://127.0.0.1:${String(ETCD_PORTS.metrics)}/health`,
-  timeoutMs: TIMEOUT_MS,
+  timeoutMs: TIME_LIMITS_MS.response,
 }
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
@@ -159,7 +160,7 @@ export const createEtcdReader = (loopback: LoopbackClient): Omit<EtcdReader, 'ca
         count_only: true,
         ...(linearizable ? {} : { serializable: true }),
       }
-      return query(gatewayRequest('/v3/kv/range', wanted, LINEARIZABLE_TIMEOUT_MS), parseEtcdCount)
+      return query(gatewayRequest('/v3/kv/range', wanted), parseEtcdCount)
     },
   }
 }

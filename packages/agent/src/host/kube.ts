@@ -1,4 +1,4 @@
-import { DRAINED_LABEL, K3S_LAYOUT } from '@drover/protocol'
+import { DRAINED_LABEL, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
 import { type HostSubsystem } from './subsystem.ts'
@@ -23,21 +23,21 @@ export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client
 
 export type KubeReader = {
   /**
-   * Sends a GET request to the API, asking for a Table if `isTable`. Returns null if there is no response
-   * within 5 s.
+   * Sends a GET request to the API, asking for a Table if `isTable`. Returns null if there is no response in
+   * time.
    */
   readonly get: (
     identity: KubeIdentity,
     path: `/${string}`,
     isTable?: boolean,
   ) => Promise<LoopbackResponse | null>
-  /** Sends a GET request to the API as the cluster admin. Returns null if there is no response within 5 s. */
+  /** Sends a GET request to the API as the cluster admin. Returns null if there is no response in time. */
   readonly getAsAdmin: (
     path: '/readyz' | '/version' | `/api/v1/nodes/${string}`,
   ) => Promise<LoopbackResponse | null>
   /** Returns a Node's cordon state, or null if the API request fails. */
   readonly node: (name: string) => Promise<NodeCordonState | null>
-  /** Returns true if the kubelet reports healthy within 2 s. */
+  /** Returns true if the kubelet reports healthy in time. */
   readonly isKubeletHealthy: () => Promise<boolean>
 }
 
@@ -59,10 +59,10 @@ export type KubeChange = {
 }
 
 export type KubeWriter = KubeReader & {
-  /** Changes an object as the cluster admin. Returns null if there is no response within 5 s. */
+  /** Changes an object as the cluster admin. Returns null if there is no response in time. */
   readonly change: (change: KubeChange) => Promise<LoopbackResponse | null>
-  /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
-  readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>
+  /** Runs this host's k3s kubectl as the cluster admin, by default with the time limit of any program. */
+  readonly kubectl: (args: readonly string[], timeoutMs?: number) => Promise<RunResult>
   /**
    * Asks the k3s server to change the cluster-wide token or Secrets encryption config. Returns null on
    * timeout.
@@ -83,14 +83,14 @@ const AS_ADMIN = {
   ca: absolutePath(`${TLS}/server-ca.crt`),
   cert: absolutePath(`${TLS}/client-admin.crt`),
   key: absolutePath(`${TLS}/client-admin.key`),
-  timeoutMs: 5000,
+  timeoutMs: TIME_LIMITS_MS.response,
 } as const
 
 const AS_KUBELET = {
   ca: absolutePath(`${K3S_LAYOUT.data}/agent/server-ca.crt`),
   cert: KUBELET_CERTIFICATE,
   key: absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.key`),
-  timeoutMs: 5000,
+  timeoutMs: TIME_LIMITS_MS.response,
 } as const
 
 /**
@@ -115,7 +115,7 @@ export const buildChangeRequest = ({ method, path, body }: KubeChange): Loopback
 /** The size limit of an API response, enough for several hundred pods with their metadata. */
 const MAX_LIST_BYTES = 4_194_304
 
-const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: 2000 } as const
+const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: TIME_LIMITS_MS.response } as const
 
 const DRAINED_LABEL_PATTERN = new RegExp(`"${DRAINED_LABEL}"\\s*:`)
 

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { type HostCertificates, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { type HostCertificates, type Role, k3sUnitFileOf, k3sUnitOf, TIME_LIMITS_MS } from '@drover/protocol'
 import { connect } from 'node:tls'
 import { CERTIFICATE_FILES } from '../core/k3s/certificates.ts'
 import { absolutePath } from '../host/path.ts'
@@ -7,7 +7,6 @@ import type { CollectorContext } from './collector.ts'
 import { readText } from './read-text.ts'
 
 /** A short timeout is enough, because the local API server responds either immediately or not at all. */
-const TIMEOUT_MS = 2_000
 
 /**
  * Returns the TLS certificate served on a local port, or null. k3s renews it separately from its files, so
@@ -21,7 +20,7 @@ const fetchServedCertificate = (port: number): Promise<X509Certificate | null> =
       socket.destroy()
       resolve(certificate)
     }
-    socket.setTimeout(TIMEOUT_MS, () => end(null))
+    socket.setTimeout(TIME_LIMITS_MS.response, () => end(null))
     socket.on('error', () => end(null))
     socket.on('close', () => end(null))
     socket.on('secureConnect', () => end(socket.getPeerX509Certificate() ?? null))

@@ -2,6 +2,7 @@ import { Resolver } from 'node:dns'
 import { statfs } from 'node:fs'
 import { connect } from 'node:net'
 import { promisify } from 'node:util'
+import { TIME_LIMITS_MS } from '@drover/protocol'
 import { createTcpDialer } from '@drover/protocol/node'
 import { createHttpClient } from '../host/real/loopback.ts'
 import type { DnsOutcome, HealthProbes } from '../health/probes.ts'
@@ -17,7 +18,7 @@ const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DnsOutcome>> = {
 /** Each query has its own resolver, so that no answer comes from a cache. */
 const resolve: HealthProbes['resolve'] = (server, name) =>
   new Promise((done) => {
-    const resolver = new Resolver({ timeout: 700, tries: 2 })
+    const resolver = new Resolver({ timeout: 1_500, tries: 2 })
     resolver.setServers([server])
     resolver.resolve4(name, (error) =>
       done(error === null ? 'resolved' : (OUTCOME_BY_ERROR_CODE[error.code ?? ''] ?? 'noAnswer')),
@@ -29,7 +30,7 @@ const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0'
 
 const pingGrpc: HealthProbes['pingGrpc'] = (path) =>
   new Promise((done) => {
-    const socket = connect({ path, timeout: 5_000 })
+    const socket = connect({ path, timeout: TIME_LIMITS_MS.response })
     const end = (hasResponded: boolean): void => {
       done(hasResponded)
       socket.destroy()

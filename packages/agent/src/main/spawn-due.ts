@@ -1,10 +1,8 @@
 import process from 'node:process'
-import { type HostId, ScheduleNameSchema, TimeSchema } from '@drover/protocol'
+import { type HostId, ScheduleNameSchema, TimeSchema, TIME_LIMITS_MS } from '@drover/protocol'
 import * as z from 'zod'
 import type { DueJobs } from '../core/schedule/due.ts'
 import { runProgram } from '../host/real/exec.ts'
-
-const TIMEOUT_MS = 30_000
 
 const DueSchema = z.strictObject({
   fire: z.array(z.strictObject({ name: ScheduleNameSchema, at: TimeSchema })),
@@ -20,7 +18,7 @@ export const createDueJobsQuery = (program: string, hostId: HostId) => async ():
   const result = await runProgram({
     file: process.execPath,
     args: [program, 'due', hostId],
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs: TIME_LIMITS_MS.program,
   })
   if (result.code !== 0)
     throw new Error(`couldn't find out what is due: ${result.stderr.trim().slice(0, 400)}`)

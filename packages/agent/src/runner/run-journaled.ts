@@ -22,7 +22,8 @@ import { type JournalAppendHook, type AttemptId, openJournal } from './journal.t
 import { decryptOrderSecrets } from './open-secrets.ts'
 import { readJournaledOrder } from './journaled-order.ts'
 import { progressPath } from './journal-store.ts'
-import { runStepPhases, type StepClock } from './run-step-phases.ts'
+import { runStepPhases } from './run-step-phases.ts'
+import { type TimerClock } from '../host/progress-timer.ts'
 
 /** Dependencies of the child process that executes one order. */
 export type StepProcessOptions = {
@@ -34,7 +35,7 @@ export type StepProcessOptions = {
   readonly sealKey: () => Promise<Uint8Array>
   readonly hook?: JournalAppendHook
   /** Replaces the real clock in tests. */
-  readonly clock?: StepClock
+  readonly clock?: TimerClock
 }
 
 const SETTINGS_FILE = absolutePath('/etc/drover/agent.json')

@@ -2,7 +2,8 @@ import type { StepKind } from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { fakeHostAt, orderForCase, STEP_TEST_SECRETS } from '@drover/test/contracts/step/step-case.ts'
-import { describe, expect, it } from 'vitest'
+import { fakeTimerClock } from '@drover/test/kit/resident/fake-timer-clock.ts'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { PolicyDenial } from '../core/policy.ts'
 import { stepModuleOf } from '../steps/index.ts'
@@ -41,6 +42,28 @@ describe('runStepPhases', () => {
     const { types } = await run(await fresh('k3s.config'), {})
     expect(types).toEqual(['CHECKED', 'APPLYING', 'APPLIED', 'VERIFIED', 'DONE'])
   })
+
+  it.each([
+    ['new', (minute: number) => `${String(minute)} MiB copied`, { type: 'DONE' }],
+    ['the same', () => 'copying', { type: 'FAILED', code: 'step.timeout' }],
+  ])(
+    'a step outlasts its timeout only with progress: %s status each minute',
+    async (_what, statusAt, end) => {
+      const root = await fresh('k3s.config')
+      vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
+      onTestFinished(() => void vi.useRealTimers())
+      const apply: StepModule<StepKind>['apply'] = async (host, context, notes) => {
+        for (let minute = 0; minute < 5; minute += 1) {
+          context.reportProgress(statusAt(minute))
+          vi.advanceTimersByTime(60_000)
+        }
+        return stepModuleOf('k3s.config').apply(host, context, notes)
+      }
+      expect((await run(root, { module: moduleWith({ apply }), clock: fakeTimerClock })).end).toMatchObject(
+        end,
+      )
+    },
+  )
 
   it('a step skips its apply phase when its check finds nothing to change', async () => {
     const { types, end } = await run(await fresh('k3s.start'), {})

@@ -22,6 +22,12 @@ import {
 import { createSecretMask, type SecretMask } from '../core/secret-mask.ts'
 import type { HostWriter } from '../host/host.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
+import {
+  type ProgressTimer,
+  REAL_CLOCK,
+  startProgressTimer,
+  type TimerClock,
+} from '../host/progress-timer.ts'
 import { readSecretMask } from '../host/read/secret-mask.ts'
 import type { StepContext, StepModule } from '../steps/shared/step.ts'
 import type { Journal } from './journal.ts'
@@ -35,13 +41,8 @@ export type StepProgress = {
 
 export type AnyStepModule = StepModule<StepKind>
 
-/** A step's time source: a monotonic clock in ms, and a factory for timeout signals. */
-export type StepClock = { readonly monotonic: () => number; readonly timeout: (ms: number) => AbortSignal }
-
-const STEP_CLOCK: StepClock = { monotonic: () => performance.now(), timeout: (ms) => AbortSignal.timeout(ms) }
-
 /** Dependencies for running one step. Only tests pass `clock`. */
-export type RunStepOptions = StepParts & { readonly clock?: StepClock }
+export type RunStepOptions = StepParts & { readonly clock?: TimerClock }
 
 type StepParts = {
   readonly order: TypedOrder
@@ -62,14 +63,17 @@ type StepParts = {
   readonly progress: (progress: StepProgress) => void
 }
 
+/** How long an undo may go without progress. */
 export const UNDO_TIMEOUT_MS = 120_000
 
 type StepRun = {
   readonly options: RunStepOptions
-  readonly clock: StepClock
+  readonly clock: TimerClock
   readonly context: StepContext<StepKind>
   readonly startedAt: number
   readonly recovered: boolean
+  /** The time limit of the step, and later of its undo. */
+  timer: ProgressTimer
   phase: StepProgress['phase']
   said: string
   /** Masks the named secrets that this host got earlier, which k3s's log may quote. */
@@ -88,15 +92,18 @@ export const runStepPhases = async (options: RunStepOptions): Promise<FinalRecor
     if (verb.verb === 'stop') return verb.end
     const record = await perform(running, verb, state)
     journal.append(record)
+    running.timer.advance(record.type)
     state = advanceStepState(state, record)
   }
 }
 
 const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepRun> => {
-  const { order, clock = STEP_CLOCK } = options
+  const { order, clock = REAL_CLOCK } = options
   const startedAt = clock.monotonic()
+  const timer = startProgressTimer(STEPS[order.kind].timeout, clock)
   const running: StepRun = {
     options,
+    timer,
     clock,
     startedAt,
     recovered,
@@ -109,7 +116,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
       secrets: {},
       settings: options.settings,
       reportProgress: (detail) => reportProgress(running, detail),
-      signal: clock.timeout(STEPS[order.kind].timeout),
+      signal: timer.signal,
       elapsed: () => clock.monotonic() - startedAt,
     } as StepContext<StepKind>,
   }
@@ -119,6 +126,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
 
 const reportProgress = (running: StepRun, detail: string): void => {
   running.said = detail
+  running.timer.advance(detail)
   const { phase, options } = running
   options.progress({ phase, detail: masked(running, detail, 2000), elapsedMs: elapsedOf(running) })
 }
@@ -278,11 +286,12 @@ const undo = async (running: StepRun, notes: Json | null): Promise<UndoResult> =
   if (module.undo === 'irreversible' || module.undo === 'nothing-to-undo')
     return { undone: module.undo, why: '' }
   if (notes === null) return { undone: 'nothing-to-undo', why: '' }
-  // The step's `reportProgress` takes the phase from the original run.
+  // The step's `reportProgress` takes the phase and the timer from the original run.
   running.phase = 'undoing'
+  running.timer = startProgressTimer(UNDO_TIMEOUT_MS, running.clock)
   const undoRun: StepRun = {
     ...running,
-    context: { ...running.context, signal: running.clock.timeout(UNDO_TIMEOUT_MS) },
+    context: { ...running.context, signal: running.timer.signal },
   }
   const { undo: undoStep } = module
   try {

@@ -1,4 +1,4 @@
-import { DroverError, type OrderReport, STEPS } from '@drover/protocol'
+import { DroverError, type OrderReport, STEPS, maxDurationMs, TIME_LIMITS_MS } from '@drover/protocol'
 import type { CoordinatorSigningKeys } from './accept-order.ts'
 import { isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
 import type { JournalAppendHook, AttemptId } from './journal.ts'
@@ -119,11 +119,12 @@ const stepTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number 
 }
 
 /**
- * The time limit of a step's systemd unit: the step's own timeout plus time for an undo. If the order's
- * signature no longer verifies, the process is still started, so that it fails the step with the reason.
+ * The time limit of a step's systemd unit: the longest that the step, its undo and Node's start may take. If
+ * the order's signature no longer verifies, the process is still started, so that it fails the step with the
+ * reason.
  */
 const unitTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number =>
-  stepTimeoutMs(supervisor, entry) + UNDO_TIMEOUT_MS + 30_000
+  maxDurationMs(stepTimeoutMs(supervisor, entry)) + maxDurationMs(UNDO_TIMEOUT_MS) + TIME_LIMITS_MS.program
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 

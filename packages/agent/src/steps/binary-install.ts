@@ -25,7 +25,7 @@ type Context = StepContext<'binary.install'>
 
 const MAX_DOWNLOAD_BYTES = { binary: 512 * MIB, image: 4096 * MIB } as const
 const REQUIRED_FREE_BYTES = 1024 * MIB
-const UNPACK_TIMEOUT_MS = 300_000
+const UNPACK_TIMEOUT_MS = 900_000
 const PREVIOUS = absolutePath(DROVER_LAYOUT.previousBinary)
 
 const incomingBinary = (host: HostReader): AbsolutePath =>

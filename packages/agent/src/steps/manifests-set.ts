@@ -39,7 +39,6 @@ const olderCharts = async (host: HostReader, manifest: ManifestChart): Promise<r
     .filter((path) => path !== chartPath(manifest))
 
 const MAX_FILE_BYTES = 16_777_216
-const KUBECTL_TIMEOUT_MS = 30_000
 
 const pathOf = ({ name }: ManifestFile): AbsolutePath => absolutePath(manifestPath(name))
 
@@ -110,7 +109,7 @@ const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: 
 const deleteAddonRecord = async (host: HostWriter, { name }: ManifestFile): Promise<void> => {
   if ((await host.units.state(k3sUnitOf('server'))).active !== 'active') return
   const what = ['addons.k3s.cattle.io', k3sAddonName(name), '-n', 'kube-system', '--ignore-not-found']
-  const ran = await host.kube.kubectl(['delete', ...what], KUBECTL_TIMEOUT_MS)
+  const ran = await host.kube.kubectl(['delete', ...what])
   if (ran.code !== 0)
     throw new DroverError(
       'step.tool',

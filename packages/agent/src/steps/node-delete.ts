@@ -18,13 +18,14 @@ const check: StepModule<'node.delete'>['check'] = async (host, { order, params }
  * other members to agree.
  */
 const DELETE_TIMEOUT_SECONDS = 60
-const KUBECTL_GRACE_MS = 20_000
 
 const kubectlDelete = async (host: HostWriter, what: readonly string[]): Promise<void> => {
-  const ran = await host.kube.kubectl(
-    ['delete', ...what, '--ignore-not-found', `--timeout=${String(DELETE_TIMEOUT_SECONDS)}s`],
-    DELETE_TIMEOUT_SECONDS * 1000 + KUBECTL_GRACE_MS,
-  )
+  const ran = await host.kube.kubectl([
+    'delete',
+    ...what,
+    '--ignore-not-found',
+    `--timeout=${String(DELETE_TIMEOUT_SECONDS)}s`,
+  ])
   if (ran.code !== 0)
     throw new DroverError(
       'node.delete',
@@ -62,10 +63,14 @@ const deleteNode = async (host: HostWriter, node: string): Promise<void> => {
  */
 const deleteSnapshotRecords = async (host: HostWriter, node: string): Promise<void> => {
   const label = `etcd.k3s.cattle.io/snapshot-storage-node=${node}`
-  await host.kube.kubectl(
-    ['delete', 'etcdsnapshotfiles.k3s.cattle.io', '-l', label, '--ignore-not-found', '--wait=false'],
-    KUBECTL_GRACE_MS,
-  )
+  await host.kube.kubectl([
+    'delete',
+    'etcdsnapshotfiles.k3s.cattle.io',
+    '-l',
+    label,
+    '--ignore-not-found',
+    '--wait=false',
+  ])
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ seconds: number }> => {

@@ -26,14 +26,13 @@ type Context = StepContext<'node.drain'>
 const ATTEMPT_TIMEOUT_SECONDS = 15
 /** The time limit for all attempts together. */
 const DRAIN_TIMEOUT_MS = 300_000
-const KUBECTL_GRACE_MS = 20_000
 
 /**
  * Returns kubectl's output, or an empty string if it fails. The output only adds detail to the message about
  * what blocks the drain.
  */
 const queryKubectl = async (host: HostWriter, args: readonly string[]): Promise<string> => {
-  const { code, stdout } = await host.kube.kubectl(args, KUBECTL_GRACE_MS)
+  const { code, stdout } = await host.kube.kubectl(args)
   return code === 0 ? stdout : ''
 }
 
@@ -80,17 +79,14 @@ const evictPods = async (host: HostWriter, context: Context, began: number): Pro
   const { node, force } = context.params
   let ms = 0
   await poll(host, { intervalMs: 1000 }, async () => {
-    const ran = await host.kube.kubectl(
-      [
-        'drain',
-        node,
-        '--ignore-daemonsets',
-        '--delete-emptydir-data',
-        `--timeout=${String(ATTEMPT_TIMEOUT_SECONDS)}s`,
-        ...(force === true ? FORCE_FLAGS : []),
-      ],
-      ATTEMPT_TIMEOUT_SECONDS * 1000 + KUBECTL_GRACE_MS,
-    )
+    const ran = await host.kube.kubectl([
+      'drain',
+      node,
+      '--ignore-daemonsets',
+      '--delete-emptydir-data',
+      `--timeout=${String(ATTEMPT_TIMEOUT_SECONDS)}s`,
+      ...(force === true ? FORCE_FLAGS : []),
+    ])
     ms = context.elapsed() - began
     if (ran.code === 0) return true
     const { waits, forced } = await explainBlockers(host, node, ran)

@@ -13,7 +13,6 @@ import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.label'>
 
-const KUBECTL_TIMEOUT_MS = 20_000
 /**
  * How often to try the patch. It can conflict with the kubelet's and controllers' writes to the Node, so it
  * is recomputed for each attempt.
@@ -41,10 +40,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
     if (node === null) return false
     if (hasDesiredLabels(node, params)) return true
     const patch = JSON.stringify(buildLabelsPatch(node, params))
-    const ran = await host.kube.kubectl(
-      ['patch', 'node', params.node, '--type=merge', `--patch=${patch}`],
-      KUBECTL_TIMEOUT_MS,
-    )
+    const ran = await host.kube.kubectl(['patch', 'node', params.node, '--type=merge', `--patch=${patch}`])
     evidence = ran.stderr
     return ran.code === 0
   })

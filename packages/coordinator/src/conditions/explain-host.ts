@@ -94,7 +94,8 @@ const explainInstallation = (host: HostVerdicts): HostVerdicts => {
 
 /** Checks that need the API give no result without it, and several with the same reason need one notice. */
 const explainUnknown = (host: HostVerdicts): HostVerdicts => {
-  const noApi = firstFault(host.APIServerAvailable, host.EndpointReachable)
+  const slow = [host.APIServerAvailable].find(({ reason }) => reason === 'APIServerSlow')
+  const noApi = firstFault(host.APIServerAvailable, host.EndpointReachable) ?? slow
   const seen = new Map<string, Verdict>()
   return mapVerdicts(host, (verdict) => {
     if (isTrue(verdict) || verdict.causedBy !== undefined) return verdict

@@ -45,6 +45,9 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
     : null
 }
 
+const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
+  !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
+
 /**
  * Returns the order marked as abandoned, or an empty list to keep waiting for it. A disruptive step that only
  * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
@@ -52,7 +55,7 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
  */
 const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()
-  const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order)
+  const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order, isRunning(context, order))
   const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
   if (reason === null) return []
   const mayBeRunning = reason === 'deadline' && isDisruptive(order.class) && order.state.kind !== 'queued'

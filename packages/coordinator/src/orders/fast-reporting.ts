@@ -1,4 +1,4 @@
-import { type Plan, type HostId, STALE_AFTER_MS, type Time } from '@drover/protocol'
+import { type Plan, type HostId, etcdStaleAfterMs, type Time } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
@@ -24,7 +24,9 @@ export const isFastReporting = (at: StateAndClock, host: HostId): boolean => rem
 /** Whether a k3s server's last report is too old to base an etcd membership change on. */
 export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): boolean => {
   const facts = state.hosts.get(host)?.facts ?? null
-  return facts !== null && facts.value.facts.k3s !== null && now() - facts.seenAt > STALE_AFTER_MS.etcd
+  return (
+    facts !== null && facts.value.facts.k3s !== null && now() - facts.seenAt > etcdStaleAfterMs(facts.readMs)
+  )
 }
 
 /**
@@ -46,15 +48,16 @@ const renewFastReporting = (context: Deps, host: HostId): Time | null => {
 }
 
 /**
- * Asks all servers to report every second, because etcd membership changes need reports less than 5 s old.
- * Returns the servers with older reports that still have time to respond. The caller should wait for those,
- * or the planner would treat them as unreachable.
+ * Asks all servers to report every second, because etcd membership changes need recent reports. Returns the
+ * servers with older reports that still have time to respond. The caller should wait for those, or the
+ * planner would treat them as unreachable.
  */
 export const requestFastReporting = (context: Deps, roles: Plan['settled']['roles']): readonly HostId[] => {
   const awaited: HostId[] = []
   for (const host of Object.keys(roles) as HostId[]) {
     const since = roles[host] === 'server' ? renewFastReporting(context, host) : null
-    if (since !== null && context.now() - since < STALE_AFTER_MS.etcd && hasStaleEtcdFacts(context, host))
+    const limitMs = etcdStaleAfterMs(context.state.hosts.get(host)?.facts?.readMs)
+    if (since !== null && context.now() - since < limitMs && hasStaleEtcdFacts(context, host))
       awaited.push(host)
   }
   return awaited

@@ -16,6 +16,7 @@ import {
   requestOutcomeMessages,
   requestsClosedByRun,
 } from './finish-requests.ts'
+import { WAIT_RENEWAL_MS } from '../core/planner/waits/wait.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -58,8 +59,8 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
 }
 
 /**
- * Returns the update to the stored list of what a cluster is waiting for, or nothing if the list is
- * unchanged.
+ * Returns the update to the stored list of what a cluster is waiting for, or nothing if the list is unchanged
+ * and no wait was renewed.
  */
 const changedWaits = (
   { state }: Deps,
@@ -68,7 +69,9 @@ const changedWaits = (
 ): NonNullable<Changes['waits']> => {
   const before = state.waiting.get(cluster) ?? new Map<string, Time>()
   const since = new Map(Object.entries(waiting))
-  const isSame = since.size === before.size && [...since.keys()].every((key) => before.has(key))
+  const isSame =
+    since.size === before.size &&
+    [...since].every(([key, at]) => at - (before.get(key) ?? -Infinity) < WAIT_RENEWAL_MS)
   return isSame ? [] : [{ cluster, since }]
 }
 

@@ -11,12 +11,11 @@ const fixture = {} as {
   server: Server
   asked: string[]
   answers: Record<string, FakeResponse>
-  now: number
   base: string
   channels: ReleaseChannels
 }
 beforeEach(async () => {
-  Object.assign(fixture, { asked: [], answers: {}, now: 0 })
+  Object.assign(fixture, { asked: [], answers: {} })
   fixture.server = createServer((request, response) => {
     const path = request.url ?? ''
     fixture.asked.push(path)
@@ -28,7 +27,6 @@ beforeEach(async () => {
   fixture.base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}/channels`
   fixture.channels = createReleaseChannels({
     base: `${fixture.base}/`,
-    now: () => fixture.now,
     limitMs: 30_000,
   })
 })
@@ -82,17 +80,15 @@ it.each([
 
 it("times out when the channel server doesn't respond", async () => {
   fixture.answers['/channels/stable'] = [0, '']
-  const channels = createReleaseChannels({ base: fixture.base, now: () => 0, limitMs: 50 })
+  const channels = createReleaseChannels({ base: fixture.base, limitMs: 50 })
   expect(await channels.read('stable')).toMatchObject({ failure: 'no answer within 0.05 s' })
 })
 
-it('caches failed lookups for 30 s, but never successful ones', async () => {
+it('a lookup tries twice, and remembers neither a failure nor a release', async () => {
   fixture.answers['/channels/stable'] = [503, '']
   expect(await fixture.channels.read('stable')).toMatchObject({ failure: 'it returned 503' })
+  expect(fixture.asked).toHaveLength(2)
   fixture.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
-  fixture.now = 30_000
-  expect(await fixture.channels.read('stable')).toMatchObject({ version: null })
-  fixture.now = 30_001
   expect(await fixture.channels.read('stable')).toMatchObject({ version: 'v1.36.2+k3s1' })
   fixture.answers['/channels/stable'] = [200, 'v1.36.3+k3s1']
   expect(await fixture.channels.read('stable')).toMatchObject({ version: 'v1.36.3+k3s1' })
@@ -104,7 +100,7 @@ it('a k3s channel lookup rejects plain HTTP to a remote host, including after a 
     failure: 'it redirects to mirror.invalid without HTTPS',
   })
   const failure = "it isn't trusted over plain http"
-  const remote = createReleaseChannels({ base: 'http://mirror.invalid/k3s', now: () => 0 })
+  const remote = createReleaseChannels({ base: 'http://mirror.invalid/k3s' })
   expect(await remote.read('stable')).toMatchObject({ failure })
 })
 
@@ -112,7 +108,7 @@ it('a k3s channel lookup goes through the configured proxy', async () => {
   const proxy = await startProxy()
   const proxies = { http: '', https: proxy.url, except: '' }
   const host = `update.test:${new URL(fixture.base).port}`
-  const channels = createReleaseChannels({ base: `https://${host}`, now: () => 0, limitMs: 30_000, proxies })
+  const channels = createReleaseChannels({ base: `https://${host}`, limitMs: 30_000, proxies })
   // The test server doesn't speak TLS, so only the proxy's CONNECT is checked.
   expect(await channels.read('stable')).toMatchObject({ version: null })
   expect(proxy.asked).toEqual([`CONNECT ${host}`])

@@ -1,14 +1,11 @@
-import { K3sVersionSchema, type ProxySettings, proxySettingsFromEnv } from '@drover/protocol'
+import { K3sVersionSchema } from '@drover/protocol'
 import { expandShorthand, type UpstreamLookup } from '@drover/protocol/spec'
 import { isInsecureUrl } from '@drover/protocol/node'
-import { httpGetWithTimeout, describeFetchError, readResponseText } from './http-get.ts'
+import { httpGetWithRetry, type LookupOptions } from './http-get.ts'
 import type { ReleaseClientOptions } from './release-checksums.ts'
 
 /** The k3s channel server, which serves each channel at `<base>/<channel>`. */
 const UPSTREAM_CHANNELS_URL = 'https://update.k3s.io/v1-release/channels'
-
-const TIMEOUT_MS = 3000
-const FAILURE_CACHE_MS = 30_000
 
 /** Resolves a k3s channel (`stable`, `latest`, `v1.36`) to its current release. */
 export type ReleaseChannels = { readonly read: (channel: string) => Promise<UpstreamLookup> }
@@ -25,24 +22,11 @@ export const channelServerUrlOf = (settings: {
 
 /**
  * Resolves channels as the k3s install script does: the server redirects to the release page, whose URL ends
- * with the tag. A mirror may respond with the tag itself. Failures are cached for 30 s.
+ * with the tag. A mirror may respond with the tag itself.
  */
-export const createReleaseChannels = ({
-  base,
-  now,
-  limitMs = TIMEOUT_MS,
-  proxies = proxySettingsFromEnv({}),
-}: ReleaseClientOptions): ReleaseChannels => {
-  const failed = new Map<string, { readonly at: number; readonly answer: UpstreamLookup }>()
-  const read = async (channel: string): Promise<UpstreamLookup> => {
-    const url = `${base.replace(/\/+$/, '')}/${channel}`
-    const before = failed.get(url)
-    if (before !== undefined && now() - before.at <= FAILURE_CACHE_MS) return before.answer
-    const result = await fetchChannel(url, limitMs, proxies)
-    if (result.version === null) failed.set(url, { at: now(), answer: result })
-    else failed.delete(url)
-    return result
-  }
+export const createReleaseChannels = ({ base, ...options }: ReleaseClientOptions): ReleaseChannels => {
+  const read = (channel: string): Promise<UpstreamLookup> =>
+    fetchChannel(`${base.replace(/\/+$/, '')}/${channel}`, options)
   return {
     read: async (channel) => {
       const result = await read(channel)
@@ -60,24 +44,12 @@ const NOT_FOUND_FAILURE = 'it returned 404'
 const tagIn = (text: string): string | null =>
   K3sVersionSchema.safeParse(expandShorthand('k3s.version', text)).data ?? null
 
-const fetchChannel = async (
-  url: string,
-  limitMs: number,
-  proxies: ProxySettings,
-): Promise<UpstreamLookup> => {
+const fetchChannel = async (url: string, options: LookupOptions): Promise<UpstreamLookup> => {
   const failed = (failure: string): UpstreamLookup => ({ url, version: null, failure })
   if (isInsecureUrl(url)) return failed("it isn't trusted over plain http")
-  try {
-    const endsAt = ({ href }: URL): boolean => tagIn(href) !== null
-    const result = await httpGetWithTimeout(new URL(url), { limitMs, proxies, endsAt })
-    const page = tagIn(result.headers.location ?? '')
-    if (page === null && result.statusCode === 200) {
-      const version = tagIn(await readResponseText(result))
-      return version === null ? failed('it named no release') : { url, version }
-    }
-    result.destroy()
-    return page === null ? failed(`it returned ${String(result.statusCode)}`) : { url, version: page }
-  } catch (error) {
-    return failed(describeFetchError(error, limitMs))
-  }
+  const result = await httpGetWithRetry(url, { ...options, endsAt: ({ href }) => tagIn(href) !== null })
+  if ('failure' in result) return failed(result.failure)
+  const version = tagIn(result.location) ?? tagIn(result.text)
+  if (version !== null) return { url, version }
+  return failed(result.status === 200 ? 'it named no release' : `it returned ${String(result.status)}`)
 }

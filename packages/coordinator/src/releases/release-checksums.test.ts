@@ -10,13 +10,12 @@ const fixture = {} as {
   server: Server
   asked: string[]
   answer: number | null
-  now: number
   sums: ReleaseChecksums
   base: string
   location: string
 }
 beforeEach(async () => {
-  Object.assign(fixture, { asked: [], answer: 200, now: 0, location: '' })
+  Object.assign(fixture, { asked: [], answer: 200, location: '' })
   fixture.server = createServer((request, response) => {
     fixture.asked.push(request.url ?? '')
     const status = request.url === '/there' ? 200 : fixture.answer
@@ -24,7 +23,7 @@ beforeEach(async () => {
   })
   await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
   fixture.base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}/mirror/`
-  fixture.sums = createReleaseChecksums({ base: fixture.base, now: () => fixture.now, limitMs: 30_000 })
+  fixture.sums = createReleaseChecksums({ base: fixture.base, limitMs: 30_000 })
 })
 afterEach(async () => {
   fixture.server.closeAllConnections()
@@ -35,14 +34,13 @@ const read = (): ReturnType<ReleaseChecksums['read']> => fixture.sums.read('v1.3
 
 it('fetches a checksum list from the configured mirror only once', async () => {
   expect((await Promise.all([read(), read()])).map(({ text }) => text)).toEqual(['sums', 'sums'])
-  fixture.now = 1_000_000
   expect(await read()).toMatchObject({ text: 'sums', failure: null })
   expect(fixture.asked).toEqual(['/mirror/v1.36.2%2Bk3s1/sha256sum-amd64.txt'])
 })
 
 it("reports a timeout when the mirror doesn't respond", async () => {
   fixture.answer = null
-  fixture.sums = createReleaseChecksums({ base: fixture.base, now: () => fixture.now, limitMs: 50 })
+  fixture.sums = createReleaseChecksums({ base: fixture.base, limitMs: 50 })
   expect(await read()).toMatchObject({
     url: expect.stringContaining('/mirror/v1.36.2%2Bk3s1/') as string,
     text: null,
@@ -50,20 +48,24 @@ it("reports a timeout when the mirror doesn't respond", async () => {
   })
 })
 
-it('retries a failed checksum download only after 30 s', async () => {
+it("doesn't remember a failed checksum download", async () => {
   fixture.answer = 404
   expect(await read()).toMatchObject({ text: null, failure: 'it returned 404' })
   fixture.answer = 200
-  fixture.now = 30_000
-  expect(await read()).toMatchObject({ failure: 'it returned 404' })
-  fixture.now = 30_001
   expect(await read()).toMatchObject({ text: 'sums' })
   expect(fixture.asked).toHaveLength(2)
 })
 
+it('asks again when the first request gets no response in time', async () => {
+  fixture.answer = null
+  fixture.server.once('request', () => void (fixture.answer = 200))
+  fixture.sums = createReleaseChecksums({ base: fixture.base, limitMs: 1000 })
+  expect(await read()).toMatchObject({ text: 'sums' })
+})
+
 it('rejects checksums over plain HTTP from a remote host, including after a redirect', async () => {
   const plain = "checksums aren't trusted over plain http"
-  const sums = createReleaseChecksums({ base: 'http://mirror.invalid/k3s', now: () => 0 })
+  const sums = createReleaseChecksums({ base: 'http://mirror.invalid/k3s' })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({ text: null, failure: plain })
   fixture.answer = 302
   fixture.location = 'http://mirror.invalid/sums'
@@ -84,7 +86,7 @@ it('fetches checksums through the configured proxy', async () => {
   const mirror = createHttps({ key, cert })
   await new Promise<void>((resolve) => void mirror.listen(0, '127.0.0.1', resolve))
   const host = `mirror.test:${String((mirror.address() as AddressInfo).port)}`
-  const sums = createReleaseChecksums({ base: `https://${host}/k3s`, now: () => 0, limitMs: 30_000, proxies })
+  const sums = createReleaseChecksums({ base: `https://${host}/k3s`, limitMs: 30_000, proxies })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({
     failure: expect.stringContaining('self-signed certificate') as string,
   })

@@ -1,9 +1,7 @@
-import { type ProxySettings, proxySettingsFromEnv, k3sReleaseUrl } from '@drover/protocol'
+import { k3sReleaseUrl } from '@drover/protocol'
 import { isInsecureUrl } from '@drover/protocol/node'
-import { httpGetWithTimeout, describeFetchError, readResponseText } from './http-get.ts'
+import { httpGetWithRetry, type LookupOptions } from './http-get.ts'
 
-const TIMEOUT_MS = 3000
-const FAILURE_CACHE_MS = 30_000
 const MAX_CACHE_ENTRIES = 64
 
 /** A release's SHA-256 checksum list, or the reason why it couldn't be read, with its URL. */
@@ -16,55 +14,35 @@ export type ChecksumList = {
 /** Fetches the checksum lists of k3s releases. */
 export type ReleaseChecksums = { readonly read: (version: string, arch: string) => Promise<ChecksumList> }
 
-/** The base URL, a clock in milliseconds, and the timeout per request (default 3 s). */
-export type ReleaseClientOptions = {
-  readonly base: string
-  readonly now: () => number
-  readonly limitMs?: number
-  readonly proxies?: ProxySettings | undefined
-}
+export type ReleaseClientOptions = LookupOptions & { readonly base: string }
 
 /**
- * Fetches and caches a release's `sha256sum-<arch>.txt` (k3s docs, "installation"). Failures are cached for
- * 30 s, so that planning again without a network doesn't wait again.
+ * Fetches and caches a release's `sha256sum-<arch>.txt` (k3s docs, "installation"). A failure isn't cached,
+ * because the user may have fixed its cause.
  */
-export const createReleaseChecksums = ({
-  base,
-  now,
-  limitMs = TIMEOUT_MS,
-  proxies = proxySettingsFromEnv({}),
-}: ReleaseClientOptions): ReleaseChecksums => {
-  const cache = new Map<
-    string,
-    { readonly at: number; readonly sums: Promise<ChecksumList>; failed: boolean }
-  >()
+export const createReleaseChecksums = ({ base, ...options }: ReleaseClientOptions): ReleaseChecksums => {
+  const cache = new Map<string, Promise<ChecksumList>>()
   return {
     read: async (version, arch) => {
       const url = k3sReleaseUrl(base, version, `sha256sum-${arch}.txt`)
       const cached = cache.get(url)
-      if (cached !== undefined && !(cached.failed && now() - cached.at > FAILURE_CACHE_MS)) return cached.sums
-      const entry = { at: now(), sums: fetchChecksums(url, limitMs, proxies), failed: false }
+      if (cached !== undefined) return cached
       if (cache.size >= MAX_CACHE_ENTRIES) cache.clear()
-      cache.set(url, entry)
-      const sums = await entry.sums
-      entry.failed = sums.text === null
+      const pending = fetchChecksums(url, options)
+      cache.set(url, pending)
+      const sums = await pending
+      if (sums.text === null) cache.delete(url)
       return sums
     },
   }
 }
 
-const fetchChecksums = async (
-  url: string,
-  limitMs: number,
-  proxies: ProxySettings,
-): Promise<ChecksumList> => {
-  if (isInsecureUrl(url)) return { url, text: null, failure: "checksums aren't trusted over plain http" }
-  try {
-    const response = await httpGetWithTimeout(new URL(url), { limitMs, proxies })
-    if (response.statusCode === 200) return { url, text: await readResponseText(response), failure: null }
-    response.destroy()
-    return { url, text: null, failure: `it returned ${String(response.statusCode)}` }
-  } catch (error) {
-    return { url, text: null, failure: describeFetchError(error, limitMs) }
-  }
+const fetchChecksums = async (url: string, options: LookupOptions): Promise<ChecksumList> => {
+  const failed = (failure: string): ChecksumList => ({ url, text: null, failure })
+  if (isInsecureUrl(url)) return failed("checksums aren't trusted over plain http")
+  const result = await httpGetWithRetry(url, options)
+  if ('failure' in result) return failed(result.failure)
+  return result.status === 200
+    ? { url, text: result.text, failure: null }
+    : failed(`it returned ${String(result.status)}`)
 }

@@ -126,6 +126,7 @@ const handleFacts = async (
   const facts: StoredFacts = {
     value,
     seenAt: arrivedAt(context, arrival) - body.ageMs,
+    readMs: body.ageMs,
     boot: hostBootIdOf(session),
   }
   const wasStale = isStale(context, host)

@@ -36,8 +36,8 @@ beforeEach(async () => {
   const coordinator = await startTestCoordinator()
   const { now } = coordinator.context
   Object.assign(coordinator.context, {
-    channels: createReleaseChannels({ base: `${base}/channels`, now, limitMs: 30_000 }),
-    releases: createReleaseChecksums({ base, now, limitMs: 30_000 }),
+    channels: createReleaseChannels({ base: `${base}/channels`, limitMs: 30_000 }),
+    releases: createReleaseChecksums({ base, limitMs: 30_000 }),
   })
   Object.assign(fixture, {
     coordinator,

@@ -214,6 +214,7 @@ const hostView = (options: HostViewInput): HostView => {
     ...(measured === null ? {} : { measured }),
     ...(options.doubts ? doubtOf(state, host) : {}),
     ...plannerFactsOf(host),
+    readMs: host.facts?.readMs,
     external: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
   }
 }

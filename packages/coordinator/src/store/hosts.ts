@@ -67,6 +67,8 @@ export type StoredFacts = {
     readonly cluster: StoredClusterObservation | null
   }
   readonly seenAt: Time
+  /** How long the host took to read them. */
+  readonly readMs?: number
   /** The boot id of the session that reported the facts. */
   readonly boot?: string
 }

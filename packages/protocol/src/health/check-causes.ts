@@ -11,6 +11,7 @@ export const CHECK_CAUSES = {
   K3sNotUp: { message: "this can't be checked while k3s isn't up on {host}" },
   APIUnavailable: { message: "this can't be checked while {host} can't use the Kubernetes API" },
   CheckPending: { message: '{host} is still checking this' },
+  WarmingUp: { message: 'k3s took long to start on {host}, and its Node and pods are still starting' },
   CheckTimedOut: {
     message: "a health check on {host} doesn't finish",
     advice: 'look for a hanging disk or a high load on {host}',
@@ -49,6 +50,10 @@ export const CHECK_CAUSES = {
     advice: READ_LOG,
   },
   APIServerNotAnswering: { message: "the API server on {host} doesn't answer", advice: READ_LOG },
+  APIServerSlow: {
+    message: 'the API server on {host} is running, but takes more than 10 s to answer',
+    advice: 'look for a slow disk or a high load on {host}',
+  },
   ClientCertificateRejected: {
     message: "{host} can't use the Kubernetes API, because its certificate {subject} is missing or rejected",
     advice: `check that the clocks of the hosts agree, then ${RESTART}`,

@@ -17,7 +17,6 @@ export const agentRekeyStep = defineStep({
   touches: () => [{ what: 'file', name: AGENT_LAYOUT.releaseKey, how: 'changed' }],
   effect: () => ({}),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.agent.rekey.irreversible') },
   example: {
     key: `drvr1_${'b'.repeat(56)}`,

@@ -29,7 +29,6 @@ export const chartRestartStep = defineStep({
     ),
   }),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.chart.restart.irreversible') },
   example: { cluster: ClusterNameSchema.parse('home'), name: 'metallb', job: '6c1f1f0e' },
 })

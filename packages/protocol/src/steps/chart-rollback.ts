@@ -23,7 +23,6 @@ export const chartRollbackStep = defineStep({
   // Plans assume that charts become ready, so none predicts this step.
   effect: () => ({}),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.chart.rollback.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

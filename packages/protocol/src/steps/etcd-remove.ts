@@ -27,7 +27,6 @@ export const etcdRemoveStep = defineStep({
   touches: (params) => [{ what: 'member', name: `${params.node} of etcd`, how: 'removed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { listed: 'none', etcd: 'none' } } }),
   secrets: () => [],
-  timeout: 120_000,
   undo: { irreversible: createMessage('step.etcd.remove.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

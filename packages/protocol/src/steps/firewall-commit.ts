@@ -29,7 +29,6 @@ export const firewallCommitStep = defineStep({
     return { hosts: { [host]: { firewall: { ...firewall, active, staged: null } } } }
   },
   secrets: () => [],
-  timeout: 180_000,
   undo: 'undoes',
   example: { rules: 'a'.repeat(64) },
 })

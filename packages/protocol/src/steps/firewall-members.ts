@@ -35,7 +35,6 @@ export const firewallMembersStep = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 180_000,
   undo: 'undoes',
   example: {
     rules: rulesDigest(EXAMPLE_RULESET),

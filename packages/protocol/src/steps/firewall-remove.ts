@@ -29,7 +29,6 @@ export const firewallRemoveStep = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 180_000,
   undo: 'undoes',
   example: {},
 })

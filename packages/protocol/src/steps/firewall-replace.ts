@@ -28,7 +28,6 @@ export const firewallReplaceStep = defineStep({
     return { hosts: { [host]: { firewall: { ...before, ...now } } } }
   },
   secrets: () => [],
-  timeout: 180_000,
   undo: 'undoes',
   example: { frontEnd: 'ufw', turn: 'off' },
 })

@@ -51,7 +51,6 @@ export const firewallStageStep = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 180_000,
   undo: 'undoes',
   example: { ...toRulesetParams(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
 })

@@ -27,7 +27,6 @@ export const foldersLinkStep = defineStep({
     ].map((name) => ({ what: 'file' as const, name, how: 'made' as const })),
   effect: (_view, host, { adopts: _adopts, ...folders }) => ({ hosts: { [host]: { folders } } }),
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: { data: '/srv/k3s', kubelet: '/srv/kubelet' },
 })

@@ -123,7 +123,6 @@ export const k3sAdoptStep = defineStep({
     const tokens = role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']
     return [...(tells ? [] : tokens), ...sealedSecretNames(secrets)]
   },
-  timeout: 120_000,
   undo: 'undoes',
   example: {
     role: 'server',

@@ -137,7 +137,6 @@ export const k3sConfigStep = defineStep({
     'agent-token',
     ...sealedSecretNames(secrets),
   ],
-  timeout: 60_000,
   undo: 'undoes',
   example: {
     role: 'server',

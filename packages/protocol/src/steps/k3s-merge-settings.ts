@@ -39,7 +39,6 @@ export const k3sMergeSettingsStep = defineStep({
     return { hosts: { [host]: { config: { ...before, ...after } } } }
   },
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: {
     role: 'server',

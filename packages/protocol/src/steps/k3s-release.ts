@@ -52,7 +52,6 @@ export const k3sReleaseStep = defineStep({
     }
   },
   secrets: () => [],
-  timeout: 120_000,
   undo: 'undoes',
   example: {
     role: 'server',

@@ -38,7 +38,6 @@ export const k3sRepairSettingsStep = defineStep({
     }
   },
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: { role: 'server', cluster: ClusterNameSchema.parse('home'), keys: ['kubelet-arg', 'max-pods'] },
 })

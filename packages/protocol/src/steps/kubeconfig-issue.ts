@@ -33,7 +33,6 @@ export const kubeconfigIssueStep = defineStep({
   touches: () => [],
   effect: () => ({}),
   secrets: () => [],
-  timeout: 30_000,
   undo: 'undoes',
   example: {
     cluster: ClusterNameSchema.parse('home'),

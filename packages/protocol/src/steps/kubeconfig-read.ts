@@ -27,7 +27,6 @@ export const kubeconfigReadStep = defineStep({
     cluster: { answered: { ...view.facts.answered?.value, [params.request]: true } },
   }),
   secrets: () => [],
-  timeout: 30_000,
   undo: 'undoes',
   example: {
     request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),

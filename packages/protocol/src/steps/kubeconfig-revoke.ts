@@ -25,7 +25,6 @@ export const kubeconfigRevokeStep = defineStep({
   touches: () => [],
   effect: () => ({}),
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: {
     cluster: ClusterNameSchema.parse('home'),

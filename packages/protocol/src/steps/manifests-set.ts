@@ -75,7 +75,6 @@ export const manifestsSetStep = defineStep({
     return { hosts: { [host]: { manifests: { ...Object.fromEntries(kept), ...Object.fromEntries(made) } } } }
   },
   secrets: ({ secrets }) => sealedSecretNames(secrets),
-  timeout: 120_000,
   undo: 'undoes',
   example: {
     cluster: ClusterNameSchema.parse('home'),

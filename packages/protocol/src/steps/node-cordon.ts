@@ -23,7 +23,6 @@ export const nodeCordonStep = defineStep({
   touches: ({ node }) => [{ what: 'node', name: node, how: 'changed' }],
   effect: (_view, _host, { member }) => ({ hosts: { [member]: { node: 'cordoned', drained: false } } }),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.node.cordon.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

@@ -28,7 +28,6 @@ export const nodeDeleteStep = defineStep({
   ],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'absent' } } }),
   secrets: () => [],
-  timeout: 180_000,
   undo: { irreversible: createMessage('step.node.delete.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

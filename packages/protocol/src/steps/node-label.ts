@@ -39,7 +39,6 @@ export const nodeLabelStep = defineStep({
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { given: params.given } } }),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.node.label.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

@@ -24,7 +24,6 @@ export const nodeUncordonStep = defineStep({
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'ready', drained: false } } }),
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.node.uncordon.irreversible') },
   example: {
     cluster: ClusterNameSchema.parse('home'),

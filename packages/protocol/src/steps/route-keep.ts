@@ -37,7 +37,6 @@ export const ensureDefaultRouteStep = defineStep({
   ],
   effect: (_view, host) => ({ hosts: { [host]: { route: 'ours' } } }),
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: { services: '10.43.0.0/16', iface: 'eth0' },
 })

@@ -46,7 +46,6 @@ export const scheduleSetStep = defineStep({
     hosts: { [host]: { schedule: serializeSchedules(schedules) } },
   }),
   secrets: () => [],
-  timeout: 30_000,
   undo: 'undoes',
   example: {
     cluster: ClusterNameSchema.parse('home'),

@@ -20,7 +20,6 @@ export const snapshotDeleteStep = defineStep({
     return { hosts: { [host]: { snapshots: remaining } } }
   },
   secrets: () => [],
-  timeout: 60_000,
   undo: { irreversible: createMessage('step.snapshot.delete.irreversible') },
   example: { name: 'manual-aaaaaaaaaaaaaaaa', cluster: ClusterNameSchema.parse('home') },
 })

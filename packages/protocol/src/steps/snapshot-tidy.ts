@@ -34,7 +34,6 @@ export const snapshotTidyStep = defineStep({
   ],
   effect: () => ({}),
   secrets: () => [],
-  timeout: 120_000,
   undo: { irreversible: createMessage('step.snapshot.tidy.irreversible') },
   example: { cluster: ClusterNameSchema.parse('home'), keep: 3, days: 7 },
 })

@@ -59,7 +59,6 @@ export const sysctlSetStep = defineStep({
     }
   },
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: { values: KUBELET_SYSCTLS },
 })

@@ -24,7 +24,6 @@ export const tokensReadStep = defineStep({
   touches: () => [],
   effect: () => ({}),
   secrets: () => [],
-  timeout: 30_000,
   undo: 'undoes',
   example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1 },
 })

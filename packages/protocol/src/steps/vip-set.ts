@@ -41,7 +41,6 @@ export const vipSetStep = defineStep({
     }
   },
   secrets: () => [],
-  timeout: 60_000,
   undo: 'undoes',
   example: {
     cluster: ClusterNameSchema.parse('home'),

@@ -6,6 +6,8 @@ type ClusterSummary = Omit<Summary, 'cluster'>
 
 /** A condition that stays Unknown for this long needs attention. */
 const UNKNOWN_TOO_LONG_MS = 180_000
+/** These Unknown reasons have time limits of their own. */
+const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp']
 
 /** These have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'Reconnecting', 'Rebooting']
@@ -64,7 +66,9 @@ const kindAndMarkOf = (
   if (reason === 'AgentTooOld') return ['finding', 'next']
   if (fromFinding === true) return ['finding', 'ask']
   if (status === 'False') return ['failed', type === 'K3sRunning' ? 'lost' : 'ask']
-  return cluster.run !== null || reason === 'RunInProgress' || now - lastTransitionTime < UNKNOWN_TOO_LONG_MS
+  return cluster.run !== null ||
+    ENDS_BY_ITSELF.includes(reason) ||
+    now - lastTransitionTime < UNKNOWN_TOO_LONG_MS
     ? ['reconnecting', 'wait']
     : ['failed', 'ask']
 }

@@ -13,7 +13,10 @@ const spaceOf = ({ used, disk, quota, full }: EtcdDatabaseSpace): NonNullable<Et
   full: full.length > 0,
 })
 
-/** Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs only 2 s. */
+/**
+ * Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs one
+ * timeout.
+ */
 export const readEtcdMemberFact: FactReader<'etcd'> = async (host) => {
   if (!(await host.files.has(DATASTORE_PATHS.member))) return null
   const [status, healthy, members] = await Promise.all([

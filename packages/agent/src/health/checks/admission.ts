@@ -5,7 +5,7 @@ import { StatusSchema } from '../kube-objects.ts'
 import { checkSchedulable } from './schedulable.ts'
 
 /** A webhook may take 30 s, and the API server gives up after 34 s. */
-export const ADMISSION_TIMEOUT_MS = 36_000
+const ADMISSION_TIMEOUT_MS = 36_000
 
 const METADATA = { name: 'drover-health-check' }
 const LABELS = { app: METADATA.name }

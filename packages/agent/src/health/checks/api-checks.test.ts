@@ -15,6 +15,17 @@ it("a failed /readyz names the API server's failed checks", async () => {
   expect(await checkApi(await context())).toMatchObject({ reason: 'APIServerNotReady', subject: 'etcd' })
 })
 
+it('an API server that answers a ping but not /readyz is slow, and one that answers neither is down', async () => {
+  const { context } = createHealthHost()
+  const base = await context()
+  const checkWith = (answered: readonly string[]) => {
+    const send = async (path: string) => (answered.includes(path) ? { status: 200, body: 'ok' } : null)
+    return checkApi({ ...base, api: { ...base.api, send } })
+  }
+  expect(await checkWith(['/livez/ping'])).toMatchObject({ status: 'unknown', reason: 'APIServerSlow' })
+  expect(await checkWith([])).toMatchObject({ status: 'failed' })
+})
+
 describe('endpoint', () => {
   it("the spec's endpoint fails only after it has answered once", async () => {
     const { write, serve, context } = createHealthHost()

@@ -1,11 +1,19 @@
 import { X509Certificate } from 'node:crypto'
-import { K3S_LAYOUT } from '@drover/protocol'
+import { K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { mergeK3sConfigFiles } from '../../core/k3s/settings/config-file.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readKubeVipAddress, readVipMarker } from '../../host/read/vip.ts'
-import { type CheckResult, failed, type K3sCheck, type K3sContext, notApplicable, PASSED } from '../check.ts'
-import { API_CREDENTIALS, API_TIMEOUT_MS, describeResponse } from '../kube-api.ts'
+import {
+  type CheckResult,
+  failed,
+  type K3sCheck,
+  type K3sContext,
+  notApplicable,
+  PASSED,
+  unknown,
+} from '../check.ts'
+import { API_CREDENTIALS, describeResponse } from '../kube-api.ts'
 
 /** Explains a request that was rejected or got no response, if this host's client certificate is the cause. */
 const checkCredentials = async (
@@ -22,6 +30,10 @@ const checkCredentials = async (
   return response === null ? null : failed('ClientCertificateRejected', { subject, evidence: 'HTTP 401' })
 }
 
+/** This asks neither etcd nor the disk, so an API server that answers it is slow, and not down. */
+const isAlive = async ({ api }: K3sContext): Promise<boolean> =>
+  (await api.send('/livez/ping', { timeoutMs: TIME_LIMITS_MS.response / 2 }))?.status === 200
+
 /** Checks this server's own API server. */
 export const checkApi: K3sCheck = async (context) => {
   const response = await context.api.send('/readyz')
@@ -29,6 +41,7 @@ export const checkApi: K3sCheck = async (context) => {
   const names = [...(response?.body ?? '').matchAll(/^\[-\](\S+)/gm)].map(([, name]) => name)
   const evidence = `GET /readyz: ${describeResponse(response)}`
   if (names.length > 0) return failed('APIServerNotReady', { subject: names.join(', '), evidence })
+  if (response === null && (await isAlive(context))) return unknown('APIServerSlow', { evidence })
   return (await checkCredentials(context, response)) ?? failed('APIServerNotAnswering', { evidence })
 }
 
@@ -60,7 +73,7 @@ const checkEndpoint = async (context: K3sContext, { url, reason }: Endpoint): Pr
   const response = await context.probes.requestAsNewClient({
     ...API_CREDENTIALS[context.role],
     url: `${url}/version`,
-    timeoutMs: API_TIMEOUT_MS,
+    timeoutMs: TIME_LIMITS_MS.response,
   })
   if (response?.status === 200) return PASSED
   const evidence = `GET ${url}/version: ${describeResponse(response)}`

@@ -9,7 +9,7 @@ import { newKey } from '../../../../../test/kit/k3s-double/src/pki/keys.ts'
 import { probeEtcdPeer } from './probe-etcd-peer.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-peer-'))
-const fixture: { server?: Server; port: number } = { port: 0 }
+const fixture: { server?: Server; port: number; delayMs: number } = { port: 0, delayMs: 0 }
 
 beforeAll(async () => {
   const [authority, key] = await Promise.all([newAuthority('etcd-peer-ca'), newKey()])
@@ -22,7 +22,8 @@ beforeAll(async () => {
     writeFileSync(join(folder, file), text)
   const server = createServer(
     { key: key.pem, cert, ca: authority.certificate, requestCert: true, rejectUnauthorized: true },
-    ({ url }, response) => void response.writeHead(url === '/raft/probing' ? 200 : 404).end(),
+    ({ url }, response) =>
+      void setTimeout(() => response.writeHead(url === '/raft/probing' ? 200 : 404).end(), fixture.delayMs),
   )
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   Object.assign(fixture, { server, port: (server.address() as AddressInfo).port })
@@ -34,6 +35,12 @@ afterAll(() => {
 
 it('reaches an etcd peer using the peer client certificate', async () =>
   expect(await probeEtcdPeer(`https://127.0.0.1:${String(fixture.port)}`, folder)).toBe(true))
+
+it('reaches a busy etcd peer that accepts the connection and answers late', async () => {
+  fixture.delayMs = 1700
+  expect(await probeEtcdPeer(`https://127.0.0.1:${String(fixture.port)}`, folder)).toBe(true)
+  fixture.delayMs = 0
+})
 
 it.each([
   ['nothing listens at its address', 'https://127.0.0.1:1'],

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { K3S_LAYOUT } from '@drover/protocol'
+import { K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import {
   createEtcdReader,
   etcdMaintenanceRequest,
@@ -68,7 +68,8 @@ export const createRealHost = (
       has: async (tool) => toolPath(tool) !== null,
       read: (tool, args) => runTool(tool, args),
       which: createWhich(files),
-      runVersion: (path) => runProgram({ file: path, args: ['--version'], timeoutMs: 60_000 }),
+      runVersion: (path) =>
+        runProgram({ file: path, args: ['--version'], timeoutMs: TIME_LIMITS_MS.program }),
       change: (tool, args, stdin) => runTool(tool, args, stdin),
     },
     kernel: {
@@ -91,7 +92,7 @@ export const createRealHost = (
     },
     kube: {
       ...createKubeReader(loopback, createHttpClient(10_000)),
-      kubectl: (args, timeoutMs) =>
+      kubectl: (args, timeoutMs = TIME_LIMITS_MS.program) =>
         runProgram({ file: k3sPrograms({ files }).binary, args: ['kubectl', ...args], timeoutMs }),
       change: (change) => loopback(buildChangeRequest(change)),
       changeShared: (change) => loopback(buildSupervisorRequest(change)),

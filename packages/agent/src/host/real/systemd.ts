@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, TIME_LIMITS_MS } from '@drover/protocol'
 import type { RunResult } from '../tools.ts'
 import type { LogLines, UnitState, UnitVerb } from '../units.ts'
 import { runProgram, toolPath } from './exec.ts'
@@ -17,7 +17,7 @@ export const runTool = async (name: string, args: readonly string[], stdin?: str
   const file = toolPath(name)
   if (file === null) throw new DroverError('step.tool', `${name} isn't installed`)
   const keepBytes = name.endsWith('-save') ? IPTABLES_SAVE_MAX_BYTES : undefined
-  return runProgram({ file, args, stdin, timeoutMs: 120_000, keepBytes })
+  return runProgram({ file, args, stdin, timeoutMs: TIME_LIMITS_MS.program, keepBytes })
 }
 
 const systemctl = async (args: readonly string[]): Promise<string> => {

@@ -20,7 +20,7 @@ import { readHostTraits } from '../traits/index.ts'
  * The time limit for inspecting an unmanaged k3s. It is long because hashing the binary in a low-priority
  * process is slow on a busy host.
  */
-const EXISTING_K3S_TIMEOUT_MS = 20_000
+const EXISTING_K3S_TIMEOUT_MS = 45_000
 
 const MARKER_FILES = [DROVER_LAYOUT.installed, DROVER_LAYOUT.claim]
 

@@ -1,5 +1,10 @@
-import { DEFAULT_REPORTED_FACTS, type HostFactsMessage, type NodeListReport } from '@drover/protocol'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import {
+  DEFAULT_REPORTED_FACTS,
+  STALE_AFTER_MS,
+  type HostFactsMessage,
+  type NodeListReport,
+} from '@drover/protocol'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { type FactsReporter, startFactsReporter } from './facts-reporter.ts'
 
@@ -144,9 +149,9 @@ describe('startFactsReporter', () => {
     await advance(15_000)
     hangs = false
     facts = ready
-    await advance(20_000)
-    expect(errors.map(String)).toEqual([expect.stringContaining('took longer than 20 s')])
-    await advance(15_000)
+    await advance(40_000)
+    expect(errors.map(String)).toEqual([expect.stringContaining('took longer than 40 s')])
+    await advance(3_000)
     expect([reads, sent.at(-1)]).toEqual([3, { ageMs: 0, ...ready }])
   })
 
@@ -202,4 +207,25 @@ describe('startFactsReporter', () => {
     await advance(60_000)
     expect(reads).toBe(1)
   })
+})
+
+it.each([0, 4, 7, 12, 20])('facts that take %i s to read never become stale', async (seconds) => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  let seenAt = performance.now()
+  const ages: number[] = []
+  const reporter = startFactsReporter({
+    read: () => new Promise((resolve) => void setTimeout(resolve, seconds * 1000, none)),
+    send: async ({ ageMs }) => {
+      ages.push(performance.now() - seenAt)
+      seenAt = performance.now() - ageMs
+    },
+    sendNodes: async () => undefined,
+    monotonic: () => performance.now(),
+    onError: () => undefined,
+    onRead: () => undefined,
+  })
+  await vi.advanceTimersByTimeAsync(300_000)
+  reporter.stop()
+  expect(Math.max(...ages, performance.now() - seenAt)).toBeLessThanOrEqual(STALE_AFTER_MS.host)
 })

@@ -4,10 +4,11 @@ import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
 
 /**
- * In ms: the idle polling interval, the longest gap between reports when nothing changes, and the timeout of
- * one read.
+ * In ms: the idle polling interval, the age at which unchanged facts are sent again, and the timeout of one
+ * read. The first two count from the start of a read, as the coordinator does, which calls facts stale after
+ * 45 s. So reads of up to 20 s keep them fresh.
  */
-const FACTS_TIMING = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as const
+const FACTS_TIMING = { restMs: 15_000, resendMs: 20_000, readMs: 40_000 } as const
 
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {
@@ -41,6 +42,7 @@ type ReporterState = {
   readonly reportNodes: NodesReporter
   everyMs: number
   until: number
+  /** When the read of the last facts sent began. */
   sentAt: number
   sent: string
   forced: boolean
@@ -75,10 +77,11 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     clearTimeout(state.timer)
     if (state.stopped || state.reading) return
     state.reading = true
+    const startedAt = options.monotonic()
     void report(options, state).finally(() => {
       state.reading = false
       options.onRead()
-      if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state))
+      if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state, startedAt))
     })
   }
   poll()
@@ -115,9 +118,11 @@ const isObserved = (options: FactsReporterOptions, state: ReporterState): boolea
  * Returns the delay before the next read: 0 if a report was requested during the last read, otherwise the
  * polling interval.
  */
-const waitMs = (options: FactsReporterOptions, state: ReporterState): number => {
+const waitMs = (options: FactsReporterOptions, state: ReporterState, startedAt: number): number => {
   if (state.forced || state.due) return 0
-  return isObserved(options, state) ? state.everyMs : (options.restMs ?? FACTS_TIMING.restMs)
+  if (isObserved(options, state)) return state.everyMs
+  const { restMs = FACTS_TIMING.restMs } = options
+  return Math.max(restMs / 5, restMs - (options.monotonic() - startedAt))
 }
 
 const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {
@@ -136,11 +141,11 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
       facts: { ...facts, etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 } },
     })
     const sinceSentMs = options.monotonic() - state.sentAt
-    if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.silentMs && !isObserved(options, state))
+    if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.resendMs && !isObserved(options, state))
       return
     await options.send({ ageMs: Math.round(options.monotonic() - startedAt), ...read, ...mark })
     state.sent = text
-    state.sentAt = options.monotonic()
+    state.sentAt = startedAt
   } catch (error) {
     options.onError(error)
   }

@@ -28,6 +28,7 @@ import {
   type WorkingSettings,
 } from './working-settings.ts'
 import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { type ProgressTimer, startProgressTimer } from '../../host/progress-timer.ts'
 
 type Context = StepContext<'k3s.start'>
 
@@ -130,7 +131,7 @@ const restoreBinary = async (host: HostWriter, binary: NonNullable<Rollback['bin
 const rollbackOrderOf = ({ order }: Context): string => `${order.id}-rollback`
 
 /**
- * The wait for k3s ends this long after the undo began, which leaves time to report before the undo's
+ * The wait for k3s ends after this long without progress, which leaves time to report before the undo's
  * timeout.
  */
 const WAIT_MS = 100_000
@@ -155,12 +156,12 @@ const restart = async (host: HostWriter, context: Context, before: K3sStartRecor
 const retryCommand = ({ order, params }: Context): string =>
   order.run === null ? `drover apply ${params.cluster}` : `drover retry ${order.run}`
 
-type Progress = Starts & { readonly rollback: Rollback; readonly signal: AbortSignal }
+type Progress = Starts & { readonly rollback: Rollback; readonly timer: ProgressTimer }
 
 const performRollback = async (
   host: HostWriter,
   context: Context,
-  { before, rollback: { settings, binary }, signal }: Progress,
+  { before, rollback: { settings, binary }, timer }: Progress,
 ): Promise<UndoReport> => {
   const next = `Correct the spec or return to the previous one, with \`drover apply -f SPEC\`. To try the same change again, run \`${retryCommand(context)}\`.`
   const rolledBack = 'Drover rolled this host back to its last working settings and k3s version'
@@ -168,7 +169,12 @@ const performRollback = async (
   try {
     if (settings !== null) await restoreWorkingSettings(host, context.params.role, settings)
     if (binary !== null) await restoreBinary(host, binary)
-    const outcome = await restart(host, { ...context, signal }, before)
+    const reportProgress = (status: string): void => {
+      timer.advance(status)
+      context.reportProgress(status)
+    }
+    const signal = AbortSignal.any([context.signal, timer.signal])
+    const outcome = await restart(host, { ...context, reportProgress, signal }, before)
     return { undone: 'undone', code: 'k3s.rolled-back', outcome: `${rolledBack}, ${outcome}. ${next}` }
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error)
@@ -203,13 +209,13 @@ export const rollBackChange = async (
   context: Context,
   before: K3sStartRecord,
 ): Promise<UndoReport | null> => {
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(WAIT_MS)])
+  const timer = startProgressTimer(WAIT_MS)
   const failed = await readK3sStartRecord(host)
   if (failed?.order === rollbackOrderOf(context))
     return performRollback(host, context, {
       before,
       failed,
-      signal,
+      timer,
       rollback: { settings: null, binary: null },
     })
   if (failed?.order !== context.order.id) return null
@@ -217,7 +223,7 @@ export const rollBackChange = async (
     return null
   const rollback = await planRollback(host, context, { before, failed })
   if (rollback === null) return null
-  if (!('why' in rollback)) return performRollback(host, context, { before, failed, signal, rollback })
+  if (!('why' in rollback)) return performRollback(host, context, { before, failed, timer, rollback })
   return {
     undone: 'irreversible',
     code: 'k3s.no-rollback',

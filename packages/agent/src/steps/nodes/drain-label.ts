@@ -1,10 +1,8 @@
 import { DRAINED_LABEL, DroverError } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 
-const KUBECTL_TIMEOUT_MS = 20_000
-
 const kubectl = async (host: HostWriter, args: readonly string[], failed: string): Promise<void> => {
-  const { code, stderr } = await host.kube.kubectl(args, KUBECTL_TIMEOUT_MS)
+  const { code, stderr } = await host.kube.kubectl(args)
   if (code !== 0) throw new DroverError('step.tool', failed, { evidence: stderr })
 }
 

@@ -12,7 +12,6 @@ import { LONGHORN_API, readLonghornObjects } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll } from '../../host/poll.ts'
 
-const TIMEOUT_MS = 20_000
 const POLL_MS = 5_000
 
 /** Marks an eviction as Drover's. Its value is what `allowScheduling` was before. */
@@ -61,7 +60,7 @@ const requestEviction = async (host: HostWriter, target: Target): Promise<string
     metadata: { annotations: { [EVICTION_ANNOTATION]: String(now.spec.allowScheduling) } },
     spec: { allowScheduling: false, evictionRequested: true },
   }
-  const { code, stderr } = await host.kube.kubectl(patchArgs(target, patch), TIMEOUT_MS)
+  const { code, stderr } = await host.kube.kubectl(patchArgs(target, patch))
   return code === 0 ? '' : stderr.trim().slice(0, 300)
 }
 
@@ -86,8 +85,7 @@ export const endLonghornEviction = async (host: HostWriter, node: string): Promi
   if (volumesWithLastReplicaOn(longhornVolumes(lists), node).length > 0) return
   const target = targetOf(lists, node)
   const before = (await readNode(host, target))?.metadata.annotations[EVICTION_ANNOTATION]
-  if (before !== undefined)
-    await host.kube.kubectl(patchArgs(target, stopPatch(before === 'true')), TIMEOUT_MS)
+  if (before !== undefined) await host.kube.kubectl(patchArgs(target, stopPatch(before === 'true')))
 }
 
 /** Why the Node can't be drained yet, and a hint for the timeout error. */
@@ -104,7 +102,7 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
   // Cordon the Node before counting replicas. Replicas on cordoned Nodes don't count, so two hosts that leave
   // together can't each rely on the other's.
   if ((await host.kube.node(node))?.is !== 'cordoned') {
-    const { code, stderr } = await host.kube.kubectl(['cordon', node], TIMEOUT_MS)
+    const { code, stderr } = await host.kube.kubectl(['cordon', node])
     if (code !== 0) throw new DroverError('step.tool', `couldn't cordon Node ${node}`, { evidence: stderr })
   }
   const target = targetOf(lists, node)

@@ -24,6 +24,15 @@ describe('decideRound', () => {
     expect(Object.keys(round.waiting).map((key) => later.waiting[key])).toEqual(Object.values(round.waiting))
   })
 
+  it("waits for a host don't run out while it is online and still installing k3s", () => {
+    const first = decideRound(built.input, run, approved)
+    const open = first.send.map((action) => ({ ...action, change: null, endedAt: null }))
+    const waiting = Object.fromEntries(Object.keys(first.waiting).map((key) => [key, -45 * 60_000]))
+    const stateWith = (more: object) =>
+      decideRound({ ...built.input, waiting, ...more }, run, approved).run?.state.kind
+    expect([stateWith({}), stateWith({ open })]).toEqual(['asking', 'waiting'])
+  })
+
   it('sends nothing without an approval or for a cancelled run', () => {
     expect(decideRound(built.input, null, null)).toMatchObject({ send: [], run: null, end: null })
     const cancelled = transitionRun(run, { kind: 'cancelled', by: 'anna' })

@@ -13,6 +13,7 @@ import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/toleranc
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
+import { isWaitRenewed } from '../planner/waits/wait.ts'
 import { withFindingWaits } from '../planner/waits/wait-findings.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
@@ -42,11 +43,12 @@ export type RoundDecision = {
  * While the run waits for a maintenance window, the timers of all other waits restart, so none times out
  * before the window opens.
  */
-const waitStartTimes = ({ waiting, now }: PlannerInput, waits: readonly Wait[]): PlannerInput['waiting'] =>
+const waitStartTimes = (input: PlannerInput, waits: readonly Wait[]): PlannerInput['waiting'] =>
   Object.fromEntries(
     waits.map((wait) => {
-      const since = waitedForWindow(waiting) && !isWindowWait(wait) ? now : waiting[wait.key]
-      return [wait.key, since ?? now]
+      const { waiting, now } = input
+      const restarts = (waitedForWindow(waiting) && !isWindowWait(wait)) || isWaitRenewed(input, wait)
+      return [wait.key, restarts ? now : (waiting[wait.key] ?? now)]
     }),
   )
 

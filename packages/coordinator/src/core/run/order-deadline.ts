@@ -1,4 +1,4 @@
-import { isStepKind, type Ms, type StepClass, type Time } from '@drover/protocol'
+import { isStepKind, type Ms, type StepClass, type Time, maxDurationMs } from '@drover/protocol'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 
 const MINUTE_MS = 60_000
@@ -14,14 +14,14 @@ export const orderLifetime = (stepClass: StepClass): Ms => (stepClass === 'disru
 
 /**
  * The time by which a step sent to a host should have ended, even if the host accepted it just before it
- * expired.
+ * expired. A step that a connected host is running may be making progress, and so has longer.
  */
-export const orderDeadline = (order: {
-  readonly kind: string
-  readonly class: StepClass
-  readonly createdAt: Time
-}): Time =>
-  order.createdAt +
-  orderLifetime(order.class) +
-  (isStepKind(order.kind) ? stepDefinitionOf(order.kind).timeout : 0) +
-  GRACE_MS
+export const orderDeadline = (
+  order: { readonly kind: string; readonly class: StepClass; readonly createdAt: Time },
+  isRunning = false,
+): Time => {
+  const timeout = isStepKind(order.kind) ? stepDefinitionOf(order.kind).timeout : 0
+  return (
+    order.createdAt + orderLifetime(order.class) + (isRunning ? maxDurationMs(timeout) : timeout) + GRACE_MS
+  )
+}

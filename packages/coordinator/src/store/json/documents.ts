@@ -45,6 +45,7 @@ const facts = z.object({
       .nullable(),
   }),
   seenAt: number,
+  readMs: number.exactOptional(),
   boot: text.exactOptional(),
 })
 

@@ -2,7 +2,7 @@ import {
   type HostId,
   type HostView,
   type PlannerInput,
-  STALE_AFTER_MS,
+  etcdStaleAfterMs,
   isVotingMember,
   isK3sRunning,
 } from '@drover/protocol'
@@ -42,8 +42,8 @@ export const isOfflinePastGrace = (
 ): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
 /** While membership is being changed, each member reports every second, and the age limit is tighter. */
-const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt }: HostView): boolean =>
-  isPaced === true && now - (seenAt ?? 0) > STALE_AFTER_MS.etcd
+const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt, readMs }: HostView): boolean =>
+  isPaced === true && now - (seenAt ?? 0) > etcdStaleAfterMs(readMs)
 
 /**
  * False if the first server has restored a snapshot and this server's data predates that restore. Any etcd

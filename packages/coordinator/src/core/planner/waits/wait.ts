@@ -11,6 +11,7 @@ import {
   type ClusterViewPatch,
   type Wait,
   isK3sRunning,
+  maxDurationMs,
 } from '@drover/protocol'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -27,7 +28,8 @@ export const WAIT_LIMITS_MS = {
   claims: minutes(10),
   prepared: minutes(40),
   api: minutes(10),
-  node: minutes(5),
+  /** A slow host imports its images first. */
+  node: minutes(10),
   /** A CNI's images are large. Longer than an add-on's default limit, whose message says more. */
   cni: minutes(20),
   /** In effect no limit, for what the operator was asked to do. */
@@ -244,6 +246,7 @@ export const waitForServerRestart = (agent: Member, { name }: Member): Wait => (
 export const waitForStepInFlight = (order: InFlightOrder, host: HostView | undefined): Wait => {
   const { kind } = order
   const isOffline = host?.online.value === false
+  const timeout = isStepKind(kind) ? stepDefinitionOf(kind).timeout : 0
   return {
     kind: isOffline ? 'order-offline' : 'order',
     key: `order@${order.key}`,
@@ -253,10 +256,35 @@ export const waitForStepInFlight = (order: InFlightOrder, host: HostView | undef
     }),
     on: [order.host],
     endsWhen: createMessage(isOffline ? 'wait.offline.ends' : 'wait.order.ends'),
-    limit: (isStepKind(kind) ? stepDefinitionOf(kind).timeout : 0) + minutes(2),
+    limit: (isOffline ? timeout : maxDurationMs(timeout)) + minutes(2),
     assume: {},
   }
 }
+
+/** The shortest time between two renewals of a wait, each of which is a write to the database. */
+export const WAIT_RENEWAL_MS = minutes(1)
+
+const WAITS_FOR_STEPS: ReadonlySet<Wait['kind']> = new Set([
+  'prerequisites',
+  'api',
+  'node-ready',
+  'node-registered',
+  'etcd-vote',
+])
+
+/**
+ * True if a wait's timer should start again, because its host is still installing or starting k3s. That step
+ * has its own limit.
+ */
+export const isWaitRenewed = ({ open, view, waiting, now }: PlannerInput, wait: Wait): boolean =>
+  WAITS_FOR_STEPS.has(wait.kind) &&
+  now - (waiting[wait.key] ?? now) >= WAIT_RENEWAL_MS &&
+  open.some(
+    ({ host, kind }) =>
+      (kind === 'binary.install' || kind === 'k3s.start') &&
+      wait.on.includes(host) &&
+      view.hosts[host]?.online.value === true,
+  )
 
 /** Returns the waits that have exceeded their time limit. */
 export const expiredWaits = (

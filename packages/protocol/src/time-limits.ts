@@ -1,0 +1,19 @@
+import type { Ms } from './ids.ts'
+
+/**
+ * The time limits that many parts share. They fit a host 30 times slower than a server, such as a Raspberry
+ * Pi on an SD card. Only what hangs waits for them: a refused connection or an exit counts at once.
+ */
+export const TIME_LIMITS_MS = {
+  /** One request to the Kubernetes API, etcd, the kubelet or containerd. */
+  response: 10_000,
+  /** One attempt at a lookup on the internet. glibc waits 5 s for each DNS packet that is lost. */
+  lookup: 20_000,
+  /** One run of a program that usually ends within a second, such as systemctl or kubectl. */
+  program: 120_000,
+  /** A step without progress, unless it has its own limit. It outlasts a program that hangs. */
+  step: 180_000,
+} as const
+
+/** The limit on all of a piece of work that keeps making progress, given its limit without progress. */
+export const maxDurationMs = (stallMs: Ms): Ms => 3 * stallMs
