@@ -133,7 +133,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       ) ?? []
     for (const host of [one, two])
       expect(diffFingerprints(baselines.get(host)?.enrolled ?? [], await captureState(host))).toEqual([])
-    const approved = await site.must(['approve', id, '--wait'], { timeoutMs: 280_000 })
+    const approved = await site.must(['approve', id, '--wait', '--verbose'], { timeoutMs: 280_000 })
     expect(approved).toMatch(/WAIT one.*: .*; ends when .*; needs attention after \d+ min/)
     expect(approved).toMatch(/run (run-[a-z2-7]{16}) done\nDone: \d+ steps? in .*\nNext: drover .*\n$/)
   })

@@ -62,7 +62,7 @@ export const HELP_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     context: 'switch between coordinators',
     token: 'create, list or show API tokens',
     rotate: 'rotate certificates, tokens or keys',
-    audit: 'verify or export the audit log',
+    audit: 'list, verify or export the audit log',
   },
   'Air gap:': {
     bundle: 'download everything that a spec needs into a folder',

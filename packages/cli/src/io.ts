@@ -10,6 +10,8 @@ export type Io = {
   readonly json?:
     | { readonly write: (text: string) => void; readonly setResult: (value: unknown) => void }
     | undefined
+  /** Set with `--verbose`: a run is followed with each change of a step, and each wait. */
+  readonly isVerbose?: boolean
   readonly err: (text: string) => void
   readonly isTerminal: boolean
   /** The terminal's current width, or 0 without a terminal. */

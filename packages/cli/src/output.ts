@@ -13,7 +13,12 @@ export const printResult = (io: Io, value: unknown, text = ''): void =>
 export const printFormatted = (io: Io, text: string): void => (io.json?.write ?? io.out)(text)
 
 /** `io` passes everything through until `useJson` is called. `finish` prints the result, if there is one. */
-export type Output = { readonly io: Io; readonly useJson: () => void; readonly finish: () => void }
+export type Output = {
+  readonly io: Io
+  readonly useJson: () => void
+  readonly useVerbose: () => void
+  readonly finish: () => void
+}
 
 /**
  * Implements `-o json` for all commands: standard output is reserved for JSON, and text goes to standard
@@ -22,12 +27,16 @@ export type Output = { readonly io: Io; readonly useJson: () => void; readonly f
 export const createOutput = (base: Io): Output => {
   let json: Io['json']
   let result: unknown
+  let isVerbose = false
   return {
     io: {
       ...base,
       out: (text) => (json === undefined ? base.out(text) : base.err(text)),
       get json() {
         return json
+      },
+      get isVerbose() {
+        return isVerbose
       },
       get columns() {
         return base.columns
@@ -39,6 +48,7 @@ export const createOutput = (base: Io): Output => {
     useJson: () => {
       json = { write: base.out, setResult: (value) => void (result = value) }
     },
+    useVerbose: () => void (isVerbose = true),
     finish: () => {
       if (result !== undefined) base.out(jsonText(result))
     },

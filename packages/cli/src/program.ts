@@ -105,6 +105,7 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
         const context = takeContext(command)
         if (context !== undefined) process.env[CONTEXT_VARIABLE] = context
         if (wantsJson(command)) output.useJson()
+        if (command.opts()['verbose'] === true) output.useVerbose()
       })
       .parseAsync([...argv], { from: 'user' })
       .finally(output.finish)

@@ -15,6 +15,7 @@ import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
 
@@ -75,6 +76,7 @@ export const adopt: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover adopt home --from node-1,node-2,node-3')
     .action(async (name: string, options: Options) => {

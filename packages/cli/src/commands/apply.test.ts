@@ -201,14 +201,39 @@ describe('plan and apply', () => {
 })
 
 describe('following a run', () => {
-  const follow = (runs: readonly unknown[], options: FakeIoOptions = {}): ReturnType<typeof runCliCommand> =>
-    runCliCommand(['apply', '-f', file('spec.yaml'), '--yes', '--wait'], {
+  const follow = (
+    runs: readonly unknown[],
+    options: FakeIoOptions = {},
+    flags: readonly string[] = [],
+  ): ReturnType<typeof runCliCommand> =>
+    runCliCommand(['apply', '-f', file('spec.yaml'), '--yes', '--wait', ...flags], {
       answers: { [PLAN]: SAMPLE_PLAN, [APPROVE]: SAMPLE_RUN, [READ]: responsesInSequence(...runs) },
       ...options,
     })
 
-  it('`drover apply --wait` prints one line per progress change in a pipe and exits with 0', async () => {
-    const { code, said: message } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN])
+  it('`drover apply --wait` prints one line per step in a pipe', async () => {
+    const { said } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN])
+    expect(said.out.slice(said.out.indexOf('Approved')).split('\n').slice(1, 4)).toEqual([
+      'node-1  install k3s v1.36.2+k3s1 (origin: release)  done',
+      'node-2  install k3s v1.36.2+k3s1 (origin: release)  done',
+      `run ${SAMPLE_IDS.run} done`,
+    ])
+  })
+
+  it('`drover apply --wait` shows one line per host on a terminal, and the waits with --verbose', async () => {
+    const linesWith = async (runs: readonly unknown[], flags: readonly string[]) => {
+      const { out } = (await follow([...runs, FINISHED_RUN], { isTerminal: true, columns: 200 }, flags)).said
+      return out.slice(out.indexOf('Approved')).match(/(?:WAIT )?node-2[ ,].*Ready.*|node-2 .*fetched/g)
+    }
+    expect(await linesWith([SAMPLE_RUN], [])).toEqual([expect.stringContaining('fetched')])
+    expect(await linesWith([{ ...SAMPLE_RUN, orders: [] }], [])).toEqual([
+      expect.stringMatching(/^node-2 +its Node/),
+    ])
+    expect(await linesWith([SAMPLE_RUN], ['--verbose'])).toHaveLength(2)
+  })
+
+  it('`drover apply --wait --verbose` prints one line per progress change in a pipe and exits with 0', async () => {
+    const { code, said: message } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN], {}, ['--verbose'])
     expect(code).toBe(0)
     expect(message.out.slice(message.out.indexOf('Approved'))).toMatchInlineSnapshot(`
       "Approved. Run run-aaaaaaaaaaaaaaaa has started; follow it with: drover status home
@@ -231,11 +256,11 @@ describe('following a run', () => {
       detail: `fetched ${String(at)} MB`,
     }))
     const later = orders.map((order) => ({ ...order, detail: 'fetched 9 MB' }))
-    const { said: message } = await follow([
-      { ...SAMPLE_RUN, orders },
-      { ...SAMPLE_RUN, orders: later },
-      FINISHED_RUN,
-    ])
+    const { said: message } = await follow(
+      [{ ...SAMPLE_RUN, orders }, { ...SAMPLE_RUN, orders: later }, FINISHED_RUN],
+      {},
+      ['--verbose'],
+    )
     expect(message.out.match(/^.* applying.*$/gm)).toEqual([
       'node-7, node-8, node-9  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 0 to 2 MB',
     ])

@@ -21,6 +21,7 @@ import { readSpec } from '../input/read-spec.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /**
  * The cluster or spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest
@@ -174,6 +175,7 @@ export const apply: CliCommand = (program, io) => {
     .option(...YES_OPTION)
     .option('--dry-run', 'only show the plan')
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
   addRolloutOptions(command)

@@ -5,6 +5,7 @@ import type { CliCommand } from '../command.ts'
 import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument, parsePlanId, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover approve PLAN` and `drover approve host NAME` */
 export const approve: CliCommand = (program, io) => {
@@ -17,6 +18,7 @@ export const approve: CliCommand = (program, io) => {
     .argument('[name]', 'name of the host')
     .option(...PLAN_SOURCE_OPTION)
     .option('--wait', 'follow the run until it ends')
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText(
       'after',

@@ -10,6 +10,8 @@ import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { outputOption } from '../input/arguments.ts'
+import { LISTS } from '../lists/index.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 
@@ -18,8 +20,8 @@ export const artifacts: CliCommand = (program, io) => {
   program
     .command('artifacts')
     .description("manage the coordinator's cache of k3s binaries, image archives and charts")
-    .addArgument(new Argument('<verb>', 'import').choices(['import']))
-    .argument('<file>', 'the file to import, or a bundle folder')
+    .addArgument(new Argument('<verb>', 'import or list').choices(['import', 'list']))
+    .argument('[file]', 'the file to import, or a bundle folder')
     .option('--version <version>', 'the k3s release that a file belongs to, such as v1.36.2+k3s1')
     .addOption(new Option('--arch <arch>', 'architecture').choices(['amd64', 'arm64']).default('amd64'))
     .addOption(
@@ -29,7 +31,12 @@ export const artifacts: CliCommand = (program, io) => {
     )
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover artifacts import k3s --version v1.36.2+k3s1')
-    .action(async (_verb: string, file: string, { version, arch, kind }: Options) => {
+    .hook('preAction', ({ args: [verb, file] }) => {
+      if ((verb === 'import') === (file === undefined))
+        throw new CliError(2, 'use: drover artifacts import FILE, or drover artifacts list')
+    })
+    .action(async (_verb: string, file: string | undefined, { version, arch, kind }: Options) => {
+      if (file === undefined) return printNounList(io, LISTS.artifacts)
       if (statOrThrow(file).isDirectory()) return importBundle(io, file)
       if (version === undefined)
         throw new CliError(

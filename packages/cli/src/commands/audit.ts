@@ -15,6 +15,8 @@ import { jsonLine } from '../render/text/json-yaml.ts'
 import { parseDurationMinutes, outputOption } from '../input/arguments.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { printResult, printFormatted } from '../output.ts'
+import { LISTS } from '../lists/index.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
@@ -124,14 +126,17 @@ const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void
   )
 }
 
-/** `drover audit verify [FILE]` and `drover audit export` */
+/** `drover audit list|export` and `drover audit verify [FILE]` */
 export const audit: CliCommand = (program, io) => {
   program
     .command('audit')
-    .description('verify the audit log, or export it as JSON lines; to read it: drover get audit')
-    .addArgument(new Argument('<what>', 'verify or export').choices(['verify', 'export']))
+    .description("list the audit log's entries, verify it, or export it as JSON lines")
+    .addArgument(new Argument('<what>', 'list, verify or export').choices(['list', 'verify', 'export']))
     .argument('[file]', "an export to verify, instead of the coordinator's log")
-    .option('--since <time>', "how far back to export, or to compare with the hosts' records, such as 30d")
+    .option(
+      '--since <time>',
+      "how far back to list or export, or to compare with the hosts' records, such as 30d",
+    )
     .option('--head <line>', 'verify that it still has this line, as an earlier verify printed it')
     .addOption(outputOption('output format; an export is always JSON lines'))
     .addHelpText(
@@ -146,7 +151,8 @@ export const audit: CliCommand = (program, io) => {
         return verify(io, { file, head, from })
       }
       if (file !== undefined || head !== undefined)
-        throw new CliError(2, 'use: drover audit export [--since 30d] > FILE')
+        throw new CliError(2, `use: drover audit ${what} [--since 30d] > FILE`)
+      if (what === 'list') return printNounList(io, LISTS.audit, { since })
       for await (const entry of readAudit(io, from)) printFormatted(io, jsonLine(entry))
     })
 }

@@ -1,4 +1,6 @@
 import type { CliCommand } from '../command.ts'
+import { LISTS } from '../lists/index.ts'
+import { addListCommand } from '../lists/list-command.ts'
 import { backupDownload } from './backup-download.ts'
 import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
@@ -20,7 +22,8 @@ const SUBCOMMANDS: readonly CliCommand[] = [
 export const backup: CliCommand = (program, io) => {
   const group = program
     .command('backup')
-    .description('manage backups and the keys that open them; to list backups: drover get backups')
+    .description('manage backups and the keys that open them')
     .addHelpText('after', '\nExample: drover backup verify home')
+  addListCommand(group, io, { list: LISTS.backups, description: 'list the backups, and where they are' })
   for (const register of SUBCOMMANDS) register(group, io)
 }

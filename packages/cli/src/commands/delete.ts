@@ -10,6 +10,7 @@ import { nameArgument, parseTokenId, outputOption } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
 import { deleteSecret } from './secret.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 const WARNING = "This can't be undone."
 
@@ -51,6 +52,7 @@ export const deleteResource: CliCommand = (program, io) => {
     .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
     .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (what: string, argument: string, options: Options) => {

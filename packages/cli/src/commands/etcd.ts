@@ -15,6 +15,8 @@ import {
   renderSqliteAnswer,
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { LISTS } from '../lists/index.ts'
+import { addListCommand } from '../lists/list-command.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 
@@ -132,12 +134,13 @@ const defragment = async (io: Io, name: string, options: DefragOptions): Promise
   io.out(`${describeDefragResult(name, defrag)}\n`)
 }
 
-/** `drover etcd status CLUSTER` and `drover etcd defrag CLUSTER` */
+/** `drover etcd list|status|defrag CLUSTER` */
 export const etcd: CliCommand = (program, io) => {
   const group = program
     .command('etcd')
     .description("show how much space a cluster's etcd uses, and free it")
     .addHelpText('after', '\nExample: drover etcd status home')
+  addListCommand(group, io, { list: LISTS.members, description: "list a cluster's etcd members" })
   group
     .command('status')
     .description("show etcd's members, leader, sizes, quota and alarms")

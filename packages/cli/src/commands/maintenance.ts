@@ -16,6 +16,7 @@ import { rebootFreeHost } from '../maintenance/reboot-free-host.ts'
 import { rebootMany } from '../maintenance/reboot-many.ts'
 import { type MaintenanceFlags, runMaintenancePlan } from '../maintenance/run-plan.ts'
 import { type ClusterTarget, hostsField, resolveTargets, type Targets } from '../maintenance/targets.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 const addSharedOptions = (command: Command): Command =>
   command
@@ -23,6 +24,7 @@ const addSharedOptions = (command: Command): Command =>
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
 
 const requireOneCluster = async (io: Io, verb: string, names: readonly string[]): Promise<ClusterTarget> => {

@@ -10,6 +10,8 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { LISTS } from '../lists/index.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
   readonly format?: NotificationChannelBody['form']
@@ -43,6 +45,9 @@ const addChannel = async (io: Io, name: string, { format, ...options }: Options)
   )
 }
 
+const listChannels = (io: Io, name: string | undefined): Promise<void> =>
+  printNounList(io, LISTS.channels, { names: name === undefined ? [] : [name] })
+
 const testChannels = async (io: Io, only: string | undefined): Promise<void> => {
   const names =
     only === undefined ? (await io.client().call('receiver.list')).map(({ name }) => name) : [only]
@@ -65,14 +70,16 @@ const testChannels = async (io: Io, only: string | undefined): Promise<void> => 
     })
 }
 
-/** `drover notify add|test|remove [NAME]` */
+/** `drover notify add|list|test|remove [NAME]` */
 export const notify: CliCommand = (program, io) => {
   program
     .command('notify')
     .description(
-      'manage the notification channels that are alerted when a cluster needs attention and when it recovers; to list them: drover get channels',
+      'manage the notification channels that are alerted when a cluster needs attention and when it recovers',
     )
-    .addArgument(new Argument('<what>', 'add, test or remove').choices(['add', 'test', 'remove']))
+    .addArgument(
+      new Argument('<what>', 'add, list, test or remove').choices(['add', 'list', 'test', 'remove']),
+    )
     .argument('[name]', 'name of the channel; without it, test tries all channels', nameArgument)
     .option('--to <address>', 'its URL or e-mail address; - reads it from standard input')
     .addOption(
@@ -97,6 +104,7 @@ export const notify: CliCommand = (program, io) => {
       ) => {
         if (what !== 'add' && Object.keys(options).length > 0)
           throw new CliError(2, 'these options only work with drover notify add')
+        if (what === 'list') return listChannels(io, name)
         if (what === 'test') return testChannels(io, name)
         if (name === undefined) throw new CliError(2, `which channel? drover notify ${what} NAME`)
         if (what === 'add') return addChannel(io, name, options)

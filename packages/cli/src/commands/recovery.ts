@@ -69,18 +69,19 @@ const readReport = (
 
 const ACTIONS_HELP = `
 Actions:
+  list          show what differs from the backup (the default)
   confirm       turn repair, catch-up, certificate renewal and pruning back on
   lost HOST...  declare servers permanently lost, so that a recovered coordinator stops waiting for them
   connect URL   make this drover command use the coordinator's new address
 
 Example: drover recovery confirm`
 
-/** `drover recovery [confirm | lost HOST... | connect URL]` */
+/** `drover recovery [list | confirm | lost HOST... | connect URL]` */
 export const recovery: CliCommand = (program, io) => {
   program
     .command('recovery')
     .description('after a restore of the coordinator: show what differs from the backup, and what to do next')
-    .addArgument(new Argument('[action]', 'see below').choices(['confirm', 'lost', 'connect']))
+    .addArgument(new Argument('[action]', 'see below').choices(['list', 'confirm', 'lost', 'connect']))
     .argument('[arguments...]', "the action's hosts or URL")
     .option('-y, --yes', 'confirm without asking')
     .option('--wait', 'first wait up to 30 seconds for the hosts to reconnect')

@@ -3,6 +3,7 @@ import { shellLine } from '@drover/protocol'
 import { isKeyAhead, registerKey } from '../agent-updates/pin-release-key.ts'
 import {
   createReleaseKey,
+  readReleaseKey,
   type ReleaseKey,
   requireReleaseKey,
   rotateReleaseKey,
@@ -76,14 +77,37 @@ const show = (io: Io): void => {
   printResult(io, resultOf(key), `${key.publicKey}\n`)
 }
 
+/** Lists this machine's key and the one that the coordinator has, which differ after another user's rotation. */
+const list = async (io: Io): Promise<void> => {
+  const own = readReleaseKey()
+  const { key: registered } = await io.client().call('agent-update.read')
+  const keys = [...new Set([own?.publicKey ?? null, registered])]
+    .filter((publicKey) => publicKey !== null)
+    .map((publicKey) => ({
+      publicKey,
+      file: publicKey === own?.publicKey ? own.path : null,
+      registered: publicKey === registered,
+    }))
+  const lines = keys.map(
+    (key) =>
+      `${key.publicKey}  ${key.file ?? 'not on this machine'}, ${key.registered ? 'registered' : 'not registered'}\n`,
+  )
+  printResult(
+    io,
+    keys,
+    lines.join('') || 'There is no release key. To create one: drover release-key create\n',
+  )
+}
+
 const SUBCOMMANDS = [
   ['create', 'create the release key on this machine', create],
+  ['list', 'list the keys of this machine and of the coordinator', list],
   ['show', 'print its public half', show],
   ['rotate', 'replace it on all hosts with a new key, which the old one signs', rotate],
   ['register', "give the coordinator its public half, for all users' join commands", register],
 ] as const
 
-/** `drover release-key create|show|rotate|register` */
+/** `drover release-key create|list|show|rotate|register` */
 export const releaseKey: CliCommand = (program, io) => {
   const group: Command = program
     .command('release-key')

@@ -3,6 +3,7 @@ import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../a
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover release cluster NAME` */
 export const release: CliCommand = (program, io) => {
@@ -17,6 +18,7 @@ export const release: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover release cluster home')
     .action(async (_what: string, name: string, options: ApprovalOptions & { readonly without?: string[] }) =>

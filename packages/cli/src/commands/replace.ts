@@ -3,6 +3,7 @@ import { nounArgument } from '../input/nouns.ts'
 import type { CliCommand } from '../command.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover replace host NAME [--with HOST]` */
 export const replace: CliCommand = (program, io) => {
@@ -15,6 +16,7 @@ export const replace: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover replace host node-2 --with node-4')
     .action(async (_what: string, name: string, options: ApprovalOptions & { readonly with?: string }) => {

@@ -4,6 +4,7 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
 import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = {
   readonly snapshot?: string
@@ -38,6 +39,7 @@ export const restore: CliCommand = (program, io) => {
     .option('--with-k3s', 'also roll back k3s to the version that took the snapshot')
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(insufficientYesOption())
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover restore home --latest')

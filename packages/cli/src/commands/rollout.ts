@@ -13,6 +13,8 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRollout } from '../render/resources/rollouts.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { LISTS } from '../lists/index.ts'
+import { addListCommand } from '../lists/list-command.ts'
 
 type WaitOption = { readonly wait?: true }
 
@@ -125,12 +127,13 @@ const addControlCommands = (group: Command, io: Io): void => {
     )
 }
 
-/** `drover rollout status|plan|approve|pause|resume|skip|cancel` */
+/** `drover rollout list|status|plan|approve|pause|resume|skip|cancel` */
 export const rollout: CliCommand = (program, io) => {
   const group = program
     .command('rollout')
-    .description('follow and control a change to many clusters; list them with drover get rollouts')
+    .description('follow and control a change to many clusters')
     .addHelpText('after', '\nExample: drover rollout status')
+  addListCommand(group, io, { list: LISTS.rollouts, description: 'list the rollouts' })
   subcommand(group, 'status', 'drover rollout status ro-abcdefghijklmnop --wait')
     .description(
       'show a rollout, by default the newest; exits with 1 if it has stopped, and 3 if it is paused',

@@ -9,6 +9,7 @@ import { formatTokenPermissions } from '../queries/current-token.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */
 export const rotate: CliCommand = (program, io) => {
@@ -25,6 +26,7 @@ export const rotate: CliCommand = (program, io) => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText(
       'after',

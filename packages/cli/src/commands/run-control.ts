@@ -1,7 +1,7 @@
 import type { RunResponse } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun } from '../follow/follow-run.ts'
+import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
@@ -68,6 +68,7 @@ export const resume: CliCommand = (program, io) => {
     .description('continue a paused run')
     .argument('<run>', 'ID of the run', runArgument)
     .option(...WAIT_FLAG)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover resume run-abcdefghijklmnop')
     .action(async (id: string, options: { wait?: boolean }) =>
@@ -87,6 +88,7 @@ export const retry: CliCommand = (program, io) => {
       nameArgument,
     )
     .option(...WAIT_FLAG)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover retry run-abcdefghijklmnop --wait')
     .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {

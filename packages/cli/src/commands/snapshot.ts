@@ -12,6 +12,7 @@ import { printPlan } from '../actions/print-plan.ts'
 import { downloadSnapshot } from '../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
@@ -40,6 +41,7 @@ export const snapshot: CliCommand = (program, io) => {
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted datastore, in SQLite format')
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(insufficientYesOption())
     .addOption(outputOption())
     .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')

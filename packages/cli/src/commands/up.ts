@@ -11,6 +11,7 @@ import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptio
 import { reportCluster } from '../up/report.ts'
 import { withSession } from '../up/session.ts'
 import { checkKubeconfig, setUpKubectl } from '../up/set-up-kubectl.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 const parseName = (text: string): string => {
   const { error } = ClusterNameSchema.safeParse(text)
@@ -82,6 +83,7 @@ export const up: CliCommand = (program, io) => {
     .addOption(listOption('--advertise <address>', 'where hosts reach a new coordinator', parseAdvertise))
     .option('--adopt', 'take over the k3s cluster that already runs on the hosts')
     .option(...RECOVERY_KEY_FILE_OPTION)
+    .option(...VERBOSE_OPTION)
   addHostOptions(
     command,
     "host that runs, or gets, the coordinator (default: your profile's, else the first host)",

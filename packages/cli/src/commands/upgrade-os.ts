@@ -4,6 +4,7 @@ import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../a
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = ApprovalOptions & { readonly install?: 'security' | 'all'; readonly host?: string[] }
 
@@ -35,6 +36,7 @@ export const addUpgradeOs = (upgrade: Command, io: Io): void => {
     .option(...STEPS_OPTION)
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: Options) =>

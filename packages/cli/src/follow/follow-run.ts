@@ -5,21 +5,26 @@ import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/run.ts'
-import { continueRunCommand, renderRun, isRunActive } from '../render/runs/run.ts'
+import { continueRunCommand, renderRun, renderRunByHost, isRunActive } from '../render/runs/run.ts'
 import { runResultLines } from '../render/runs/run-result.ts'
 import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 500
 
+/** The `--verbose` flag, shared by all commands that follow a run. */
+export const VERBOSE_OPTION = [
+  '--verbose',
+  'show each change of a step and each wait while following',
+] as const
+
 /** How long to wait for a coordinator that doesn't respond. Its own host may be among those that reboot. */
 const maxOutageMinutes = ({ phases }: PlanResponse): number =>
   phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
 
 /**
- * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets a live display, which
- * uses the plan to list upcoming steps. A pipe gets one plain line per change. Both end with the result and
- * the next command.
+ * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets one updating line per
+ * host, and a pipe one plain line per step. Both end with the result and the next command.
  */
 export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
@@ -80,7 +85,7 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
 
 const createLineDisplay = (io: Io): RunDisplay => {
   let lastError = ''
-  const newLinesOf = createProgressLines()
+  const newLinesOf = createProgressLines(io.isVerbose)
   const show = (run: RunResponse): void => {
     lastError = ''
     for (const line of newLinesOf(run, io.now())) io.out(`${line}\n`)
@@ -103,7 +108,13 @@ const createLiveDisplay = (io: Io, plan: PlanResponse): RunDisplay => {
   return {
     show: (run) => {
       const columns = io.columns > 0 ? Math.max(20, io.columns) : DEFAULT_COLUMNS
-      last = sanitizeText(renderRun(run, { now: io.now(), columns, forecast: plan }))
+      last = sanitizeText(
+        (io.isVerbose === true ? renderRun : renderRunByHost)(run, {
+          now: io.now(),
+          columns,
+          forecast: plan,
+        }),
+      )
       draw(last)
     },
     showError: (why) => draw(`${last}  ${why}`),

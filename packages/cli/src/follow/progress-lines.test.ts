@@ -6,17 +6,25 @@ import { runResultLines } from '../render/runs/run-result.ts'
 import { createProgressLines } from './progress-lines.ts'
 
 it('a wait that comes and goes is printed once', () => {
-  const linesOf = createProgressLines()
+  const linesOf = createProgressLines(true)
   const again = { ...SAMPLE_RUN, waits: SAMPLE_RUN.waits.map((wait) => ({ ...wait, key: 'other' })) }
   const runs = [SAMPLE_RUN, { ...SAMPLE_RUN, waits: [] }, { ...SAMPLE_RUN, state: 'waiting' as const }, again]
   expect(runs.map((run) => linesOf(run, FAKE_CLOCK_START).length)).toEqual([3, 0, 0, 0])
 })
 
-it('a run without changes prints what it is doing every 30 s', () => {
+it('without --verbose, a wait is printed only if no step will end it and it has lasted 5 s', () => {
+  const linesOf = createProgressLines()
+  const reason = createMessage('wait.offline', { host: 'node-2' })
+  const offline = SAMPLE_RUN.waits.map((wait) => ({ ...wait, reason }))
+  const run = { ...SAMPLE_RUN, orders: [], waits: [...SAMPLE_RUN.waits, ...offline] }
+  expect([0, 1000, 2000].map((ms) => linesOf(run, FAKE_CLOCK_START + ms).length)).toEqual([0, 1, 0])
+})
+
+it('a run without changes prints what it is doing every 15 s', () => {
   const linesOf = createProgressLines()
   linesOf(SAMPLE_RUN, FAKE_CLOCK_START)
-  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 29_000)).toEqual([])
-  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 30_000)).toEqual([
+  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 14_000)).toEqual([])
+  expect(linesOf(SAMPLE_RUN, FAKE_CLOCK_START + 15_000)).toEqual([
     expect.stringMatching(
       /^still running after .*, 1 of 6 steps done; node-2: install k3s .*: fetched 12 MB$/,
     ),

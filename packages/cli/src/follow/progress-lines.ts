@@ -13,12 +13,14 @@ import {
   withoutRunningStepWaits,
 } from '@drover/protocol/summary'
 import { isRunActive, runStateLabel } from '../render/runs/run.ts'
-import { waitLines } from '../render/runs/waits.ts'
+import { isRoutineWait, waitLines } from '../render/runs/waits.ts'
 import { mergeNumbersIntoRanges, withoutNumbers } from '../render/text/merge-texts.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 
 /** After this long without a change, a line shows that the run is still being followed. */
-const MAX_SILENCE_MS = 30_000
+const MAX_SILENCE_MS = 15_000
+/** A shorter wait is only the gap between two steps. */
+const NOTABLE_WAIT_MS = 5_000
 
 const progressOf = ({ state, detail }: OrderResponse): string =>
   `${state}${detail === '' ? '' : `: ${sanitizeLine(detail)}`}`
@@ -57,14 +59,29 @@ const currentWorkOf = ({ orders, waits }: RunResponse): string => {
 const heartbeatLine = (run: RunResponse, now: number): string =>
   `still ${run.state} after ${formatDuration(now - run.startedAt)}, ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps done${currentWorkOf(run)}`
 
-/** Returns a function that takes each new state of a run, and returns the lines that weren't printed yet. */
-export const createProgressLines = (): ((run: RunResponse, now: number) => readonly string[]) => {
+const hasEnded = ({ state }: OrderResponse): boolean =>
+  ['done', 'failed', 'refused', 'abandoned'].includes(state)
+
+const isNotable = (wait: WaitResponse, now: number): boolean =>
+  !isRoutineWait(wait) && now - (wait.since ?? 0) >= NOTABLE_WAIT_MS
+
+/**
+ * Returns a function that takes each new state of a run, and returns the lines that weren't printed yet.
+ * Unless `isVerbose`, those are the steps that have ended, and the waits that no step will end.
+ */
+export const createProgressLines = (
+  isVerbose = false,
+): ((run: RunResponse, now: number) => readonly string[]) => {
   const printed = new Set<string>()
   const isNew = (identity: string): boolean => printed.size < printed.add(identity).size
   let printedAt: number | undefined
   return (run, now) => {
-    const orders = run.orders.filter((order) => isNew(`${order.id} ${withoutNumbers(progressOf(order))}`))
-    const waits = withoutRunningStepWaits(run.waits).filter((wait) => isNew(waitIdentity(wait)))
+    const orders = run.orders
+      .filter((order) => isVerbose || hasEnded(order))
+      .filter((order) => isNew(`${order.id} ${withoutNumbers(progressOf(order))}`))
+    const waits = withoutRunningStepWaits(run.waits)
+      .filter((wait) => isVerbose || isNotable(wait, now))
+      .filter((wait) => isNew(waitIdentity(wait)))
     const changes = [
       ...changeLines(orders),
       ...waitLines(waits, { now, listsAllHosts: true }),

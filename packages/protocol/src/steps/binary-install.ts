@@ -29,8 +29,9 @@ export const binaryInstallStep = defineStep({
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
   consent: 'allow',
-  describe: (params) =>
-    createMessage('step.binary.install', { version: params.version, origin: params.origin }),
+  // A release is named by its version, but a user's file only by its hash.
+  describe: ({ version, origin, sha256 }) =>
+    createMessage('step.binary.install', { version, origin, ...(origin === 'release' ? {} : { sha256 }) }),
   touches: (params) => [
     { what: 'file', name: K3S_LAYOUT.binary, how: 'made' },
     ...K3S_LAYOUT.links.map((name) => ({ what: 'file' as const, name, how: 'made' as const })),

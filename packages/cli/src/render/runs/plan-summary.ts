@@ -1,7 +1,6 @@
 import {
   type PlanResponse,
   formatMessage,
-  type Message,
   createMessage,
   formatNameList,
   type PlanStepGroup,
@@ -12,10 +11,11 @@ import {
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
+import { binarySourceLines, type GivenBinary } from './binary-sources.ts'
 import { specDiffLines } from './diffs.ts'
 import { findingRows } from './findings.ts'
 import { hasFatalFinding, noStepsReason, failurePolicyLines } from './plan-notes.ts'
-import { waitLines } from './waits.ts'
+import { isRoutineWait, waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 type Row = readonly string[]
@@ -80,26 +80,10 @@ const stepRows = (lines: readonly PlanStepGroup[]): readonly Row[] =>
     `${formatMessage(line.does)}${stepSuffix(line)}`,
   ])
 
-/**
- * Wait reasons that the plan's own steps resolve, so the summary omits them. All other waits depend on
- * something external.
- */
-const ROUTINE_WAITS: readonly Message['code'][] = [
-  'wait.api',
-  'wait.claims',
-  'wait.member',
-  'wait.node',
-  'wait.order',
-  'wait.prepared',
-  'wait.rebooted',
-  'wait.upgraded',
-  'wait.witness',
-]
-
 const notableWaitsOf = ({ phases }: PlanResponse): readonly WaitResponse[] =>
   phases
     .flatMap((phase) => [...phase.lines.flatMap((line) => line.waits), ...phase.waits])
-    .filter(({ reason }) => !ROUTINE_WAITS.includes(reason.code))
+    .filter((wait) => !isRoutineWait(wait))
 
 /** Returns the plan's findings plus a warning for each risky step. */
 const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanResponse['findings'] => [
@@ -115,7 +99,11 @@ const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanRe
  * Renders a short plan: the changes to the spec, the hosts' roles, the steps with their hosts, and last the
  * findings to read before approving. `columns` is the terminal width, or 0 without a terminal.
  */
-export const renderPlanSummary = (plan: PlanResponse, columns: number): string => {
+export const renderPlanSummary = (
+  plan: PlanResponse,
+  columns: number,
+  binaries?: readonly GivenBinary[],
+): string => {
   const lines = buildPlanStepGroups(plan, null)
   const steps = lines.reduce((sum, line) => sum + line.steps, 0)
   const hosts = new Set(lines.flatMap((line) => line.hosts)).size
@@ -133,9 +121,11 @@ export const renderPlanSummary = (plan: PlanResponse, columns: number): string =
     text(
       steps === 0
         ? []
-        : [...failurePolicyLines(plan), `Details: drover describe plan ${plan.id} --steps`].map((line) => [
-            line,
-          ]),
+        : [
+            ...binarySourceLines(plan, binaries),
+            ...failurePolicyLines(plan),
+            `Details: drover describe plan ${plan.id} --steps`,
+          ].map((line) => [line]),
     ),
     wrapLines(waitLines(notableWaitsOf(plan)), columns)
       .map((line) => `${line}\n`)

@@ -16,7 +16,7 @@ import {
 } from '@drover/protocol/summary'
 import { alignColumns } from '../text/columns.ts'
 import { mergeNumbersIntoRanges, withoutNumbers } from '../text/merge-texts.ts'
-import { waitLines } from './waits.ts'
+import { isRoutineWait, waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 type Row = readonly string[]
@@ -133,6 +133,34 @@ export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: Ru
       next.map((line) => [formatNameList(line.hosts), formatMessage(line.does)]),
       columns,
     ),
+  ]
+    .map((line) => `${line}\n`)
+    .join('')
+}
+
+/** Builds a row for each host without a running step, which says what it waits for. Equal rows are merged. */
+const idleRows = ({ orders, waits }: RunResponse): readonly Row[] => {
+  const busy = new Set(orders.filter(({ endedAt }) => endedAt === null).map(({ host }) => host))
+  const reasons = new Map<string, string>()
+  for (const { on, reason } of withoutRunningStepWaits(waits).filter(isRoutineWait))
+    for (const host of on) if (!busy.has(host) && !reasons.has(host)) reasons.set(host, formatMessage(reason))
+  return [...Map.groupBy(reasons, ([, reason]) => reason)].map(([reason, hosts]) => [
+    formatNameList(hosts.map(([host]) => host)),
+    reason,
+  ])
+}
+
+/** Renders what each host is doing in one row, and below that only the waits that no step will end. */
+export const renderRunByHost = (
+  run: RunResponse,
+  { now, columns, forecast: plan }: RunRenderOptions,
+): string => {
+  const lines = buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
+  const notable = { ...run, waits: run.waits.filter((wait) => !isRoutineWait(wait)) }
+  return [
+    ...wrapLines(runHeaderLines(run, now), columns),
+    ...alignAndIndentRows([...lines.flatMap((line) => unfinishedRows(line, now)), ...idleRows(run)], columns),
+    ...wrapLines([...failureOutputLines(lines), ...runWaitLines(notable, now)], columns),
   ]
     .map((line) => `${line}\n`)
     .join('')

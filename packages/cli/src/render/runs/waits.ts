@@ -1,4 +1,10 @@
-import { groupSimilar, formatMessage, formatNameList, type WaitResponse } from '@drover/protocol'
+import {
+  groupSimilar,
+  formatMessage,
+  formatNameList,
+  type WaitResponse,
+  type Message,
+} from '@drover/protocol'
 import { formatWaitLimit, formatDuration } from '@drover/protocol/summary'
 
 /**
@@ -28,3 +34,21 @@ export const waitLines = (
     const hosts = listsAllHosts ? on.join(', ') : formatNameList(on)
     return `WAIT ${hosts}${since}: ${formatMessage(message)}${end}${formatWaitLimit(all[0])}`
   })
+
+/**
+ * Wait reasons that the plan's own steps resolve, so short output omits them. All other waits depend on
+ * something external.
+ */
+const ROUTINE_WAITS: readonly Message['code'][] = [
+  'wait.api',
+  'wait.claims',
+  'wait.member',
+  'wait.node',
+  'wait.order',
+  'wait.prepared',
+  'wait.rebooted',
+  'wait.upgraded',
+  'wait.witness',
+]
+
+export const isRoutineWait = ({ reason }: WaitResponse): boolean => ROUTINE_WAITS.includes(reason.code)

@@ -1,0 +1,61 @@
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import type { Command } from 'commander'
+import { expect, it } from 'vitest'
+import { buildProgram, subcommandsOf } from '../program.ts'
+
+/** After these comes the thing that they act on. Any other command with a choice of words is a noun. */
+const VERBS = [
+  'add',
+  'upgrade',
+  'get',
+  'describe',
+  'check',
+  'release',
+  'delete',
+  'label',
+  'replace',
+  'rotate',
+  'policy',
+  'completion',
+]
+
+const wordsAfter = ({ commands, registeredArguments }: Command): readonly string[] => [
+  ...commands.map((command) => command.name()),
+  ...(registeredArguments[0]?.argChoices ?? []),
+]
+
+const pathOf = (command: Command): string =>
+  command.parent === null ? 'drover' : `${pathOf(command.parent)} ${command.name()}`
+
+const hasJson = (command: Command): boolean =>
+  command.options.some(({ long, argChoices }) => long === '--output' && argChoices?.includes('json') === true)
+
+it('every noun with subcommands has `list`, with -o json', () => {
+  const nouns = subcommandsOf(buildProgram(createFakeIo())).filter(
+    (command) => wordsAfter(command).length > 0 && !VERBS.includes(command.name()),
+  )
+  const lacking = nouns.filter(
+    (noun) =>
+      !wordsAfter(noun).includes('list') ||
+      !hasJson(noun.commands.find((one) => one.name() === 'list') ?? noun),
+  )
+  expect(nouns.map(pathOf)).toEqual(expect.arrayContaining(['drover backup', 'drover token']))
+  expect(lacking.map(pathOf)).toEqual([])
+})
+
+it.each([
+  ['backup', 'backups'],
+  ['rollout', 'rollouts'],
+  ['notify', 'channels'],
+  ['artifacts', 'artifacts'],
+])('`drover %s list` prints what `drover get %s` does', async (noun, kind) => {
+  const answers = new Proxy({}, { get: () => [] })
+  for (const format of [[], ['-o', 'json']]) {
+    const [list, get] = [
+      await runCliCommand([noun, 'list', ...format], { answers }),
+      await runCliCommand(['get', kind, ...format], { answers }),
+    ]
+    expect([list.code, list.sent, list.said]).toEqual([0, get.sent, get.said])
+  }
+})
