@@ -19,7 +19,7 @@ const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
 /** The deb and rpm packages have this file. Their command sets up the service at the first `init`. */
 const PACKAGE_MARK = '/usr/lib/drover/PACKAGE'
 const PACKAGED_BINARY = '/usr/bin/drover-coordinator'
-const STARTUP_TIMEOUT_MS = 30_000
+const STARTUP_TIMEOUT_MS = 120_000
 const CredentialsSchema = z.object({
   url: z.string(),
   pin: z.string(),

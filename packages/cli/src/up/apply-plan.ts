@@ -6,6 +6,7 @@ import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { isRunActive } from '../render/runs/run.ts'
 import type { Target } from './choose-cluster.ts'
+import type { K3sFile } from './k3s-files.ts'
 import { overrideIo } from './progress.ts'
 import type { Session } from './session.ts'
 
@@ -24,8 +25,8 @@ export const confirm = async ({ progress, commandLine }: Session, question: stri
 const forRun = ({ progress, ifInterrupted }: Session, io: Io, cluster: string): Io => {
   ifInterrupted(`The coordinator continues the run by itself. To watch it: drover status ${cluster}`)
   progress.stage(`Applying the plan for ${cluster}`)
-  // A terminal has a live display.
-  if (io.isTerminal) progress.pause()
+  // Following the run has its own progress lines.
+  progress.pause()
   return overrideIo(io, { out: (text) => io.out(text.replace(/^Next: .*\n/m, '')) })
 }
 
@@ -46,11 +47,17 @@ export const applyPlan = async (
   {
     plan,
     file,
+    files,
     isApproved,
-  }: { readonly plan: PlanResponse; readonly file: string; readonly isApproved: boolean },
+  }: {
+    readonly plan: PlanResponse
+    readonly file: string
+    readonly files: readonly K3sFile[]
+    readonly isApproved: boolean
+  },
 ): Promise<void> => {
   io.out('\n')
-  printPlan(io, plan)
+  printPlan(io, plan, { binaries: files.filter(({ kind }) => kind === 'k3s') })
   io.out('\n')
   if (plan.findings.some(({ level }) => level === 'fatal'))
     throw new CliError(3, "the plan has errors. The hosts stay enrolled, and k3s wasn't changed", {

@@ -102,7 +102,7 @@ const enrolAndApply = async (
   const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
   const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
   const plan = hasNewSecrets ? await planAgain(io, inputs) : first
-  await applyPlan(session, io, { plan, file: target.file, isApproved })
+  await applyPlan(session, io, { plan, file: target.file, files, isApproved })
   return { coordinator, target, hosts }
 }
 

@@ -80,7 +80,13 @@ export const missingBinaryProblems = (files: readonly K3sFile[], hosts: readonly
 export const importK3sFiles = async (io: Io, files: readonly K3sFile[]): Promise<void> => {
   if (files.length === 0) return
   const cached = (await io.client().call('artifact.list')).filter(({ missing }) => missing !== true)
-  for (const file of files.filter(({ sha256 }) => !cached.some((one) => one.sha256 === sha256))) {
+  // Of several binaries for one release, a plan takes the newest, which is listed first.
+  const isCached = ({ kind, arch, version, sha256 }: K3sFile): boolean =>
+    kind === 'k3s'
+      ? cached.find((one) => one.kind === kind && one.arch === arch && one.version === version)?.sha256 ===
+        sha256
+      : cached.some((one) => one.sha256 === sha256)
+  for (const file of files.filter((one) => !isCached(one))) {
     await importArtifact(overrideIo(io, { out: () => undefined }), file.path, file)
     io.out(`  ${file.name} is in the coordinator's cache\n`)
   }

@@ -34,7 +34,8 @@ type Credentials = Omit<Profile, 'url'>
 type Login = Coordinator & { readonly profile: Profile }
 
 const CredentialsSchema = z.object({ pin: z.string(), key: z.string(), token: z.string() })
-const STARTUP_TIMEOUT_S = 60
+/** Only a coordinator that is still starting gets this long. Three exits end the wait. */
+const STARTUP_TIMEOUT_S = 300
 
 const localUrlOf = ({ listen: { host, port } }: CoordinatorPlace): string =>
   urlOf(['0.0.0.0', '::'].includes(host) ? '127.0.0.1' : host, port)
@@ -42,9 +43,11 @@ const localUrlOf = ({ listen: { host, port } }: CoordinatorPlace): string =>
 const awaitStart = async (place: CoordinatorPlace): Promise<void> => {
   const { host } = place
   const result = await host.root.run(`systemctl start drover-coordinator || exit
+restarts() { systemctl show -p NRestarts --value drover-coordinator; }
+last=$(($(restarts) + 3))
 end=$(($(date +%s) + ${String(STARTUP_TIMEOUT_S)}))
 until curl -sgk --noproxy '*' -m 5 -o /dev/null '${localUrlOf(place).replaceAll("'", '')}/api/v1/health'; do
-  [ "$(date +%s)" -lt $end ] || { journalctl -u drover-coordinator -n 8 --no-pager -o cat >&2; exit 1; }
+  [ "$(date +%s)" -lt $end ] && [ "$(restarts)" -lt $last ] || { journalctl -u drover-coordinator -n 8 --no-pager -o cat >&2; exit 1; }
   sleep 0.2
 done`)
   if (result.code !== 0)

@@ -18,6 +18,7 @@ import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
 import { defaultServerCount, renderSpec, withAgents } from './spec-text.ts'
+import { withK3sFiles } from './use-k3s-files.ts'
 
 export type ClusterInputs = {
   readonly target: Target
@@ -70,7 +71,7 @@ const writeSpec = async (io: Io, { file, written }: Target, text: string): Promi
     })
   }
   if (written === null) await writeSchemaBeside(io, file)
-  io.out(written === null ? `Wrote the spec to ${file}.\n` : `Added the new hosts to ${file}.\n`)
+  io.out(written === null ? `Wrote the spec to ${file}.\n` : `Updated the spec in ${file}.\n`)
 }
 
 const requestPlan = (
@@ -117,7 +118,10 @@ export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanRe
   const { target, options } = inputs
   const existing = target.written ?? target.approved?.text
   if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
-  const text = existing === undefined ? newSpec(inputs) : await withAllHosts(io, inputs, existing)
+  const text =
+    existing === undefined
+      ? newSpec(inputs)
+      : await withAllHosts(io, inputs, withK3sFiles(existing, inputs.files, target.approved !== null))
   const plan = await requestPlan(io, inputs, { text, isDryRun: false })
   await writeSpec(io, target, text)
   return plan

@@ -15,7 +15,8 @@ export type Progress = {
   readonly stop: () => void
 }
 
-const MAX_SILENCE_MS = 3500
+/** A stage is repeated after a quarter of the time that it has taken so far, within these limits. */
+const SILENCE_MS = { min: 3500, max: 15_000 } as const
 const CHECK_INTERVAL_MS = 250
 
 /** Replaces parts of an `Io`. Spreading it would freeze the terminal's size. */
@@ -39,7 +40,8 @@ export const createProgress = (base: Io): Progress => {
   })
   const print = (line: string): void => io.out(`${sanitizeLine(line)}\n`)
   const timer = setInterval(() => {
-    if (isPaused || base.now() - printedAt < MAX_SILENCE_MS) return
+    const silenceMs = Math.min(SILENCE_MS.max, Math.max(SILENCE_MS.min, (base.now() - current.since) / 4))
+    if (isPaused || base.now() - printedAt < silenceMs) return
     const parts = [formatDuration(base.now() - current.since), current.detail()]
     print(`  ${current.text}: ${parts.filter((part) => part !== '').join(', ')} …`)
   }, CHECK_INTERVAL_MS)
