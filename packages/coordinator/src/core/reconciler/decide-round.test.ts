@@ -30,7 +30,7 @@ describe('decideRound', () => {
     const waiting = Object.fromEntries(Object.keys(first.waiting).map((key) => [key, -45 * 60_000]))
     const stateWith = (more: object) =>
       decideRound({ ...built.input, waiting, ...more }, run, approved).run?.state.kind
-    expect([stateWith({}), stateWith({ open })]).toEqual(['asking', 'waiting'])
+    expect([stateWith({}), stateWith({ open })]).toEqual(['asking', 'running'])
   })
 
   it('sends nothing without an approval or for a cancelled run', () => {

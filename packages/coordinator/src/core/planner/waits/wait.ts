@@ -265,6 +265,7 @@ export const waitForStepInFlight = (order: InFlightOrder, host: HostView | undef
 export const WAIT_RENEWAL_MS = minutes(1)
 
 const WAITS_FOR_STEPS: ReadonlySet<Wait['kind']> = new Set([
+  'claim',
   'prerequisites',
   'api',
   'node-ready',
