@@ -176,7 +176,7 @@ export {
   type SshSession,
   UNREADABLE_RULESET_DIGESTS,
 } from './facts/firewall.ts'
-export { DISTRO_FIREWALLS, type DistroFirewall } from './firewall/front-ends.ts'
+export { DISTRO_FIREWALLS, type DistroFirewall, SAVED_IPTABLES } from './firewall/front-ends.ts'
 export { FIREWALL_LAYOUT } from './firewall/paths.ts'
 export {
   sqliteRollbackPath,

@@ -1,4 +1,10 @@
-import { DroverError, type FirewallFact, MAX_REPORTED_SSH_SESSIONS, NO_FIREWALL } from '@drover/protocol'
+import {
+  DroverError,
+  type FirewallFact,
+  MAX_REPORTED_SSH_SESSIONS,
+  NO_FIREWALL,
+  SAVED_IPTABLES,
+} from '@drover/protocol'
 import type { FirewallState } from '../core/firewall/state.ts'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import type { OtherFirewallInfo } from '../host/firewall/detect-other-firewall.ts'
@@ -64,7 +70,7 @@ const cacheDurationMs = (
 ): number => {
   const hasFrontEnd = cached.frontEnd !== undefined
   if (cached.replaced !== replaced || (replaced !== undefined && hasFrontEnd)) return 0
-  return cached.inCharge === null || (isGuarded && hasFrontEnd)
+  return cached.inCharge === null || (isGuarded && (hasFrontEnd || cached.inCharge === SAVED_IPTABLES))
     ? OTHER_FIREWALL_CACHE_MS.settled
     : OTHER_FIREWALL_CACHE_MS.inTheWay
 }

@@ -20,7 +20,7 @@ const findLeftovers = async (host: HostReader): Promise<readonly string[]> => {
   if (unit.load !== 'not-found') found.push(`${FIREWALL_LAYOUT.unit}.service`)
   if ((await host.firewall.backend()) !== null && (await host.firewall.state()) !== EMPTY_FIREWALL_STATE)
     found.push(`table ${FIREWALL_LAYOUT.table}`)
-  if ((await host.firewall.compare([])) !== null) found.push('rules in ufw or firewalld')
+  if ((await host.firewall.compare([])) !== null) found.push("rules in the host's own firewall")
   return found
 }
 

@@ -35,7 +35,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (activeDigests(state, rulesDigest(params.ruleset)) !== null)
     return { is: 'satisfied', said: 'these rules are active' }
   const other = await host.firewall.inCharge()
-  if (other?.frontEnd === null) return blocked('firewall.other-in-charge', other.evidence)
+  if (other?.isMergeable === false) return blocked('firewall.other-in-charge', other.evidence)
   const lockout = await findFirewallLockout(host, rulesetOf(params), params.keep)
   if (lockout !== null) return blocked('firewall.cuts-off', lockout)
   return { is: 'needed', said: state.active === null ? 'no rules are active' : 'other rules are active' }

@@ -7,7 +7,9 @@ import {
   createMessage,
   type ResolvedConfig,
   k3sUnitOf,
+  NO_FIREWALL,
 } from '@drover/protocol'
+import { frontEndOf } from '../core/planner/firewall/front-end-of.ts'
 import { familyOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
 import type { Context } from '../context/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../core/paths/choose-paths.ts'
@@ -139,8 +141,9 @@ export const findBlockedJoins = async (
   const endpoints = endpointsOf(context, resolved).filter(({ id }) => canProbe(context, id))
   const isNew = ({ id }: ProbeEndpoint): boolean => factsOf(context, id)?.k3s?.wasActive !== true
   const isOpenedLater = ({ id }: ProbeEndpoint): boolean => {
-    const { active = null, staged = null, frontEnd } = factsOf(context, id)?.firewall ?? {}
-    return active !== null || staged !== null || (frontEnd !== undefined && spec.firewall !== undefined)
+    const firewall = factsOf(context, id)?.firewall ?? NO_FIREWALL
+    const isMerged = frontEndOf(firewall) !== undefined && spec.firewall !== undefined
+    return firewall.active !== null || firewall.staged !== null || isMerged
   }
   if (endpoints.length < 2 || !endpoints.some(isNew)) return []
   const isWanted = (from: ProbeEndpoint, to: ProbeEndpoint): boolean =>

@@ -17,6 +17,7 @@ import { ENROLMENT_FIXES } from './catalog/enrolment-messages.ts'
 import { ETCD_FIXES } from './catalog/etcd-messages.ts'
 import { FILE_FIXES } from './catalog/file-messages.ts'
 import { MAINTENANCE_FIXES } from './catalog/maintenance-messages.ts'
+import { EXPOSURE_FIXES } from './catalog/exposure-messages.ts'
 import { NETWORK_FIXES } from './catalog/network-messages.ts'
 import { OPTION_FIXES } from './catalog/option-messages.ts'
 import { OS_UPDATE_FIXES } from './catalog/os-update-messages.ts'
@@ -53,6 +54,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   ...CNI_FIXES,
   ...FILE_FIXES,
   ...NETWORK_FIXES,
+  ...EXPOSURE_FIXES,
   ...MAINTENANCE_FIXES,
   ...ADDRESS_FIXES,
   ...RECOVERY_FIXES,
@@ -250,7 +252,7 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
   'finding.firewall-outside':
     'run drover join-command and paste its output on {host}, or remove network.external from the spec',
   'finding.firewall-other':
-    "turn that one off on {host}, or remove firewall from the spec; ufw or firewalld may stay if it's the only one and the Drover agent there is up to date",
+    "turn that one off on {host}, or remove firewall from the spec; ufw, firewalld or iptables-persistent may stay if it's the only one and the Drover agent there is up to date",
   'finding.firewall-interfaces':
     'remove addresses that nobody needs from interfaces of {host}, or remove firewall from the spec',
   'finding.firewall-paper':

@@ -1,4 +1,4 @@
-import type { DistroFirewall } from '@drover/protocol'
+import { type DistroFirewall, SAVED_IPTABLES } from '@drover/protocol'
 import {
   findIptablesDropAll,
   chainDropsAll,
@@ -11,12 +11,16 @@ import type { ReadOnlyTool } from '../tools.ts'
 import { enabledFrontEnds } from './sync-front-ends.ts'
 
 /**
- * Another firewall that filters inbound traffic. `frontEnd` is set if ufw or firewalld is the only such
- * firewall, so that Drover can open ports in it.
+ * Another firewall that filters inbound traffic. `isMergeable` says that Drover can open ports in it.
+ * `frontEnd` is set if it is ufw or firewalld, which Drover can also replace.
  */
-export type OtherFirewallInfo = { readonly evidence: string; readonly frontEnd: DistroFirewall | null }
+export type OtherFirewallInfo = {
+  readonly evidence: string
+  readonly isMergeable: boolean
+  readonly frontEnd: DistroFirewall | null
+}
 
-/** Returns true if a table name or rule listing belongs to an enabled ufw or firewalld. */
+/** Returns true if a table name or rule listing belongs to an enabled front end. */
 type BelongsToFrontEnd = (text: string) => boolean
 
 const LEGACY = [
@@ -88,8 +92,8 @@ export const detectOtherFirewall = async (host: BaseHostReader): Promise<OtherFi
     (await findInLegacyIptables(host, belongsToFrontEnd))
   const all = [...enabled.map(({ name, why }) => `${name}: ${why}`), ...(other === null ? [] : [other])]
   if (all.length === 0) return null
-  return {
-    evidence: all.join('; and ').slice(0, 400),
-    frontEnd: all.length === 1 ? (enabled[0]?.name ?? null) : null,
-  }
+  const [frontEnd = null, second] = enabled.flatMap(({ name }) => (name === 'iptables' ? [] : [name]))
+  const evidence = all.join('; and ').slice(0, 400)
+  if (other !== null || second !== undefined) return { evidence, isMergeable: false, frontEnd: null }
+  return { evidence: frontEnd === null ? SAVED_IPTABLES : evidence, isMergeable: true, frontEnd }
 }

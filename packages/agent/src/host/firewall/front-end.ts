@@ -10,7 +10,7 @@ export type FrontEndDiff = { readonly lacking: readonly string[]; readonly surpl
  * touches others.
  */
 export type FirewallFrontEnd = {
-  readonly name: DistroFirewall
+  readonly name: DistroFirewall | 'iptables'
   /**
    * Returns a phrase that shows the firewall is enabled, such as "its service is active", or null if it is
    * off. Runs no program if the firewall isn't installed.
@@ -28,6 +28,10 @@ export type FirewallFrontEnd = {
   readonly remove: (host: BaseHostWriter, rules: readonly string[]) => Promise<void>
   /** Removes whatever Drover left in the front end, whether or not it is enabled. */
   readonly cleanUp: (host: BaseHostWriter) => Promise<void>
+}
+
+/** A front end that Drover's firewall can replace. */
+export type ReplaceableFrontEnd = FirewallFrontEnd & {
   /** Enables or disables the front end, immediately and for future boots. */
   readonly turn: (host: BaseHostWriter, to: 'on' | 'off') => Promise<void>
 }

@@ -5,7 +5,7 @@ import { FIREWALL_PATHS } from './paths.ts'
 import type { FrontEndDiff, FirewallFrontEnd } from './front-end.ts'
 import { FIREWALL_FRONT_ENDS } from './front-ends/index.ts'
 
-/** Returns those of ufw and firewalld that are enabled. `why` says how that was detected. */
+/** Returns the front ends that are enabled. `why` says how that was detected. */
 export const enabledFrontEnds = async (
   host: BaseHostReader,
 ): Promise<readonly (FirewallFrontEnd & { readonly why: string })[]> => {
@@ -16,7 +16,7 @@ export const enabledFrontEnds = async (
 }
 
 /**
- * For ufw and firewalld, if enabled, returns the rules to add and to remove so that they allow exactly these
+ * For each enabled front end, returns the rules to add and to remove so that they allow exactly these
  * rulesets' traffic.
  */
 export const compareFrontEnds = async (
@@ -31,7 +31,7 @@ export const compareFrontEnds = async (
   )
 
 /**
- * Adds the missing rules to ufw or firewalld. Allowing more traffic can't lock anyone out, so this needs no
+ * Adds the missing rules to the front ends. Allowing more traffic can't lock anyone out, so this needs no
  * rollback timer.
  */
 export const allowInFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
@@ -39,7 +39,7 @@ export const allowInFrontEnds = async (host: BaseHostWriter, rulesets: readonly 
     if (lacking.length > 0) await frontEnd.add(host, lacking)
 }
 
-/** Adds the missing rules to ufw or firewalld, and removes Drover's rules that are no longer needed. */
+/** Adds the missing rules to the front ends, and removes Drover's rules that are no longer needed. */
 export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
     if (lacking.length > 0) await frontEnd.add(host, lacking)
@@ -67,7 +67,7 @@ export const setFrontEndState = async (
   if (to === 'on') await host.files.remove(FIREWALL_PATHS.replaced)
 }
 
-/** Removes all of Drover's rules and files from ufw and firewalld. */
+/** Removes all of Drover's rules and files from the front ends. */
 export const cleanUpFrontEnds = async (host: BaseHostWriter): Promise<void> => {
   await syncFrontEnds(host, [])
   for (const frontEnd of Object.values(FIREWALL_FRONT_ENDS)) await frontEnd.cleanUp(host)

@@ -23,7 +23,7 @@ export const handleFirewallProbeResult = async (
   for (const [host, trial] of context.state.trials) {
     const probe = trial.asked.get(prober)
     if (probe?.id !== report.id) continue
-    if (prober !== 'coordinator' && prober !== 'operator')
+    if (prober !== 'coordinator' && prober !== 'operator' && prober !== host)
       await recordRoundTrips(
         context,
         prober,

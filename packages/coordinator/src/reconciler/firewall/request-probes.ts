@@ -8,7 +8,7 @@ import {
   isFirewallUnreadable,
   desiredFirewallOf,
 } from '../../core/planner/firewall/firewall-state.ts'
-import { MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
+import { isSshOpenToAll, MAX_PROBERS, probersFor } from '../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../core/planner/cluster-state/members.ts'
 import { areApart, externalAddressOf } from '../../core/planner/cluster-state/peer-address.ts'
 import { type FirewallTrialProbe, isProbePending, type FirewallTrial } from '../../state/firewall-trial.ts'
@@ -140,7 +140,9 @@ const addressesOf = (context: Deps, { input }: TrialContext, prober: FirewallPro
 }
 
 const routeOf = (context: Deps, scope: TrialContext, prober: FirewallProber): ProbeRoute => {
-  const { ruleset, keep } = scope.wanted
+  const { ruleset } = scope.wanted
+  // A firewall in front of the hosts may keep members from each other's SSH port.
+  const keep = isSshOpenToAll(scope.input.spec) ? scope.trial.required : scope.wanted.keep
   const routes = addressesOf(context, scope, prober).map((from) => ({
     witness: prober,
     from,

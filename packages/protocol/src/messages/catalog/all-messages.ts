@@ -20,6 +20,7 @@ import { HOST_COPY_MESSAGES } from './host-copy-messages.ts'
 import { KUBECONFIG_MESSAGES } from './kubeconfig-messages.ts'
 import { LOG_MESSAGES } from './log-messages.ts'
 import { MAINTENANCE_MESSAGES } from './maintenance-messages.ts'
+import { EXPOSURE_MESSAGES } from './exposure-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { NODE_MESSAGES } from './node-messages.ts'
 import { OPTION_MESSAGES } from './option-messages.ts'
@@ -65,6 +66,7 @@ export const MESSAGES = {
   ...ETCD_MESSAGES,
   ...FILE_MESSAGES,
   ...NETWORK_MESSAGES,
+  ...EXPOSURE_MESSAGES,
   ...ADDRESS_MESSAGES,
   ...NODE_MESSAGES,
   ...MAINTENANCE_MESSAGES,

@@ -7,7 +7,7 @@ import {
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
-import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
+import { listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 import { isUnitRunning } from '../../units.ts'
 
 const NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
@@ -65,7 +65,7 @@ const change = async (
 }
 
 /** The firewalld front end. It needs policy support, which arrived in firewalld 0.9. */
-export const firewalld: FirewallFrontEnd = {
+export const firewalld: ReplaceableFrontEnd = {
   name: 'firewalld',
   enabledEvidence: async (host) => {
     if ((await host.tools.which('firewall-cmd')) === null) return null

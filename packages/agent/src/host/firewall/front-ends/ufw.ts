@@ -3,7 +3,7 @@ import { isUfwEnabled } from '../../../core/firewall/other-firewalls.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { absolutePath } from '../../path.ts'
 import { runUnconfined } from '../../run-unconfined.ts'
-import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
+import { type FirewallFrontEnd, listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 
 const textOf = async (host: BaseHostReader, path: string): Promise<string> =>
   (await host.files.text(absolutePath(path))) ?? ''
@@ -34,7 +34,7 @@ const change = async (
  * The ufw front end. Its config file says whether it is enabled, because its service runs either way.
  * Drover's rules come last, so that an admin's denials win.
  */
-export const ufw: FirewallFrontEnd = {
+export const ufw: ReplaceableFrontEnd = {
   name: 'ufw',
   enabledEvidence: async (host) =>
     isUfwEnabled(await textOf(host, '/etc/ufw/ufw.conf')) && (await host.tools.which('ufw')) !== null

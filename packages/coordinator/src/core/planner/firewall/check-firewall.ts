@@ -1,16 +1,11 @@
-import {
-  type Finding,
-  type PlannerInput,
-  type Message,
-  cidrContains,
-  createMessage,
-  parseCidr,
-} from '@drover/protocol'
+import { type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import { isPrivateAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
 import { blockedSshSessions } from './blocked-ssh-sessions.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { isFirewallConfirmed, desiredFirewallOf } from './firewall-state.ts'
-import { hasProber } from './probers.ts'
+import { frontEndOf } from './front-end-of.ts'
+import { hasProber, isSshOpenToAll } from './probers.ts'
 import { externalAddressOf } from '../cluster-state/peer-address.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 
@@ -53,7 +48,7 @@ const firewallBlockers = (
   } = member
   const message = [
     firewall.backend === null ? createMessage('finding.firewall-backend', { host: name }) : null,
-    firewall.inCharge === null || firewall.frontEnd !== undefined
+    firewall.inCharge === null || frontEndOf(firewall) !== undefined
       ? null
       : createMessage('finding.firewall-other', { host: name, other: firewall.inCharge }),
     guarded.length > MAX_INTERFACES
@@ -74,18 +69,10 @@ const firewallBlockers = (
   return message.flatMap((one) => (one === null ? [] : [one]))
 }
 
-const PRIVATE_NETWORKS = [
-  '10.0.0.0/8',
-  '172.16.0.0/12',
-  '192.168.0.0/16',
-  '100.64.0.0/10',
-  'fc00::/7',
-].flatMap((text) => parseCidr(text) ?? [])
-
 /** A remote agent with a private address arrives from a NAT address, which only the spec can name. */
 const checkNatAddress = ({ settled }: PlannerInput, { id, name: host }: Member): readonly Finding[] => {
   const { ip = '', remote } = settled.node[id] ?? {}
-  const isHidden = remote === true && PRIVATE_NETWORKS.some((network) => cidrContains(network, ip))
+  const isHidden = remote === true && isPrivateAddress(ip)
   return isHidden && externalAddressOf(settled, id, ip) === undefined
     ? [finding('fatal', createMessage('finding.firewall-nat', { host, ip }), [id])]
     : []
@@ -117,7 +104,7 @@ const checkHostFirewall = (input: PlannerInput, member: Member): readonly Findin
 const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
   const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
   const isProbed = input.settled.firewall === undefined || input.settled.firewall.witnesses.length > 0
-  return isProbed || unconfirmed.length === 0
+  return isProbed || isSshOpenToAll(input.spec) || unconfirmed.length === 0
     ? []
     : [
         finding(

@@ -1,4 +1,4 @@
-import type { HostId, PlannerInput, FirewallProber } from '@drover/protocol'
+import type { ClusterSpec, HostId, PlannerInput, FirewallProber } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { isOfflinePastGrace } from '../cluster-state/membership.ts'
 import { restoreRequestOf } from '../requests.ts'
@@ -9,18 +9,28 @@ import { restoreRequestOf } from '../requests.ts'
  */
 export const MAX_PROBERS = 3
 
+/**
+ * True if every address is an admin's. Such rules can't lock anyone out of SSH, so it isn't probed. They also
+ * say nothing about which machines have a route to the hosts, so no machine outside the cluster probes.
+ */
+export const isSshOpenToAll = ({ firewall }: ClusterSpec): boolean =>
+  ['0.0.0.0/0', '::/0'].every((cidr) => firewall?.admins.includes(cidr) === true)
+
 const hasAdminProber = ({ settled }: PlannerInput): boolean => (settled.firewall?.witnesses.length ?? 0) > 0
 
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
 /**
  * True for a member whose probe is awaited. An unreachable one may be lost, so it isn't awaited during a
- * restore, or once it has been away for a while and a machine outside the cluster can probe.
+ * restore, or once it has been away for a while and the rules can be confirmed without it.
  */
 export const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]
   if (host === undefined || host.online.value) return host !== undefined
-  return restoreRequestOf(input) === undefined && !(hasAdminProber(input) && isOfflinePastGrace(input, host))
+  return (
+    restoreRequestOf(input) === undefined &&
+    !((hasAdminProber(input) || isSshOpenToAll(input.spec)) && isOfflinePastGrace(input, host))
+  )
 }
 
 const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
@@ -31,12 +41,13 @@ const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
 }
 
 /**
- * True if the coordinator probes its own host, because a restore has no other machine left. That proves
- * little, but the cluster would otherwise stay down, and the coordinator can't lose its own host.
+ * True if a host is probed from itself, because there is no other machine. That proves little, so it is only
+ * done where the host can't be lost: if SSH stays open to all, or in a restore onto the coordinator's host.
  */
 export const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
-  restoreRequestOf(input) !== undefined &&
-  typeof input.settled.firewall?.hosts[id]?.coordinator === 'number' &&
+  (isSshOpenToAll(input.spec) ||
+    (restoreRequestOf(input) !== undefined &&
+      typeof input.settled.firewall?.hosts[id]?.coordinator === 'number')) &&
   !hasOtherProber(input, id)
 
 /**
@@ -60,7 +71,7 @@ export const hasProber = (input: PlannerInput, { id }: Member): boolean =>
  * members at other sites, then the rest. They may be offline.
  */
 export const probersFor = (input: PlannerInput, { id }: Member): readonly FirewallProber[] => {
-  if (isProbedLocally(input, id)) return ['coordinator']
+  if (isProbedLocally(input, id)) return [isSshOpenToAll(input.spec) ? id : 'coordinator']
   const others = othersFrom(input, id)
   const site = siteOf(input, id)
   const otherSites = others.filter((other) => siteOf(input, other) !== site)

@@ -15,6 +15,7 @@ import {
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from './openings.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
+import { isSshOpenToAll } from './probers.ts'
 import type { CoordinatorAddress, ResolveInput } from '../resolve/resolve-input.ts'
 
 /** Addresses that many machines share, which can't identify a host. */
@@ -23,7 +24,9 @@ const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
 const addressesOf = (host: HostView): readonly string[] =>
   (host.measured?.value.addresses ?? []).map(({ ip }) => ip).filter((ip) => !NON_UNIQUE_ADDRESSES.test(ip))
 
+/** True if a machine with these addresses should test SSH access. */
 const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean =>
+  !isSshOpenToAll(spec) &&
   (spec.firewall?.admins ?? []).some((text) => {
     const cidr = parseCidr(text)
     return cidr !== null && addresses.some((ip) => cidrContains(cidr, ip))

@@ -8,7 +8,7 @@ import { checkHostOptions } from './check-options.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
 import { checkCniNeeded } from '../cni/check-cni.ts'
 import { checkFirewallRequirements } from '../firewall/check-firewall.ts'
-import { checkUfwOrFirewalld } from '../firewall/check-front-end.ts'
+import { checkFrontEnd } from '../firewall/check-front-end.ts'
 import { checkDeletionSkippedHosts } from './check-skipped-hosts.ts'
 import { checkHostRequirements } from './check-host.ts'
 import { checkFiles } from '../host-setup/check-files.ts'
@@ -46,7 +46,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkOwnership(input, member),
     ...checkClonedHost(member),
     ...checkHostRequirements(input, member),
-    ...checkUfwOrFirewalld(input, member),
+    ...checkFrontEnd(input, member),
     ...checkKernelDefaults(input, member),
     ...checkVersionChange(input, member),
     ...checkCgroupsForUpgrade(input, member),

@@ -66,6 +66,7 @@ describe('node addresses', () => {
     })
     expect(findingsOf(away)).toEqual([
       'fatal one has no address in 192.168.0.0/24; it has 10.0.0.20 on lan0, fd00::20 on lan0, 10.0.0.21 on lan0, 203.0.113.9 on wan0',
+      expect.stringMatching(/^asks anyone can reach/),
     ])
     const routeless = buildPlannerInput({
       hosts: [buildHost({ name: 'one', measured: { defaultInterface: null } })],

@@ -8,6 +8,7 @@ import { checkAddressChanges, serversWithNewAddress } from '../membership/check-
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adoption/resolve-adoption.ts'
 import { byJoinOrder } from '../cluster-state/join-order.ts'
+import { checkPublicPorts } from '../firewall/check-public-ports.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
 import { checkChartChanges } from '../addons/check-chart-changes.ts'
@@ -271,6 +272,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...external.findings,
     ...checkNodes(input, resolved),
     ...checkCoordinatorAccess(input, resolved),
+    ...checkPublicPorts(input, resolved),
   ]
   return { settled: resolved, runnersUp: assigned.runnersUp, findings }
 }

@@ -1,4 +1,4 @@
-import { type Cidr, cidrContains, cidrsOverlap, parseCidr } from '@drover/protocol'
+import { type Cidr, cidrContains, cidrsOverlap, parseCidr, SAVED_IPTABLES } from '@drover/protocol'
 import { cidrsIn, disabledComponentsOf } from '@drover/protocol/spec'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
@@ -52,10 +52,12 @@ export const checkCloudSetup: HostCheck = ({ measured: { traits } }) => {
 const MERGE_ADVICE = 'add firewall to the spec, which opens the ports in it'
 
 const disableFirewallAdvice = (other: string): string => {
+  if (other === SAVED_IPTABLES)
+    return `${MERGE_ADVICE} for good (don't flush these rules: on Oracle Cloud they protect the boot volume), and let the hosts reach each other in the cloud's security list`
   if (other.startsWith('ufw')) return `${MERGE_ADVICE}, or turn it off with sudo ufw disable`
   return other.startsWith('firewalld')
     ? `${MERGE_ADVICE}, or turn it off with sudo systemctl disable --now firewalld`
-    : 'take away the rule that drops everything else'
+    : 'remove the rule that drops everything else, also from the file that loads it at boot, such as /etc/nftables.conf'
 }
 
 /**

@@ -6,12 +6,12 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { isPublicAddress } from '@drover/protocol/summary'
 import { advertisedAddressOf } from '../../cluster-state/server-addresses.ts'
 import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 import { rttUsOf } from '../server-latency.ts'
 import { hasOwnAddressSettings } from './choose-node.ts'
-import { isPublicAddress } from './reachability.ts'
 import { isApart, isBehindNat, type Site, sitesOf } from './sites.ts'
 
 const namesOf = (sites: readonly Site[]): string => formatNameList(sites.map(({ host }) => host.name))

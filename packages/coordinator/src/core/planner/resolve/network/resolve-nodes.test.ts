@@ -207,12 +207,13 @@ describe('hosts with a public and a /32 address', () => {
   ])("a new host follows the server's interface by %s", (_, two, iface) => {
     const { config, found } = resolve([one, two], { nodes })
     expect(config('two')).toMatchObject({ 'node-ip': '100.64.0.12', 'flannel-iface': iface })
-    expect(found).toEqual([])
+    expect(found).toEqual(['asks public-ports'])
   })
 
   it('warns if a new host has only a public address', () => {
     expect(resolve([one, host('two', ['eth0 203.0.113.12/32'])], { nodes }).found).toEqual([
       'asks public-address',
+      'asks public-ports',
     ])
   })
 

@@ -2,11 +2,12 @@
 // servers only there. Drover can't try a path before k3s listens, so it goes by the hosts' routes.
 import { type HostId, type HostView, type ResolvedConfig } from '@drover/protocol'
 import { addressesIn, cidrsIn, hostSettingsOf, k3sOptionsFor } from '@drover/protocol/spec'
+import { isPublicAddress } from '@drover/protocol/summary'
 import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { apiUrl } from '../../cluster-state/api-url.ts'
 import type { ResolveInput } from '../resolve-input.ts'
 import type { ResolvedNode } from './choose-node.ts'
-import { hasRouteTo, isInAny, isPublicAddress } from './reachability.ts'
+import { hasRouteTo, isInAny } from './reachability.ts'
 
 type Cluster = Pick<ResolvedConfig, 'roles' | 'node' | 'seed' | 'adopts'>
 
