@@ -13,6 +13,8 @@ BIN=/usr/local/bin
 PACKAGE_DIR=/usr/lib/drover
 PROXY_FILE=$DATA/proxy.env
 SERVICE=drover-coordinator.service
+# `drover up` writes the commands that close the port that it has opened in this host's firewall.
+CLOSE_PORT=/etc/drover-coordinator-close-port.sh
 RESTART_MARK=/run/drover-coordinator-install.restart
 
 usage() {
@@ -425,8 +427,21 @@ tell_next() {
   if sudo_finds drover; then command=drover; else command=$BIN/drover; fi
   addresses=$(ip -4 -o address show scope global 2>/dev/null | awk '{ split($4, part, "/"); print part[1] }' || true)
   for address in ${addresses:-ADDRESS}; do say "  sudo $command init --advertise https://$address:8443"; done
+  suggest_opening
   say "To replace a lost coordinator instead, run: sudo $command-coordinator restore"
   say "To add a standby to one on PostgreSQL: sudo $command-coordinator standby --advertise https://ADDRESS:8443"
+}
+
+suggest_opening() {
+  if systemctl --quiet is-active firewalld 2>/dev/null; then
+    say 'firewalld is on. To let hosts in: sudo firewall-cmd --add-port=8443/tcp && sudo firewall-cmd --permanent --add-port=8443/tcp'
+  elif grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf; then
+    say 'ufw is on. To let hosts in: sudo ufw allow 8443/tcp'
+  elif grep -qs '^-A INPUT -j REJECT' /etc/iptables/rules.v4; then
+    rule='INPUT -p tcp --dport 8443 -j ACCEPT'
+    say "iptables rejects other ports. To let hosts in: sudo iptables -I $rule && sudo sed -i '/^-A INPUT -j REJECT/i -A $rule' /etc/iptables/rules.v4"
+    say "In a cloud, also allow TCP port 8443 in the network's security list."
+  fi
 }
 
 uninstall() {
@@ -446,6 +461,7 @@ uninstall() {
     systemctl daemon-reload
     systemctl reset-failed "$SERVICE" 2>/dev/null || true
   fi
+  close_port
   rm -rf "$OPT" "$RESTART_MARK"
   if [ "$PURGE" = yes ]; then
     delete_data
@@ -454,6 +470,13 @@ uninstall() {
   else
     say "Done. Kept: $DATA (database, keys, backups). A new installation will use it; to delete it, run --uninstall --purge."
   fi
+}
+
+close_port() {
+  [ -f "$CLOSE_PORT" ] || return 0
+  say "Closing the coordinator's port in this host's firewall."
+  sh "$CLOSE_PORT" >/dev/null 2>&1 || true
+  rm -f "$CLOSE_PORT"
 }
 
 delete_data() {

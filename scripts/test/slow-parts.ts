@@ -18,7 +18,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
   lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,options,other-systems}'],
-  firewall: ['test/lab/{firewall*,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
+  firewall: ['test/lab/{firewall*,front-ends,port-matrix,up-firewall}', 'test/lab/steps/firewall*'],
   network: [
     'test/lab/{cloud-networks,cni,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',

@@ -81,6 +81,8 @@ export const up: CliCommand = (program, io) => {
     .addOption(listOption('--k3s-binary <file>', "k3s binary, for hosts that can't download it"))
     .addOption(listOption('--k3s-images <file>', "image archive, for hosts that can't pull images"))
     .addOption(listOption('--advertise <address>', 'where hosts reach a new coordinator', parseAdvertise))
+    .option('--no-firewall', "add no firewall to a new cluster, and open no port in the hosts' own")
+    .option('--no-wireguard', "don't encrypt a new cluster's pod traffic between public addresses")
     .option('--adopt', 'take over the k3s cluster that already runs on the hosts')
     .option(...RECOVERY_KEY_FILE_OPTION)
     .option(...VERBOSE_OPTION)

@@ -1,4 +1,4 @@
-import type { PlanResponse } from '@drover/protocol'
+import { type PlanResponse, shellQuote } from '@drover/protocol'
 import { approvePlan } from '../actions/execute-plan.ts'
 import { printPlan } from '../actions/print-plan.ts'
 import { CliError } from '../cli-error.ts'
@@ -40,22 +40,36 @@ export const followOpenRun = async (session: Session, io: Io, { name, written, a
   await followRun(forRun(session, io, name), run.id, plan)
 }
 
+type Approval = {
+  readonly plan: PlanResponse
+  readonly file: string
+  readonly files: readonly K3sFile[]
+  readonly isApproved: boolean
+  /** The user vouches that the hosts' own firewalls allow the cluster's traffic. */
+  readonly areOwnFirewallsOpen: boolean
+}
+
+/** An approval that was given before the plan existed doesn't cover a cluster that can't work. */
+const checkPortsOpen = ({ commandLine }: Session, { plan, file, areOwnFirewallsOpen }: Approval): void => {
+  const has = (code: string): boolean => plan.findings.some(({ said }) => said.code === code)
+  const outcome = "The hosts stay enrolled, and k3s wasn't changed"
+  if (has('finding.firewall-in-charge') && !areOwnFirewallsOpen)
+    throw new CliError(
+      3,
+      `a host's own firewall may block the cluster, and ${file} has no firewall. ${outcome}`,
+      {
+        remedy: `To let Drover open the ports, add this line to ${file} and run the command again:\n  firewall: {admins: [0.0.0.0/0, "::/0"], expose: [{ports: [6443], to: admins}]}\nIf you have opened them yourself: ${commandLine} --no-firewall`,
+      },
+    )
+  if (has('finding.port-closed') || has('finding.port-silent'))
+    throw new CliError(3, `ports that the cluster needs are closed between the hosts. ${outcome}`, {
+      remedy: `Open the ports that the plan names, then run: ${commandLine}\nTo go on regardless: drover apply -f ${shellQuote(file)}`,
+    })
+}
+
 /** Shows the plan, asks for approval unless it was given, and follows the run. */
-export const applyPlan = async (
-  session: Session,
-  io: Io,
-  {
-    plan,
-    file,
-    files,
-    isApproved,
-  }: {
-    readonly plan: PlanResponse
-    readonly file: string
-    readonly files: readonly K3sFile[]
-    readonly isApproved: boolean
-  },
-): Promise<void> => {
+export const applyPlan = async (session: Session, io: Io, approval: Approval): Promise<void> => {
+  const { plan, file, files, isApproved } = approval
   io.out('\n')
   printPlan(io, plan, { binaries: files.filter(({ kind }) => kind === 'k3s') })
   io.out('\n')
@@ -64,7 +78,8 @@ export const applyPlan = async (
       remedy: `Fix them, on the hosts or in ${file}. If k3s can't be downloaded, add --k3s-binary FILE. Then run: ${session.commandLine}`,
     })
   if (plan.quiet) return
-  if (!isApproved)
+  if (isApproved) checkPortsOpen(session, approval)
+  else
     await confirm(session, 'Approve this plan?', "The hosts stay enrolled, and k3s wasn't changed.").catch(
       async (error: unknown) => {
         await io.client().call('forecast.discard', { params: { id: plan.id } })

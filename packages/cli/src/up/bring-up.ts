@@ -5,12 +5,15 @@ import { askForMissingSecrets } from './ask-for-secrets.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
 import { type EnrolledHost, enrolHosts, type Enrolment, withEnrolment } from './enrol-hosts.ts'
+import { readHostNetworks } from './host-network.ts'
+import { hostsLackingNft, installNft } from './install-nft.ts'
 import { importK3sFiles, type K3sFile, missingBinaryProblems } from './k3s-files.ts'
 import { type Coordinator, findCoordinator } from './login.ts'
-import { checkNewCoordinator, startNewCoordinator } from './new-coordinator.ts'
+import { checkNewCoordinator, type Machines, startNewCoordinator } from './new-coordinator.ts'
 import type { UpOptions } from './options.ts'
 import { type Overview, renderOverview } from './overview.ts'
 import { planAgain, planCluster } from './plan-cluster.ts'
+import { planProtection, type Protection } from './protection.ts'
 import { asProblem, type Session, throwProblems } from './session.ts'
 
 export type UpRequest = {
@@ -84,12 +87,17 @@ const explainVersion = ({ commandLine }: Session, error: unknown): never => {
   })
 }
 
-type Stage = { readonly coordinator: Coordinator; readonly target: Target; readonly isApproved: boolean }
+type Stage = {
+  readonly coordinator: Coordinator
+  readonly target: Target
+  readonly isApproved: boolean
+  readonly protection: Protection
+}
 
 const enrolAndApply = async (
   session: Session,
   { files, options }: UpRequest,
-  { coordinator, target, isApproved, enrolment }: Stage & { readonly enrolment: Enrolment },
+  { coordinator, target, isApproved, protection, enrolment }: Stage & { readonly enrolment: Enrolment },
 ): Promise<UpResult> => {
   const { io } = coordinator
   const upload = importK3sFiles(io, files).then(() => null, asProblem)
@@ -98,32 +106,47 @@ const enrolAndApply = async (
   throwProblems(session, [await upload], 'The hosts stay enrolled.')
   await followOpenRun(session, io, target)
   session.progress.stage('Planning')
-  const inputs = { target, hosts, files, options, coordinatorUrl: enrolment.url ?? coordinator.url }
+  const inputs = {
+    target,
+    hosts,
+    files,
+    options,
+    protection,
+    coordinatorUrl: enrolment.url ?? coordinator.url,
+  }
   const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
   const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
   const plan = hasNewSecrets ? await planAgain(io, inputs) : first
-  await applyPlan(session, io, { plan, file: target.file, files, isApproved })
+  await applyPlan(session, io, {
+    plan,
+    file: target.file,
+    files,
+    isApproved,
+    areOwnFirewallsOpen: !options.firewall,
+  })
   return { coordinator, target, hosts }
 }
 
 const withNewCoordinator = async (
   session: Session,
   request: UpRequest,
-  machines: { readonly host: SshHost; readonly hosts: readonly SshHost[] },
+  machines: Machines,
 ): Promise<UpResult> => {
   const { options } = request
-  const { hosts } = machines
+  const { hosts, networks } = machines
   const expected = await chooseCluster(session, { io: null, known: [] }, request)
+  const protection = await planProtection(session, { hosts, networks, target: expected, options })
   const planned = await checkNewCoordinator(session, machines, options)
-  const overview = { hosts, coordinator: planned, known: new Map(), target: expected, options }
+  const overview = { hosts, coordinator: planned, known: new Map(), target: expected, options, protection }
   const wasApproved = await askUpFront(session, overview, true)
-  const coordinator = await startNewCoordinator(session, planned, options.recoveryKeyFile)
+  await installNft(session, protection)
+  const coordinator = await startNewCoordinator(session, planned, { hosts, options })
   const { io } = coordinator
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
     // Data that an earlier coordinator left may hold a cluster, of which the overview knew nothing.
     const isApproved = options.yes === true || (wasApproved && target.approved === null)
-    return enrolAndApply(session, request, { coordinator, target, isApproved, enrolment })
+    return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
   })
 }
 
@@ -134,17 +157,29 @@ export const bringUp = async (session: Session, request: UpRequest): Promise<UpR
   const { hosts } = checked
   throwProblems(session, [...stoppedK3sProblems(hosts), ...missingBinaryProblems(files, hosts)])
   checkRunningK3s(hosts, request)
+  const networks = await readHostNetworks(session, [
+    ...hosts,
+    ...(checked.coordinator ? [checked.coordinator] : []),
+  ])
   const coordinator = await findCoordinator(session, checked, options.recoveryKeyFile)
   if (coordinator === null) {
     const host = checked.coordinator ?? hosts.find(({ facts }) => facts.hasCoordinator) ?? hosts[0]
-    return withNewCoordinator(session, request, { host: host as SshHost, hosts })
+    return withNewCoordinator(session, request, { host: host as SshHost, hosts, networks })
   }
   const { io, url } = coordinator
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const { known, joins } = enrolment
     const target = await chooseCluster(session, { io, known: [...known.values()] }, request)
-    const overview = { hosts, coordinator: url, known, target, options }
-    const isApproved = await askUpFront(session, overview, joins.length > 0)
-    return enrolAndApply(session, request, { coordinator, target, isApproved, enrolment })
+    const joining = hosts.filter((host) => (known.get(host)?.cluster ?? null) === null)
+    const protection = await planProtection(session, { hosts: joining, networks, target, options })
+    const overview = { hosts, coordinator: url, known, target, options, protection }
+    const isInstalling = joins.length > 0 || hostsLackingNft(protection).length > 0
+    const isApproved = await askUpFront(
+      session,
+      overview,
+      isInstalling || Boolean(protection.chosen?.firewall),
+    )
+    await installNft(session, protection)
+    return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
   })
 }

@@ -39,7 +39,7 @@ wait $listener`
 export const unreachableProblem = (host: SshHost, where: string, urls: readonly string[]): CliError => {
   const port = String(addressOf(urls[0] ?? '').port)
   return new CliError(1, `${host.label} can't reach ${where} at ${urls.join(' or ')}`, {
-    remedy: `Allow TCP port ${port} in the firewalls between them (with ufw: ufw allow ${port}/tcp). If the hosts know that machine by another address, name it with --advertise: for a coordinator that is already installed, in drover init --advertise ADDRESS on its machine.`,
+    remedy: `Allow TCP port ${port} in the firewalls between them (a cloud's security list or group; with ufw: ufw allow ${port}/tcp; with firewalld: firewall-cmd --add-port=${port}/tcp, and again with --permanent). If the hosts know that machine by another address, name it with --advertise: for a coordinator that is already installed, in drover init --advertise ADDRESS on its machine.`,
   })
 }
 

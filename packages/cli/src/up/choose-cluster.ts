@@ -8,6 +8,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
+import { protectionIn } from './protection.ts'
 import type { Session } from './session.ts'
 
 /** The cluster that `drover up` creates or continues. */
@@ -56,13 +57,24 @@ const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, fi
   return image && { flag: '--k3s-images', spec: `doesn't list ${image.name} (SHA-256 ${image.sha256})` }
 }
 
+const contradictedOptOut = (text: string, options: UpOptions) => {
+  const { firewall, wireguard } = protectionIn(text)
+  if (firewall && !options.firewall) return { flag: '--no-firewall', spec: 'has a firewall' }
+  return wireguard && !options.wireguard
+    ? { flag: '--no-wireguard', spec: 'uses wireguard-native' }
+    : undefined
+}
+
 const checkOptionsFit = (
   { file, name, written, approved }: Target,
   options: UpOptions,
   files: readonly K3sFile[],
 ) => {
   const text = written ?? approved?.text
-  const found = text === undefined ? undefined : contradictedOption(text, options, files)
+  const found =
+    text === undefined
+      ? undefined
+      : (contradictedOption(text, options, files) ?? contradictedOptOut(text, options))
   if (found === undefined) return
   throw new CliError(
     2,

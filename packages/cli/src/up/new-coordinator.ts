@@ -2,23 +2,45 @@ import { existsSync } from 'node:fs'
 import { CliError } from '../cli-error.ts'
 import type { SshHost } from './check-hosts.ts'
 import { chooseAddresses } from './choose-addresses.ts'
+import { closeUnusedPort, openCoordinatorPort } from './coordinator-port.ts'
 import { foreignHostProblem } from './enrol-hosts.ts'
+import type { HostFirewall, HostNetworks } from './host-network.ts'
 import { findRelease, installCoordinator, type Release, releaseProblems } from './install-coordinator.ts'
 import { type Coordinator, type CoordinatorPlace, logIn } from './login.ts'
-import { addressOf, type UpOptions } from './options.ts'
+import { addressOf, COORDINATOR_PORT, type UpOptions } from './options.ts'
 import { type Session, throwProblems } from './session.ts'
 
 /** A coordinator that can be installed. `release` is null if only its initialisation is missing. */
 export type NewCoordinator = CoordinatorPlace & {
   readonly release: Release | null
+  /** Empty until the port is open in `firewalls`, because only then can the addresses be tested. */
   readonly advertise: readonly string[]
+  /** The host's own firewalls, in which the port has to be opened. */
+  readonly firewalls: readonly HostFirewall[]
+}
+
+const withAddresses = async (
+  session: Session,
+  planned: NewCoordinator,
+  { hosts, given }: { readonly hosts: readonly SshHost[]; readonly given: readonly string[] },
+): Promise<NewCoordinator> => {
+  const { host } = planned
+  session.progress.stage(`Checking that the hosts can reach ${host.label}`)
+  const { advertise, fromHere } = await chooseAddresses(session, { host, hosts }, given)
+  return { ...planned, advertise, urls: fromHere === null ? [] : [fromHere] }
+}
+
+export type Machines = {
+  readonly host: SshHost
+  readonly hosts: readonly SshHost[]
+  readonly networks: HostNetworks
 }
 
 /** Checks that the coordinator can be installed on `host` and that all hosts can reach it. Changes nothing. */
 export const checkNewCoordinator = async (
   session: Session,
-  { host, hosts }: { readonly host: SshHost; readonly hosts: readonly SshHost[] },
-  { advertise: given, recoveryKeyFile }: UpOptions,
+  { host, hosts, networks }: Machines,
+  { advertise: given, recoveryKeyFile, firewall }: UpOptions,
 ): Promise<NewCoordinator> => {
   if (recoveryKeyFile !== undefined && existsSync(recoveryKeyFile))
     throw new CliError(2, `${recoveryKeyFile} already exists, and may hold another recovery key`, {
@@ -31,20 +53,35 @@ export const checkNewCoordinator = async (
     // Hosts may still belong to the coordinator whose data was kept.
     ...hosts.filter(({ facts }) => kept === null && facts.hostId !== null).map(foreignHostProblem),
   ])
-  if (kept !== null) return { host, release, ...kept, urls: kept.advertise }
-  session.progress.stage(`Checking that the hosts can reach ${host.label}`)
-  const { advertise, fromHere } = await chooseAddresses(session, { host, hosts }, given)
-  const listen = { host: '0.0.0.0', port: addressOf(advertise[0] ?? '').port }
-  return { host, release, advertise, listen, urls: fromHere === null ? [] : [fromHere] }
+  const firewalls = firewall ? (networks.get(host)?.firewalls ?? []) : []
+  if (kept !== null) return { host, release, firewalls, ...kept, urls: kept.advertise }
+  const listen = {
+    host: '0.0.0.0',
+    port: given[0] === undefined ? COORDINATOR_PORT : addressOf(given[0]).port,
+  }
+  const planned = { host, release, firewalls, listen, advertise: [], urls: [] }
+  return firewalls.length > 0 ? planned : withAddresses(session, planned, { hosts, given })
 }
 
 export const startNewCoordinator = async (
   session: Session,
   planned: NewCoordinator,
-  recoveryKeyFile: string | undefined,
+  { hosts, options }: { readonly hosts: readonly SshHost[]; readonly options: UpOptions },
 ): Promise<Coordinator> => {
-  const output = await installCoordinator(session, planned.host, planned)
-  session.ifInterrupted(`The coordinator is installed on ${planned.host.label}. No host is enrolled yet.`)
+  const { host, listen, firewalls, advertise } = planned
+  const install = async () => {
+    await openCoordinatorPort(session, host, { port: listen.port, firewalls })
+    const place =
+      advertise.length > 0
+        ? planned
+        : await withAddresses(session, planned, { hosts, given: options.advertise })
+    return { place, output: await installCoordinator(session, host, place) }
+  }
+  const { place, output } = await install().catch(async (error: unknown) => {
+    if (firewalls.length > 0) await closeUnusedPort(host)
+    throw error
+  })
+  session.ifInterrupted(`The coordinator is installed on ${host.label}. No host is enrolled yet.`)
   session.progress.stage('Starting the coordinator')
-  return logIn(session, planned, { output, recoveryKeyFile })
+  return logIn(session, place, { output, recoveryKeyFile: options.recoveryKeyFile })
 }

@@ -26,6 +26,10 @@ export type UpOptions = HostOptions & {
   readonly advertise: readonly string[]
   readonly recoveryKeyFile?: string
   readonly adopt?: boolean
+  /** False with --no-firewall. */
+  readonly firewall: boolean
+  /** False with --no-wireguard. */
+  readonly wireguard: boolean
 }
 
 export const COORDINATOR_PORT = 8443
@@ -96,8 +100,8 @@ export const commandLineOf = (command: Command, words: readonly string[]): strin
       .filter((option) => option.name() !== 'context')
       .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
       .flatMap((option) =>
-        [command.getOptionValue(option.attributeName()) as string | number | true | readonly string[]]
+        [command.getOptionValue(option.attributeName()) as string | number | boolean | readonly string[]]
           .flat()
-          .flatMap((value) => [`--${option.name()}`, ...(value === true ? [] : [String(value)])]),
+          .flatMap((value) => [`--${option.name()}`, ...(typeof value === 'boolean' ? [] : [String(value)])]),
       ),
   ])

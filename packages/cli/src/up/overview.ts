@@ -6,6 +6,8 @@ import type { Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
 import type { UpOptions } from './options.ts'
+import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
+import type { Protection } from './protection.ts'
 import { defaultServerCount } from './spec-text.ts'
 
 export type Overview = {
@@ -15,6 +17,7 @@ export type Overview = {
   readonly known: Enrolment['known']
   readonly target: Target
   readonly options: UpOptions
+  readonly protection: Protection
 }
 
 const roleOf = ({ hosts, known, target, options }: Overview, host: SshHost): string => {
@@ -29,12 +32,16 @@ const roleOf = ({ hosts, known, target, options }: Overview, host: SshHost): str
 
 const coordinatorLines = (coordinator: Overview['coordinator']): readonly string[] => {
   if (typeof coordinator === 'string') return [`use the coordinator at ${coordinator}`]
-  const { host, release, advertise, urls } = coordinator
+  const { host, release, advertise, urls, listen, firewalls } = coordinator
   const verb = release === null ? 'start the coordinator' : `install the coordinator ${release.version}`
   return [
-    `${verb} on ${host.label}, which the hosts reach at ${advertise[0] ?? ''}`,
+    `${verb} on ${host.label}${advertise[0] === undefined ? '' : `, which the hosts reach at ${advertise[0]}`}`,
+    ...firewalls.map(
+      (name) =>
+        `open TCP port ${String(listen.port)} in ${FIREWALL_NAMES[name]} there, until the coordinator is uninstalled`,
+    ),
     ...(host.facts.coordinatorConfig === null ? [] : ['use the data that an earlier coordinator left there']),
-    ...(urls.length === 0
+    ...(urls.length === 0 && advertise.length > 0
       ? ["work through ssh, because this machine can't reach the coordinator's port"]
       : []),
   ]
@@ -57,6 +64,7 @@ export const renderOverview = (overview: Overview, columns: number): string => {
     ...coordinatorLines(coordinator),
     ...(fresh.length === 0 ? [] : [`install the Drover agent on ${formatNameList(fresh)}`]),
     clusterLine(overview),
+    ...protectionLines(overview.protection),
     "add the cluster to your kubeconfig, as kubectl's current context",
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)

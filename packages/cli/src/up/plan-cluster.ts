@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { formatNameList, type PlanResponse } from '@drover/protocol'
+import { cidrStringsOverlap, formatNameList, type PlanResponse } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
+import { isPublicAddress } from '@drover/protocol/summary'
 import {
   hasAdoptionObstacle,
   type SplitSpec,
@@ -12,11 +13,13 @@ import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
+import type { SshHost } from './check-hosts.ts'
 import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
 import type { Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
-import type { UpOptions } from './options.ts'
+import { addressOf, type UpOptions } from './options.ts'
+import type { Protection } from './protection.ts'
 import { defaultServerCount, renderSpec, withAgents } from './spec-text.ts'
 import { withK3sFiles } from './use-k3s-files.ts'
 
@@ -25,31 +28,41 @@ export type ClusterInputs = {
   readonly hosts: readonly EnrolledHost[]
   readonly files: readonly K3sFile[]
   readonly options: UpOptions
+  readonly protection: Protection
   /** The URL at which the hosts reach the coordinator. */
   readonly coordinatorUrl: string
 }
 
-const newSpec = ({ target, hosts, files, options, coordinatorUrl }: ClusterInputs): string => {
+/** The names and addresses, other than its node address, at which this machine may reach a server. */
+const tlsSansOf = ({ hostname, facts }: SshHost, nodeNetwork: string | null): readonly string[] => {
+  const usual = ipOf(facts.addresses[0] ?? '')
+  // The name that ssh uses may be the only one that works, as behind NAT.
+  const all = [hostname ?? '', ...(isPublicAddress(usual) ? [usual] : [])]
+  const isNodeAddress = (name: string): boolean =>
+    nodeNetwork === null ? name === usual : cidrStringsOverlap(`${name}/32`, nodeNetwork)
+  return all.filter((name) => /^[a-z\d.:-]+$/.test(name) && !isNodeAddress(name))
+}
+
+const newSpec = ({ target, hosts, files, options, coordinatorUrl, protection }: ClusterInputs): string => {
   const count = options.servers ?? defaultServerCount(hosts.length)
   const names = hosts.map(({ host }) => host.name)
-  // The name that ssh uses may be the only one by which this machine reaches a server, as behind NAT.
-  const tlsSans = hosts
-    .slice(0, count)
-    .flatMap(({ ssh: { hostname, facts } }) =>
-      hostname === null || hostname === ipOf(facts.addresses[0] ?? '') ? [] : [hostname],
-    )
-    .filter((name) => /^[a-z\d.:-]+$/.test(name))
+  const machines = hosts.map(({ ssh }) => ssh)
+  const { privateNetwork = null, wireguard = false, firewall = null } = protection.chosen ?? {}
+  const nodeNetwork = privateNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
+  const { ip, port } = addressOf(coordinatorUrl)
+  const hasCoordinator = machines.some(
+    ({ facts, hostname }) => hostname === ip || facts.addresses.map(ipOf).includes(ip),
+  )
   return renderSpec({
     cluster: target.name,
     version: options.k3sVersion ?? 'stable',
     servers: names.slice(0, count),
     agents: names.slice(count),
     files,
-    nodeNetwork: nodeNetworkOf(
-      hosts.map(({ ssh }) => ssh),
-      coordinatorUrl,
-    ),
-    tlsSans: [...new Set(tlsSans)],
+    nodeNetwork,
+    wireguard,
+    firewall: firewall && { ...firewall, coordinatorPort: hasCoordinator ? port : null },
+    tlsSans: [...new Set(machines.slice(0, count).flatMap((host) => tlsSansOf(host, nodeNetwork)))],
   })
 }
 

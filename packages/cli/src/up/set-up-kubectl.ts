@@ -3,7 +3,7 @@ import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import type { SshHost } from './check-hosts.ts'
-import { firstPassing } from './choose-addresses.ts'
+import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import { addressOf, urlOf } from './options.ts'
 import { asProblem, type Session } from './session.ts'
@@ -32,7 +32,7 @@ export const checkKubeconfig = (commandLine: string): void => {
 
 /**
  * Merges the admin kubeconfig, with an address that works from this machine: the cluster's own, a server's
- * name in ssh if the certificate has it, or else the local end of a tunnel.
+ * address or name in ssh if the certificate has it, or else the local end of a tunnel.
  */
 export const setUpKubectl = async (
   { progress, ifInterrupted }: Session,
@@ -47,9 +47,10 @@ export const setUpKubectl = async (
     .filter(({ host }) => members.some((member) => member.host === host.name && member.role === 'server'))
     .map(({ ssh }) => ssh)
   const own = SERVER_LINE.exec(text)?.[2] ?? ''
-  const others = servers.flatMap(({ hostname }) =>
-    hostname !== null && spec?.tlsSans.includes(hostname) === true ? [urlOf(hostname, API_PORT)] : [],
-  )
+  const others = servers
+    .flatMap(({ hostname, facts }) => [hostname ?? '', ...facts.addresses.map(ipOf)])
+    .filter((address) => spec?.tlsSans.includes(address) === true)
+    .map((address) => urlOf(address, API_PORT))
   const isOpen = async (url: string): Promise<boolean> => (await io.dial(addressOf(url))).outcome === 'open'
   const direct = await firstPassing([own, ...others], isOpen)
   const [host] = direct === null ? servers : []

@@ -18,6 +18,8 @@ describe('the spec of drover up', () => {
         { ...file, kind: 'images', name: 'images.tar' },
       ],
       nodeNetwork: '10.10.0.0/24',
+      wireguard: true,
+      firewall: { admins: ['::/0', '2001:db8::/32'], ssh: [22, 2222], coordinatorPort: 8443 },
       tlsSans: ['2001:db8::1'],
     })
     expect(checkSpecOffline(text).errors).toEqual([])

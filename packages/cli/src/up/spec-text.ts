@@ -1,6 +1,7 @@
 import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
+import { ANYWHERE, type NewFirewall } from './protection.ts'
 
 export type NewSpec = {
   readonly cluster: string
@@ -9,6 +10,9 @@ export type NewSpec = {
   readonly agents: readonly string[]
   readonly files: readonly K3sFile[]
   readonly nodeNetwork: string | null
+  readonly wireguard: boolean
+  /** `coordinatorPort` is set if the coordinator runs on one of the hosts. */
+  readonly firewall: (NewFirewall & { readonly coordinatorPort: number | null }) | null
   readonly tlsSans: readonly string[]
 }
 
@@ -32,6 +36,41 @@ const imageLines = (files: readonly K3sFile[]): readonly string[] => {
   return lines.length === 0 ? [] : ['  images:', ...lines]
 }
 
+const networkLines = ({
+  nodeNetwork,
+  wireguard,
+}: Pick<NewSpec, 'nodeNetwork' | 'wireguard'>): readonly string[] => {
+  const lines = [
+    ...(nodeNetwork === null
+      ? []
+      : [commented(`  node: ${nodeNetwork}`, 'the network on which the hosts reach each other')]),
+    ...(wireguard ? [commented('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
+  ]
+  return lines.length === 0 ? [] : ['network:', ...lines]
+}
+
+const firewallLines = ({
+  admins,
+  ssh,
+  coordinatorPort,
+}: NonNullable<NewSpec['firewall']>): readonly string[] => [
+  "# Closes every port that isn't listed here, except those that the nodes need between each other.",
+  'firewall:',
+  commented(`  admins: ${flow(admins)}`, 'who may reach SSH and the coordinator'),
+  `  ssh: ${flow(ssh)}`,
+  '  expose:',
+  commented('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
+  ...(coordinatorPort === null || admins === ANYWHERE
+    ? []
+    : [
+        commented(
+          `    - {ports: [${String(coordinatorPort)}], to: anyone}`,
+          'the coordinator, for new hosts',
+        ),
+      ]),
+  commented('    # - {ports: [80, 443], to: anyone}', 'ingress'),
+]
+
 export const renderSpec = ({
   cluster,
   version,
@@ -39,6 +78,8 @@ export const renderSpec = ({
   agents,
   files,
   nodeNetwork,
+  wireguard,
+  firewall,
   tlsSans,
 }: NewSpec): string =>
   [
@@ -55,12 +96,11 @@ export const renderSpec = ({
     'servers:',
     `  names: ${flow(servers)}`,
     ...(agents.length === 0 ? [] : ['# Agents only run workloads.', 'agents:', `  names: ${flow(agents)}`]),
-    ...(nodeNetwork === null
-      ? []
-      : ['network:', commented(`  node: ${nodeNetwork}`, 'the network on which the hosts reach each other')]),
+    ...networkLines({ nodeNetwork, wireguard }),
     ...(tlsSans.length === 0
       ? []
       : [commented(`tlsSans: ${flow(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
+    ...(firewall === null ? [] : firewallLines(firewall)),
     '',
   ].join('\n')
 

@@ -1,0 +1,83 @@
+import { formatNameList } from '@drover/protocol'
+import type { HostFirewall } from './host-network.ts'
+import { hostsLackingNft } from './install-nft.ts'
+import {
+  ANYWHERE,
+  type NetworkedHost,
+  type NewFirewall,
+  type NewProtection,
+  type Protection,
+  publicAddressOf,
+} from './protection.ts'
+
+export const FIREWALL_NAMES: Readonly<Record<HostFirewall, string>> = {
+  ufw: 'ufw',
+  firewalld: 'firewalld',
+  iptables: 'the saved iptables rules',
+}
+
+const namesOf = (hosts: readonly NetworkedHost[]): string => formatNameList(hosts.map(([{ label }]) => label))
+/** Continues an item of the overview's list on further lines. */
+const withDetails = (item: string, details: readonly string[]): string => [item, ...details].join('\n      ')
+
+const networkLines = ({
+  privateNetwork,
+  isOnPublicAddresses,
+  wireguard,
+}: NewProtection): readonly string[] => {
+  if (privateNetwork !== null) return [`connect the nodes over their private network ${privateNetwork}`]
+  if (!isOnPublicAddresses) return []
+  return wireguard
+    ? ['encrypt pod traffic with WireGuard, because nodes use public addresses (to opt out: --no-wireguard)']
+    : ['leave pod traffic between hosts unencrypted, although nodes use public addresses']
+}
+
+const firewallLine = (
+  hosts: readonly NetworkedHost[],
+  { admins, ssh }: NewFirewall,
+  { wireguard }: NewProtection,
+): string => {
+  const hasPublic = hosts.some(([, network]) => publicAddressOf(network) !== undefined)
+  const reason = hasPublic ? 'a host has a public address' : "a host's own firewall would block the cluster"
+  const who = admins === ANYWHERE ? 'anyone' : `${admins.join(', ')}, because a host's firewall limits SSH`
+  const inUse = hosts.flatMap(([{ label }, { listeners }]) => {
+    const closed = listeners.filter((port) => !ssh.some((open) => port === `${String(open)}/tcp`))
+    return closed.length === 0 ? [] : [`in use on ${label}, and closed too: ${closed.join(', ')}`]
+  })
+  return withDetails(`turn on a firewall on each host, because ${reason} (to opt out: --no-firewall)`, [
+    `SSH (${ssh.join(', ')}), the Kubernetes API (6443) and the coordinator: open to ${who}`,
+    `the kubelet (10250), etcd (2379, 2380) and pod traffic (UDP ${wireguard ? '51820, 51821' : '8472'}): open to the nodes`,
+    'all other ports, including 80 and 443: closed until you list them under firewall.expose in the spec',
+    ...inUse,
+  ])
+}
+
+const mergeLines = ({ joining, hasFirewall }: Protection): readonly string[] =>
+  Object.entries(FIREWALL_NAMES).flatMap(([firewall, name]) => {
+    const hosts = joining.filter(([, { firewalls }]) => firewalls.some((one) => one === firewall))
+    if (hosts.length === 0) return []
+    if (!hasFirewall) return [`not open the cluster's ports in ${name} on ${namesOf(hosts)}`]
+    const details = [
+      'the accept rules go ahead of the rejects in INPUT and FORWARD, and all other rules stay',
+      "in a cloud, the network's security list has to allow these ports too",
+    ]
+    const item = `open the firewall's ports and the pod network in ${name} on ${namesOf(hosts)}`
+    return [withDetails(item, firewall === 'iptables' ? details : [])]
+  })
+
+/** The items of the overview that say how the cluster is protected. */
+export const protectionLines = (protection: Protection): readonly string[] => {
+  const { joining, chosen } = protection
+  const lacking = hostsLackingNft(protection)
+  const exposed = joining.filter(
+    ([, one]) => publicAddressOf(one) !== undefined && one.firewalls.length === 0,
+  )
+  const isLeftOpen = chosen?.firewall === null && exposed.length > 0
+  return [
+    ...(chosen === null ? [] : networkLines(chosen)),
+    ...(chosen?.firewall ? [firewallLine(joining, chosen.firewall, chosen)] : []),
+    ...(isLeftOpen ? [`leave all ports open on the public addresses of ${namesOf(exposed)}`] : []),
+    ...mergeLines(protection),
+    ...(lacking.length === 0 ? [] : [`install the package nftables on ${namesOf(lacking)}`]),
+  ]
+}

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest'
+import type { SshHost } from './check-hosts.ts'
+import { type HostNetwork, parseHostNetwork } from './host-network.ts'
+import { privateCandidates } from './private-network.ts'
+import { ANYWHERE, chooseProtection, type NetworkedHost, protectionIn } from './protection.ts'
+
+const networkOf = (...facts: readonly string[]): HostNetwork =>
+  parseHostNetwork(
+    [...facts, 'end=yes'].map((fact) => `network ${fact}`).join('\n'),
+    '192.0.2.7 50000 10.0.0.11 22\n',
+  ) as HostNetwork
+const hostWith = (addresses: readonly string[], ...facts: readonly string[]): NetworkedHost => [
+  { facts: { addresses } } as SshHost,
+  networkOf(...addresses.map((address) => `address=${address}`), ...facts),
+]
+const DEFAULTS = { firewall: true, wireguard: true }
+const OPEN_SSH = { admins: ANYWHERE, ssh: [22] }
+
+describe('the protection of a new cluster', () => {
+  const vpses = [hostWith(['203.0.113.11/32']), hostWith(['203.0.113.12/32'])]
+
+  it('is a firewall and WireGuard between public addresses, unless the user opts out', () => {
+    expect(chooseProtection(vpses, null, DEFAULTS)).toMatchObject({ firewall: OPEN_SSH, wireguard: true })
+    expect(chooseProtection(vpses, null, { firewall: false, wireguard: false })).toMatchObject({
+      firewall: null,
+      wireguard: false,
+    })
+  })
+
+  it('is only the firewall if the hosts share a private network', () =>
+    expect(chooseProtection(vpses, '10.0.0.0/16', DEFAULTS)).toMatchObject({
+      firewall: OPEN_SSH,
+      wireguard: false,
+    }))
+
+  it.each([
+    [['192.168.1.5/24', 'fd00::5/64'], [], null],
+    [['192.168.1.5/24', '2001:db8::5/64'], [], OPEN_SSH],
+    [['192.168.1.5/24'], ['firewall=firewalld', 'firewalld=  services: ssh'], OPEN_SSH],
+  ])('of a host with %j and %j is the firewall %j', (addresses, facts, firewall) =>
+    expect(chooseProtection([hostWith(addresses, ...facts)], null, DEFAULTS)).toMatchObject({
+      firewall,
+      wireguard: false,
+    }),
+  )
+
+  it.each([
+    ['yes', true],
+    ['no', false],
+  ])('of a single public host with WireGuard "%s" uses it: %s', (answer, wireguard) =>
+    expect(
+      chooseProtection([hostWith(['203.0.113.11/24'], `wireguard=${answer}`)], null, DEFAULTS),
+    ).toMatchObject({ wireguard }),
+  )
+
+  it("keeps all of sshd's ports open, and doesn't widen a host's own limit on SSH", () => {
+    const limited = hostWith(
+      ['203.0.113.13/24'],
+      'listener=2222/tcp users:(("sshd",pid=1,fd=3))',
+      'firewall=ufw',
+      'ufw=### tuple ### allow tcp 22 0.0.0.0/0 any 198.51.100.0/24 in',
+    )
+    expect(chooseProtection([...vpses, limited], null, DEFAULTS).firewall).toEqual({
+      admins: ['192.0.2.7/32', '198.51.100.0/24'],
+      ssh: [22, 2222],
+    })
+  })
+})
+
+it.each([
+  ['ufw', ['### tuple ### limit tcp 22 0.0.0.0/0 any 0.0.0.0/0 OpenSSH - in'], null],
+  ['ufw', ['### tuple ### allow any any 0.0.0.0/0 any 0.0.0.0/0 in_tailscale0'], []],
+  ['ufw', ['DEFAULT_INPUT_POLICY="ACCEPT"'], null],
+  ['firewalld', ['ports: 20-30/tcp'], null],
+  [
+    'firewalld',
+    ['rule family="ipv4" source address="192.0.2.0/24" service name="ssh" accept'],
+    ['192.0.2.0/24'],
+  ],
+  ['iptables', [':INPUT DROP [0:0]', '-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT'], null],
+  [
+    'iptables',
+    ['-A INPUT -s 192.0.2.1/32 -p tcp --dport 22 -j ACCEPT', '-A INPUT -j DROP'],
+    ['192.0.2.1/32'],
+  ],
+])('%s with %j limits SSH to %j', (name, rules, sources) =>
+  expect(networkOf(`firewall=${name}`, ...rules.map((rule) => `${name}=${rule}`)).sshSources).toEqual(
+    sources,
+  ),
+)
+
+it.each([
+  [['10.0.0.2/32'], ['10.0.0.3/32'], ['10.0.0.0/16'], ['10.0.0.0/16']],
+  [['10.0.0.2/32'], ['10.0.1.3/32'], ['10.0.0.0/8'], ['10.0.0.0/20']],
+  [
+    ['10.19.0.5/16', '10.114.0.2/20'],
+    ['10.19.0.6/16', '10.114.0.3/20'],
+    [],
+    ['10.114.0.0/20', '10.19.0.0/16'],
+  ],
+  [['10.0.2.15/24'], ['10.0.2.15/24'], [], []],
+  [['10.0.0.2/24'], ['203.0.113.12/24'], [], []],
+])('hosts with %j and %j and the routes %j may share %j', (first, second, routes, cidrs) => {
+  const hosts = [first, second].map((addresses) => ({ addresses, routes }))
+  expect(privateCandidates(hosts).map(({ cidr }) => cidr)).toEqual(cidrs)
+})
+
+it('reads what an existing spec asks of its hosts', () => {
+  expect(protectionIn('cluster: a\nnetwork:\n')).toEqual({ firewall: false, wireguard: false })
+  expect(protectionIn('firewall: {admins: []}\noptions: {flannel-backend: wireguard-native}')).toEqual({
+    firewall: true,
+    wireguard: true,
+  })
+})

@@ -1,0 +1,164 @@
+import { cidrStringsOverlap, formatNameList, mergeCidrs } from '@drover/protocol'
+import { isPublicAddress } from '@drover/protocol/summary'
+import { parse } from 'yaml'
+import * as z from 'zod'
+import { CliError } from '../cli-error.ts'
+import { rootCommandLine, type SshHost } from './check-hosts.ts'
+import { ipOf } from './choose-addresses.ts'
+import type { Target } from './choose-cluster.ts'
+import type { HostNetwork, HostNetworks } from './host-network.ts'
+import { nftInstallCommand } from './install-nft.ts'
+import type { UpOptions } from './options.ts'
+import { CLUSTER_RANGES, findPrivateNetwork } from './private-network.ts'
+import { type Session, throwProblems } from './session.ts'
+
+export const ANYWHERE = ['0.0.0.0/0', '::/0'] as const
+
+export type NewFirewall = { readonly admins: readonly string[]; readonly ssh: readonly number[] }
+
+/** How a new spec keeps strangers out. */
+export type NewProtection = {
+  readonly privateNetwork: string | null
+  /** True if a node's address is public. */
+  readonly isOnPublicAddresses: boolean
+  readonly wireguard: boolean
+  readonly firewall: NewFirewall | null
+}
+
+export type NetworkedHost = readonly [host: SshHost, network: HostNetwork]
+
+export type Protection = {
+  /** The hosts that aren't in the cluster yet. */
+  readonly joining: readonly NetworkedHost[]
+  /** Null if there is a spec already, or a cluster to adopt. Neither is changed. */
+  readonly chosen: NewProtection | null
+  /** True if the spec has a firewall, or gets one. */
+  readonly hasFirewall: boolean
+}
+
+export const publicAddressOf = ({ addresses }: HostNetwork): string | undefined =>
+  addresses.map(ipOf).find(isPublicAddress)
+
+/** The planner takes the node address from the interface of the default route. */
+const isPublicByDefault = ([{ facts }]: NetworkedHost): boolean =>
+  isPublicAddress(ipOf(facts.addresses[0] ?? ''))
+
+/**
+ * SSH stays open to everyone, because the user's address may change. But Drover opens the same ports in the
+ * hosts' own firewalls, so where those limit SSH, it keeps to their sources.
+ */
+const adminsOf = (networks: readonly HostNetwork[]): readonly string[] => {
+  if (networks.every(({ sshSources }) => sshSources === null)) return ANYWHERE
+  // The rules of a single host are tested by its coordinator, which has to be an admin for that.
+  const own = networks.length === 1 ? (networks[0]?.addresses.slice(0, 1).map(ipOf) ?? []) : []
+  const named = networks.flatMap(({ sshSources }) => sshSources ?? [])
+  return mergeCidrs([
+    ...named.filter((cidr) => !cidrStringsOverlap(cidr, CLUSTER_RANGES)),
+    ...networks.map(({ sshClient }) => sshClient).filter((ip) => ip !== ''),
+    ...own,
+  ])
+}
+
+/** Decides on the firewall and on encryption, once it is known whether the hosts share a private network. */
+export const chooseProtection = (
+  hosts: readonly NetworkedHost[],
+  privateNetwork: string | null,
+  options: Pick<UpOptions, 'firewall' | 'wireguard'>,
+): NewProtection => {
+  const networks = hosts.map(([, network]) => network)
+  const isOnPublicAddresses = privateNetwork === null && hosts.some(isPublicByDefault)
+  const needsFirewall = networks.some((one) => publicAddressOf(one) !== undefined || one.firewalls.length > 0)
+  const ssh = [...new Set(networks.flatMap(({ sshPorts }) => sshPorts))]
+  // A single host gets WireGuard for the sake of later ones, so it isn't refused for lacking it.
+  const isWireguardUseful = networks.length > 1 || networks[0]?.hasWireguard === true
+  return {
+    privateNetwork,
+    isOnPublicAddresses,
+    wireguard: options.wireguard && isOnPublicAddresses && isWireguardUseful,
+    firewall: options.firewall && needsFirewall ? { admins: adminsOf(networks), ssh } : null,
+  }
+}
+
+const firewallProblem = ([host, network]: NetworkedHost, optOut: string): CliError | null => {
+  const { firewalls, otherFirewall, nftVersion, packageManager } = network
+  const problem = (text: string, fix: string): CliError =>
+    new CliError(1, `${host.label} ${text}`, {
+      remedy: `${fix}. Or, to do without Drover's firewall, ${optOut}`,
+    })
+  if (otherFirewall !== null)
+    return problem(
+      `has a firewall in which Drover can't open the cluster's ports: ${otherFirewall} drops by default`,
+      `Turn it off, also for the next boot. To see its rules: ${rootCommandLine(host, otherFirewall.includes('iptables') ? 'iptables -S' : 'nft list ruleset')}`,
+    )
+  if (firewalls.includes('ufw') && firewalls.includes('firewalld'))
+    return problem('runs both ufw and firewalld', `Turn one off: ${rootCommandLine(host, 'ufw disable')}`)
+  if (nftVersion?.startsWith('0.') === true)
+    return problem(`has nft ${nftVersion}, and the firewall needs 1.0 or newer`, 'Upgrade its system')
+  return nftVersion === null && nftInstallCommand(packageManager) === null
+    ? problem('lacks nft, which the firewall needs', 'Install the package nftables there')
+    : null
+}
+
+const wireguardProblems = (hosts: readonly NetworkedHost[], choices: string): readonly CliError[] => {
+  const lacking = hosts.filter(([, { hasWireguard }]) => hasWireguard === false).map(([{ label }]) => label)
+  if (lacking.length === 0) return []
+  const message = `the kernel of ${formatNameList(lacking)} has no WireGuard, which encrypts the pod traffic between the hosts`
+  return [
+    new CliError(1, message, { remedy: `Boot a kernel that has it (Linux 5.6 or newer does). ${choices}` }),
+  ]
+}
+
+const WrittenSchema = z.object({
+  firewall: z.unknown().optional(),
+  network: z.object({ flannel: z.unknown().optional() }).nullish(),
+  options: z.object({ 'flannel-backend': z.unknown().optional() }).nullish(),
+})
+
+/** Returns what an existing spec asks of its hosts. */
+export const protectionIn = (text: string): { readonly firewall: boolean; readonly wireguard: boolean } => {
+  const { firewall, network, options } =
+    WrittenSchema.safeParse(parse(text, { logLevel: 'silent' })).data ?? {}
+  const backend = network?.flannel ?? options?.['flannel-backend']
+  return { firewall: Boolean(firewall), wireguard: backend === 'wireguard-native' }
+}
+
+type Inputs = {
+  readonly hosts: readonly SshHost[]
+  readonly networks: HostNetworks
+  readonly target: Target
+  readonly options: UpOptions
+}
+
+const forExistingSpec = (session: Session, joining: readonly NetworkedHost[], text: string) => {
+  const { firewall, wireguard } = protectionIn(text)
+  throwProblems(session, [
+    ...(firewall ? joining.map((one) => firewallProblem(one, 'remove firewall from the spec.')) : []),
+    ...(wireguard ? wireguardProblems(joining, 'Or leave the host out.') : []),
+  ])
+  return { joining, chosen: null, hasFirewall: firewall }
+}
+
+/** Decides how the joining `hosts` are protected, and throws if one of them can't be. Changes nothing. */
+export const planProtection = async (
+  session: Session,
+  { hosts, networks, target, options }: Inputs,
+): Promise<Protection> => {
+  if (options.adopt === true) return { joining: [], chosen: null, hasFirewall: false }
+  const joining = [...networks].filter(([host]) => hosts.includes(host))
+  const text = target.written ?? target.approved?.text
+  if (text !== undefined) return forExistingSpec(session, joining, text)
+  const isWorthSearching = joining.length > 1 && joining.some(isPublicByDefault)
+  if (isWorthSearching) session.progress.stage('Looking for a private network between the hosts')
+  const chosen = chooseProtection(
+    joining,
+    isWorthSearching ? await findPrivateNetwork(joining) : null,
+    options,
+  )
+  const choices = `Or connect the hosts by a private network. Or, to send pod traffic unencrypted: ${session.commandLine} --no-wireguard`
+  const optOut = `run: ${session.commandLine} --no-firewall`
+  throwProblems(session, [
+    ...(chosen.firewall === null ? [] : joining.map((one) => firewallProblem(one, optOut))),
+    ...(chosen.wireguard ? wireguardProblems(joining, choices) : []),
+  ])
+  return { joining, chosen, hasFirewall: chosen.firewall !== null }
+}
