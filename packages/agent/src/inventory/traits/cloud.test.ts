@@ -15,3 +15,11 @@ it.each([
   }
   expect(await detectCloudProvider(await createCollectorTools(files))).toBe(cloud)
 })
+
+it('recognizes Oracle Cloud by its asset tag', async () => {
+  const files = {
+    '/sys/class/dmi/id/sys_vendor': 'QEMU\n',
+    '/sys/class/dmi/id/chassis_asset_tag': 'OracleCloud.com\n',
+  }
+  expect(await detectCloudProvider(await createCollectorTools(files))).toBe('Oracle Cloud')
+})

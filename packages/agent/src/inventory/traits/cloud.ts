@@ -4,8 +4,8 @@ import type { CollectorContext } from '../collector.ts'
 const DMI_FIELDS = ['sys_vendor', 'product_name', 'chassis_asset_tag']
 
 /**
- * The DMI values that identify clouds whose networks ignore ARP. Azure is matched by its asset tag, because
- * nothing else distinguishes it from on-premises Hyper-V.
+ * The DMI values that identify clouds whose networks ignore ARP. Azure and Oracle Cloud are matched by their
+ * asset tags, because nothing else distinguishes them from on-premises Hyper-V and QEMU.
  */
 const CLOUDS: Readonly<Record<string, readonly string[]>> = {
   'Amazon EC2': ['Amazon EC2'],
@@ -14,6 +14,7 @@ const CLOUDS: Readonly<Record<string, readonly string[]>> = {
   DigitalOcean: ['DigitalOcean'],
   'Hetzner Cloud': ['Hetzner', 'vServer'],
   'Alibaba Cloud': ['Alibaba Cloud ECS'],
+  'Oracle Cloud': ['OracleCloud.com'],
 }
 
 /** Returns the host's cloud provider if it is one that ignores ARP, and null otherwise. */
