@@ -43,6 +43,8 @@ export const createHealthHost = () => {
     /** By `ip:port`. */
     ports: new Map<string, DialResult['outcome']>(),
     dns: new Map<string, DnsOutcome>(),
+    /** What a read-only program prints, by its command line. Any other fails. */
+    outputs: new Map<string, string>(),
     capacity: { bytes: { total: 16 * GIB, free: 8 * GIB }, inodes: { total: 1e6, free: 1e5 } },
     isKubeletHealthy: true,
     isContainerdResponding: true,
@@ -66,6 +68,11 @@ export const createHealthHost = () => {
   const host = withHostOverrides(createFakeHost({ root }), {
     kube: { isKubeletHealthy: async () => state.isKubeletHealthy },
     tools: {
+      has: async () => true,
+      read: async (tool, args) => {
+        const stdout = state.outputs.get([tool, ...args].join(' '))
+        return { code: stdout === undefined ? 4 : 0, stdout: stdout ?? '', stderr: '', timedOut: false }
+      },
       runVersion: async () => ({
         code: 0,
         stdout: `k3s version ${state.binaryVersion}\n`,

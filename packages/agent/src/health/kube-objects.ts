@@ -16,7 +16,7 @@ const conditions = () =>
 
 const strings = () => z.record(z.string(), z.string()).default({})
 
-const listOf = <T extends z.ZodType>(item: T) =>
+export const listOf = <T extends z.ZodType>(item: T) =>
   z.lazy(() =>
     z.object({
       items: z

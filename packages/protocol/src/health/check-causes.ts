@@ -205,14 +205,17 @@ export const CHECK_CAUSES = {
     advice: 'restore the default route of {host}',
   },
   DNSBlockedByPolicy: {
-    message:
-      'CoreDNS is ready but no longer answers {host}, probably because of a NetworkPolicy in kube-system',
+    message: "CoreDNS is ready but doesn't answer {host}, probably because of a NetworkPolicy in kube-system",
     advice:
       'allow port 53 in the policies that `kubectl -n kube-system get networkpolicies` lists, or delete them',
   },
   DNSNotAnswering: {
     message: "cluster DNS at {subject} doesn't answer {host}",
     advice: 'check CoreDNS with `kubectl -n kube-system describe pods -l k8s-app=kube-dns`',
+  },
+  DNSCacheNotAnswering: {
+    message: "the DNS cache on {host} doesn't answer at {subject}",
+    advice: 'check its pod with `kubectl -n kube-system describe pods -l k8s-app=node-local-dns`',
   },
   DNSLookupFailing: {
     message: "cluster DNS answers {host}, but can't resolve {subject}",

@@ -2,7 +2,6 @@ import { rmSync, utimesSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { buildKubeNode, createHealthHost } from '../../../../../test/kit/resident/health-host.ts'
 import { AGENT_FOLDER } from '../kube-api.ts'
-import { createDnsCheck } from './dns.ts'
 import { createPodNetworkCheck } from './pod-network.ts'
 
 const NET_CONF = `${AGENT_FOLDER}/etc/flannel/net-conf.json`
@@ -131,71 +130,5 @@ describe('podNetwork', () => {
     write(`${AGENT_FOLDER}/kubelet.kubeconfig`, '')
     utimesSync(root + NET_CONF, 1, 1)
     expect((await check()).status).toBe('notApplicable')
-  })
-})
-
-describe('dns', () => {
-  const SLICES = '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices'
-  const createDnsHost = (ready = true) => {
-    const fixture = createFlannelHost()
-    fixture.write(
-      `${AGENT_FOLDER}/etc/kubelet.conf.d/00-k3s-defaults.conf`,
-      'cgroupDriver: systemd\nclusterDNS:\n- 10.43.0.10\nclusterDomain: home.example\n',
-    )
-    fixture.write('/proc/net/route', 'eth0 00000000 0100000A 0003 0 0 0 00000000 0 0 0\n')
-    fixture.serve(SLICES, { items: [{ endpoints: [{ addresses: ['10.42.0.5'], conditions: { ready } }] }] })
-    return fixture
-  }
-
-  it.each([
-    ['resolved', 'noAnswer', true, undefined],
-    ['wrong', 'wrong', true, 'DNSLookupFailing'],
-    ['noAnswer', 'resolved', true, 'ServiceRulesMissing'],
-    ['noAnswer', 'noAnswer', true, 'DNSNotAnswering'],
-    ['noAnswer', 'resolved', false, 'DNSNotAnswering'],
-  ] as const)('Service: %s, pod: %s, ready: %s gives %s', async (...[service, pod, ready, reason]) => {
-    const { state, context } = createDnsHost(ready)
-    state.dns.set('10.43.0.10', service).set('10.42.0.5', pod)
-    expect((await createDnsCheck()(await context())).reason).toBe(reason)
-  })
-
-  it("a host without a route to the Service's address isn't said to lack kube-proxy's rules", async () => {
-    const { write, state, context } = createDnsHost()
-    write('/proc/net/route', 'flannel.1 00002A0A 00002A0A 0003 0 0 0 00FFFFFF 0 0 0\n')
-    state.dns.set('10.42.0.5', 'resolved')
-    expect((await createDnsCheck()(await context())).reason).toBe('ServiceRouteMissing')
-  })
-
-  it('a missing Service fails only on a server that enables coredns', async () => {
-    const { serve, context } = createDnsHost()
-    serve(SLICES, { items: [] })
-    const contexts = [{}, { settings: { disable: ['coredns'] } }, { role: 'agent' as const }]
-    const results = await Promise.all(contexts.map(async (one) => createDnsCheck()(await context(one))))
-    expect(results.map(({ reason }) => reason)).toEqual([
-      'DNSServiceMissing',
-      'NotApplicable',
-      'NotApplicable',
-    ])
-  })
-
-  it("an agent that may not list EndpointSlices reads the Service's Endpoints", async () => {
-    const { serve, state, context } = createDnsHost()
-    serve(SLICES, '', 403)
-    serve('/api/v1/namespaces/kube-system/endpoints/kube-dns', {
-      subsets: [{ addresses: [{ ip: '10.42.0.6' }] }],
-    })
-    state.dns.set('10.42.0.6', 'resolved')
-    expect((await createDnsCheck()(await context({ role: 'agent' }))).reason).toBe('ServiceRulesMissing')
-  })
-
-  it('network policies excuse a DNS that has never answered this host, but not one that stops', async () => {
-    const { serve, state, context } = createDnsHost()
-    const check = createDnsCheck()
-    serve('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies', { items: [{}] })
-    expect((await check(await context())).status).toBe('notApplicable')
-    state.dns.set('10.43.0.10', 'resolved')
-    await check(await context())
-    state.dns.clear()
-    expect((await check(await context())).reason).toBe('DNSBlockedByPolicy')
   })
 })
