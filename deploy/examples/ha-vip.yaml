@@ -7,10 +7,10 @@ servers:                       # 192.168.20.221 to 223
   names: [polynode-1, polynode-2, polynode-3]
 vip: 192.168.20.225            # free, in the same network, outside the DHCP range
 agents:
-  names: [rtx, jetson]
+  names: [rtx, pi]
   labels: { gpu: auto }        # gpu=nvidia on those that have such a card
 nodes:
-  jetson:
+  pi:
     labels: { edge: "true" }
 firewall:
   admins: [192.168.20.0/24]    # your networks: nobody else can use SSH or kubectl

@@ -23,7 +23,7 @@ describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${VIP_PROVIDER
       'polynode-2': 'server',
       'polynode-3': 'server',
       rtx: 'worker',
-      jetson: 'worker',
+      pi: 'worker',
     }
     site = await openSite({ name: 'ha-vip', hosts, installed: vipPackagesFor(VIP_PROVIDER) })
     const spec = await loadExampleSpec(site, 'ha-vip', ['metallb', 'traefik'])
@@ -37,7 +37,7 @@ describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${VIP_PROVIDER
     )
     expect(joins.map((line) => line.includes(ADDRESS))).toEqual([false, false, false, true, true])
     expect(await host('polynode-1').must('k3s kubectl get nodes -l edge=true -o name')).toMatch(
-      /^nodes?\/jetson\s*$/,
+      /^nodes?\/pi\s*$/,
     )
   })
 
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${VIP_PROVIDER
     ]
     expect(await at(server.address)).toEqual(ofServer)
     expect(await at(ADDRESS)).toEqual(ofServer)
-    expect(await at(host('jetson').address)).toEqual([
+    expect(await at(host('pi').address)).toEqual([
       [80, 443, 10_250],
       [80, 443, 10_250],
       [22, 80, 443],
