@@ -239,6 +239,7 @@ json_field() { sed -n 's/.*"'"$1"'"[[:space:]]*:[[:space:]]*"\([^"]*\)".*/\1/p' 
 preflight() {
   FAULTS=''
   check_system
+  check_k3s_needs
   check_tools
   check_proxy HTTPS_PROXY "$HTTPS"
   check_proxy HTTP_PROXY "$HTTP"
@@ -258,16 +259,56 @@ fault() { FAULTS="$FAULTS  - $*
 check_system() {
   [ "$(uname -s)" = Linux ] || fault "this system is $(uname -s); the Drover agent needs Linux"
   [ "$ARCH" != none ] || fault "this machine is $(uname -m); the Drover agent supports x86_64 and aarch64"
+  # A 32-bit Raspberry Pi OS boots a 64-bit kernel. An enrolled host has shown that it runs 64-bit programs.
+  if [ "$ENROLLED" = no ] && [ "$(getconf LONG_BIT 2>/dev/null || true)" = 32 ]; then
+    fault 'this is a 32-bit system; install a 64-bit one, such as Raspberry Pi OS (64-bit) on a Raspberry Pi 3 or newer'
+  fi
   [ -d /run/systemd/system ] || fault 'systemd is not the init system'
   systemd=$(systemctl --version 2>/dev/null | sed -n '1s/^systemd \([0-9][0-9]*\).*/\1/p')
   [ "${systemd:-239}" -ge 239 ] || fault "systemd $systemd is too old; the Drover agent needs 239 or newer"
   if command -v getconf >/dev/null 2>&1; then
     glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null || true)
     case $glibc in
-      'glibc 2.'*) [ "${glibc#glibc 2.}" -ge 28 ] 2>/dev/null || fault "$glibc is too old; the Drover agent needs 2.28 or newer" ;;
+      'glibc 2.'*) [ "${glibc#glibc 2.}" -ge 28 ] 2>/dev/null || fault "$glibc is too old; the Drover agent needs 2.28 or newer, as in Debian 10, Ubuntu 20.04 and RHEL 8. If there is no such system for this machine, join it to the cluster by hand: see docs/guides/other-systems.md" ;;
       *) fault 'the C library is not glibc' ;;
     esac
   fi
+}
+
+# Refuses what no spec could make up for, and warns of the rest. The plan checks an enrolled host, and a running k3s
+# has shown that it works.
+check_k3s_needs() {
+  if [ "$ENROLLED" = yes ] || systemctl list-units --plain --no-legend --state=active,activating 'k3s*.service' 2>/dev/null | grep -q .; then return; fi
+  if [ -s /run/systemd/container ]; then check_container "$(cat /run/systemd/container)"; fi
+  [ "$(findmnt -n -o FSTYPE -T "$(nearest /var/lib/rancher/k3s/agent/containerd)" 2>/dev/null | tail -n 1)" = zfs ] || return 0
+  zfs=$(cat /sys/module/zfs/version 2>/dev/null || true)
+  case $zfs in
+    2.1.99*) ;;
+    0.* | 2.[01].*) warn "drover: warning: /var/lib/rancher is on ZFS $zfs, and overlayfs needs 2.2 or newer. Upgrade ZFS or mount ext4 or xfs there; otherwise the spec must set another data-dir or snapshotter: native." ;;
+    *) ;;
+  esac
+}
+
+check_container() {
+  locked='' kmsg=yes
+  (: </dev/kmsg) 2>/dev/null || kmsg=no
+  # The kubelet writes each of these that has another value, and exits if it can't.
+  for setting in vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 kernel.keys.root_maxkeys=1000000 kernel.keys.root_maxbytes=25000000; do
+    file=/proc/sys/$(printf %s "${setting%=*}" | tr . /)
+    [ ! -r "$file" ] || [ "$(cat "$file")" = "${setting#*=}" ] || (: >>"$file") 2>/dev/null || locked="$locked $setting"
+  done
+  [ "$kmsg$locked" != yes ] || return 0
+  if grep -qsv 4294967295 /proc/self/uid_map; then
+    warn "drover: warning: this is an unprivileged container ($1). The kubelet runs here only with this in the spec: options: { kubelet-arg: [feature-gates=KubeletInUserNamespace=true] }"
+    return
+  fi
+  [ "$kmsg" = yes ] || fault "this container ($1) can't read /dev/kmsg, and the kubelet exits without it. Pass the device in and restart the container.
+    On Proxmox and LXC, add to its config:
+      lxc.mount.entry = /dev/kmsg dev/kmsg none bind,create=file
+      lxc.cgroup2.devices.allow = c 1:11 rwm
+    On Incus, run: incus config device add $HOST kmsg unix-char path=/dev/kmsg"
+  [ -z "$locked" ] || fault "this container ($1) has a read-only /proc/sys, and the kubelet exits if it can't set its sysctls. Run this on the machine that runs the container:
+      printf '%s\\n'$locked | sudo tee /etc/sysctl.d/90-kubelet.conf && sudo sysctl --system"
 }
 
 check_tools() {

@@ -28,6 +28,16 @@ is_usable() {
 
 major_minor() { rest=${1#*.}; echo $((${1%%.*} * 1000 + ${rest%%.*})); }
 
+# Prints why neither the release's Node nor one from nodejs.org runs on this Linux, or nothing.
+system_problem() {
+  glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) || return 0
+  if [ "$(getconf LONG_BIT)" = 32 ]; then
+    echo 'This is a 32-bit system. Install a 64-bit one, such as Raspberry Pi OS (64-bit), or use another machine.'
+  elif [ "${glibc#glibc 2.}" -lt 28 ] 2>/dev/null; then
+    echo "This system has $glibc, and Node.js needs 2.28 or newer. Upgrade the system, or use another machine."
+  fi
+}
+
 # Sets NODE to the release's Node. Fails on a system that it doesn't run on, such as macOS or Alpine.
 find_bundled_node() {
   NODE=$FOLDER/node
@@ -38,6 +48,7 @@ find_bundled_node() {
     *) return 1 ;;
   esac
   getconf GNU_LIBC_VERSION >/dev/null 2>&1 || return 1
+  [ -z "$(system_problem)" ] || return 1
   for ARCHIVE in "$FOLDER"/assets/drover-agent-*-"$arch".tar.gz; do [ -f "$ARCHIVE" ] || return 1; done
   if [ ! -w "$FOLDER" ]; then
     # Root runs nothing that another user may have put into a cache.
@@ -73,15 +84,19 @@ Set it to the path of a newer one, or run: unset DROVER_NODE"
   if is_usable node || find_bundled_node; then return; fi
   if [ -n "$FOUND" ]; then problem="$(command -v node) is $FOUND"; else problem='there is no working node on your PATH'; fi
   if [ "$(uname -s)" = Darwin ]; then source='with "brew install node"'; else source='with your package manager'; fi
+  advice=$(system_problem)
   fail "Drover needs Node.js $MIN_NODE or newer, but $problem.
-Install it $source or from https://nodejs.org. If you have it elsewhere, set DROVER_NODE to its path."
+${advice:-Install it $source or from https://nodejs.org.} If you have Node.js elsewhere, set DROVER_NODE to its path."
 }
 
 find_folder
 [ -f "$FOLDER/drover.cjs" ] ||
   fail "$FOLDER/drover.cjs is missing. Keep this file in its unpacked archive, and put a symlink to it on your PATH."
 if [ "${1:-}" = --bundled-node ]; then
-  find_bundled_node || fail "the coordinator needs Linux with glibc on amd64 or arm64. To install it on such a host, run: drover up HOST"
+  if ! find_bundled_node; then
+    advice=$(system_problem)
+    fail "the coordinator needs Linux with glibc on amd64 or arm64. ${advice:+$advice }To install it on such a host, run: drover up HOST"
+  fi
   printf '%s\n' "$NODE"
   exit
 fi

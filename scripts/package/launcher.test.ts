@@ -1,5 +1,14 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -61,6 +70,18 @@ test("a release's Node that doesn't run on this machine is passed over", () => {
   const { release, run } = machine('Darwin', 'v26.0.0')
   script(join(release, 'node'), 'exit 126')
   expect(run([]).stdout).toMatch(/^v26.0.0\|/)
+})
+
+test.each([
+  ['glibc 2.36', 32, 'This is a 32-bit system. Install a 64-bit one'],
+  ['glibc 2.27', 64, 'This system has glibc 2.27, and Node.js needs 2.28'],
+])('with %s and %d bits, the launcher names the cause and unpacks nothing', (glibc, bits, cause) => {
+  const { home, release, run } = machine('Linux', 'v18.19.0')
+  script(join(home, 'bin/getconf'), `[ "$1" = LONG_BIT ] && echo ${String(bits)} || echo ${glibc}`)
+  expect(run([]).stderr).toContain(cause)
+  expect(run(['--bundled-node']).stderr).toContain(cause)
+  expect(existsSync(join(release, 'node'))).toBe(false)
+  expect(run([], { DROVER_NODE: fakeNode(join(home, 'own'), 'v25.0.0') }).status).toBe(0)
 })
 
 test('DROVER_NODE comes first, and a wrong one is an error', () => {

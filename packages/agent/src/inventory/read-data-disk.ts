@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises'
+import { realpath, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { HostStateSection } from '@drover/protocol'
 import { findMountOfPath } from '../core/parse/linux/mount-info.ts'
@@ -14,7 +14,7 @@ import { MIB } from '../core/disk-space.ts'
  */
 export const readDataDisk = async (tools: CollectorContext): Promise<HostStateSection['data']> => {
   const location = await nearestExistingPath(tools.data)
-  const mount = findMountOfPath((await readText('/proc/self/mountinfo')) ?? '', location.path)
+  const mount = findMountOfPath((await readText('/proc/self/mountinfo')) ?? '', await realpath(location.path))
   return {
     path: tools.data,
     filesystem: (mount?.filesystem ?? '').slice(0, 32),

@@ -4,6 +4,7 @@ import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
 import type { SshConnection } from '../ssh/ssh-client.ts'
 import { askHidden, createSudoPasswordSource } from '../ssh/sudo-password.ts'
+import { privilegedContainerProblems } from './check-k3s-requirements.ts'
 import { type HostFacts, readHostFacts } from './host-facts.ts'
 import { mapLimited } from './map-limited.ts'
 import { asProblem, type Session, throwProblems } from './session.ts'
@@ -20,12 +21,14 @@ export type CheckedHosts = {
 /** Below the ten unauthenticated connections that a jump host's sshd allows by default. */
 const MAX_PARALLEL_LOGINS = 8
 const AGENT_MB = 200
+const A_SUPPORTED_SYSTEM =
+  'a Linux with systemd and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12'
+const A_64_BIT_SYSTEM = 'a 64-bit system, such as Raspberry Pi OS (64-bit) on a Raspberry Pi 3 or newer'
 
 const systemProblem = ({ label, loginLine, facts }: SshHost): CliError | null => {
   if (facts.unsupported.length > 0)
     return new CliError(1, `${label} isn't supported: ${facts.unsupported.join(', and ')}`, {
-      remedy:
-        'Leave it out, or install a Linux with systemd and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12.',
+      remedy: `Leave it out, or install ${facts.is32Bit ? A_64_BIT_SYSTEM : A_SUPPORTED_SYSTEM}. If there is none for it, join it to the cluster by hand: see docs/guides/other-systems.md.`,
     })
   if (facts.missingTools.length > 0) {
     const packageOf: Record<string, string> = { ip: 'iproute2', flock: 'util-linux', sha256sum: 'coreutils' }
@@ -91,7 +94,11 @@ export const checkHosts = async (
     logins.map(async (login) => (login instanceof CliError ? login : inspect(login))),
   )
   const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
-  const checked = throwProblems<SshHost>(session, [...results, ...duplicateProblems(listed)])
+  const checked = throwProblems<SshHost>(session, [
+    ...results,
+    ...duplicateProblems(listed),
+    ...listed.flatMap(privilegedContainerProblems),
+  ])
   const named = checked.find(({ label }) => label === coordinator)
   return {
     hosts: listed,

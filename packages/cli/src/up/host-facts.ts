@@ -1,4 +1,6 @@
 import * as z from 'zod'
+import type { HostTraits } from '@drover/protocol'
+import { REQUIRED_SYSCTLS } from '@drover/protocol/systems'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
@@ -16,6 +18,10 @@ export type HostFacts = {
   readonly arch: 'amd64' | 'arm64'
   /** Why Drover can't run on this system. */
   readonly unsupported: readonly string[]
+  readonly is32Bit: boolean
+  readonly container: HostTraits['container']
+  /** The version of the ZFS module, or '' without it. */
+  readonly zfs: string
   /** 36 for glibc 2.36. Null if the host can't tell. */
   readonly glibcMinor: number | null
   readonly missingTools: readonly string[]
@@ -34,12 +40,23 @@ export type HostFacts = {
   readonly coordinatorConfig: CoordinatorConfig | null
 }
 
+const SYSCTL_SETTINGS = Object.entries(REQUIRED_SYSCTLS)
+  .map(([name, value]) => `${name}=${String(value)}`)
+  .join(' ')
+
 const FACTS_SCRIPT = String.raw`
 fact() { printf 'fact %s=%s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; }
 has() { command -v "$1" >/dev/null; }
 free_mb() { df -Pk "$1" / | awk 'NR == 2 { print int($4 / 1024) }'; }
 addresses() {
   ip -o address show "$@" scope global | awk '$2 !~ /^(cni|flannel|kube-|veth|docker|drover)/ && !/temporary|deprecated/ { print $4 }'
+}
+locked_sysctls() {
+  for setting in ${SYSCTL_SETTINGS}; do
+    name=$(echo "$setting" | cut -d= -f1)
+    file=/proc/sys/$(echo "$name" | tr . /)
+    [ ! -r "$file" ] || [ "$name=$(cat "$file")" = "$setting" ] || (: >>"$file") || echo "$name"
+  done
 }
 exec 2>/dev/null
 # An installation that an interrupted command began may still be finishing.
@@ -50,6 +67,15 @@ fact hostname "$(uname -n)"
 fact identity "$(cat /etc/machine-id /proc/sys/kernel/random/boot_id)"
 fact systemd "$([ -d /run/systemd/system ] && echo yes)"
 fact libc "$(! has getconf || getconf GNU_LIBC_VERSION || echo other)"
+fact bits "$(getconf LONG_BIT)"
+fact zfs "$(cat /sys/module/zfs/version)"
+if [ -s /run/systemd/container ]; then
+  fact container "$(cat /run/systemd/container)"
+  fact kmsg "$( (: </dev/kmsg) && echo yes)"
+  fact locked "$(locked_sysctls)"
+  fact userNamespace "$(grep -v 4294967295 /proc/self/uid_map)"
+  fact gate "$(grep -Rils '^[^#]*KubeletInUserNamespace.*true' /etc/rancher/k3s /etc/systemd/system/k3s* /var/lib/rancher/k3s/agent/etc)"
+fi
 fact missing "$(for tool in systemd-run curl ip tar sha256sum flock; do has $tool || echo $tool; done; has gzip || has xz || echo gzip)"
 fact opt "$(free_mb /opt)"
 fact varLib "$(free_mb /var/lib)"
@@ -67,12 +93,29 @@ const AGENT_MIN_GLIBC_MINOR = 28
 
 const glibcMinorOf = (libc: string): number | null => Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) || null
 
+const MACHINES = new Set(['x86_64', 'aarch64'])
+
+/** A 32-bit Raspberry Pi OS boots a 64-bit kernel. An enrolled host has shown that it runs 64-bit programs. */
+const needs64BitSystem = (fact: (name: string) => string): boolean =>
+  MACHINES.has(fact('machine')) && fact('bits') === '32' && fact('hostId') === ''
+
+const containerOf = (fact: (name: string) => string): HostFacts['container'] =>
+  fact('container') === ''
+    ? undefined
+    : {
+        kind: fact('container'),
+        kmsg: fact('kmsg') === 'yes',
+        lockedSysctls: fact('locked').split(' ').filter(Boolean),
+        ...(fact('userNamespace') === '' ? {} : { userNamespace: { isAllowed: fact('gate') !== '' } }),
+      }
+
 const unsupportedReasons = (fact: (name: string) => string): readonly string[] => {
   if (fact('os') !== 'Linux') return [`it runs ${fact('os')}`]
   const libc = fact('libc')
   const isLibcGood = libc === '' || (glibcMinorOf(libc) ?? 0) >= AGENT_MIN_GLIBC_MINOR
   return [
-    ...(['x86_64', 'aarch64'].includes(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
+    ...(MACHINES.has(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
+    ...(needs64BitSystem(fact) ? ['it runs a 32-bit system on a 64-bit kernel'] : []),
     ...(fact('systemd') === 'yes' ? [] : ["it doesn't run systemd"]),
     ...(isLibcGood ? [] : [libc === 'other' ? "its C library isn't glibc" : `it has ${libc}`]),
   ]
@@ -88,6 +131,9 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
     identity: fact('identity'),
     arch: fact('machine') === 'aarch64' ? 'arm64' : 'amd64',
     unsupported: unsupportedReasons(fact),
+    is32Bit: fact('bits') === '32',
+    container: containerOf(fact),
+    zfs: fact('zfs'),
     glibcMinor: glibcMinorOf(fact('libc')),
     missingTools: words('missing'),
     freeMb: { opt: Number(fact('opt')), varLib: Number(fact('varLib')) },

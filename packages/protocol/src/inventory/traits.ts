@@ -39,6 +39,22 @@ export const HostTraitsSchema = z.strictObject({
   cgroupV1AllowedBy: shortText
     .describe("a file outside the spec that sets the kubelet's fail-cgroupv1=false")
     .optional(),
+  container: z
+    .strictObject({
+      kind: z.string().max(32).describe('as systemd names it, such as lxc'),
+      kmsg: z.boolean().describe('/dev/kmsg can be read'),
+      lockedSysctls: z
+        .array(z.string().max(64))
+        .max(16)
+        .describe("sysctls that the kubelet has to change, and can't"),
+      userNamespace: z
+        .strictObject({ isAllowed: z.boolean().describe('a file on the host sets KubeletInUserNamespace') })
+        .describe('absent: the container is privileged')
+        .optional(),
+    })
+    .describe("absent: the host isn't a container, or has all that the kubelet needs")
+    .optional(),
+  zfs: z.string().max(64).describe('the version of the ZFS module, if it is loaded').optional(),
   fapolicyd: z
     .strictObject({ allowed: z.array(shortText).max(64).describe('folders whose programs anybody may run') })
     .describe("absent: fapolicyd doesn't enforce")

@@ -54,6 +54,10 @@ const parseWithoutLookup = (
   return { parsed: parseSpec(text, release, files), restore: (one) => one.replaceAll(version, asked.typed) }
 }
 
+/** Parses a spec without a coordinator, so its k3s version may be a placeholder. Null if it is invalid. */
+export const parseSpecOffline = (text: string, files: SpecFiles): ClusterSpec | null =>
+  parseWithoutLookup(text, files).parsed.spec
+
 const findingsIn = (spec: ClusterSpec): readonly (readonly [SpecPath, Finding])[] => {
   const at = (path: SpecPath, findings: readonly Finding[]) => findings.map((one) => [path, one] as const)
   const endpoint = spec.vip?.address ?? spec.apiEndpoint ?? ''

@@ -21,6 +21,7 @@ export { HELM_YAML_OPTIONS, toHelmYaml } from './charts/helm-yaml.ts'
 export {
   checkSpecOffline,
   type OfflineSpecCheck,
+  parseSpecOffline,
   PLAN_ONLY_CHECKS,
   type SpecRemark,
 } from './check-offline.ts'

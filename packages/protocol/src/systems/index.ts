@@ -13,3 +13,11 @@ export {
   SYSTEM_FOLDERS,
   unusableFolderReason,
 } from './folders.ts'
+export {
+  CONTAINERD_SUBFOLDER,
+  mentionsUserNamespaceGate,
+  REQUIRED_SYSCTLS,
+  unmetContainerRequirements,
+  type UnmetRequirement,
+  unmetStorageRequirements,
+} from './requirements.ts'

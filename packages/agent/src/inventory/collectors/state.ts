@@ -1,7 +1,8 @@
 import { release } from 'node:os'
 import { DROVER_LAYOUT, type HostStateSection } from '@drover/protocol'
+import { REQUIRED_SYSCTLS } from '@drover/protocol/systems'
 import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from '../../core/inventory/unmanaged-k3s.ts'
-import { PROTECTED_KERNEL_SYSCTLS, sysctlPath } from '../../core/inventory/kernel-defaults.ts'
+import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
 import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
 import { parseProcSockets, type ListeningSocket } from '../../core/parse/linux/proc-sockets.ts'
 import type { CollectorContext } from '../collector.ts'
@@ -99,7 +100,7 @@ const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
 
 const readKernel = async (): Promise<Record<string, number>> => {
   const pairs = await Promise.all(
-    Object.keys(PROTECTED_KERNEL_SYSCTLS).map(
+    Object.keys(REQUIRED_SYSCTLS).map(
       async (name) => [name, Number((await readText(sysctlPath(name), 64)) ?? 'NaN')] as const,
     ),
   )

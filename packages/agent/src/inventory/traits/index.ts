@@ -7,11 +7,18 @@ import { detectCloudProvider } from './cloud.ts'
 import { readDhcpRanges } from './dhcp.ts'
 import { readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
 import { readForeignIngressClass } from './ingress-class.ts'
-import { findKernelCmdlineFile, readCgroupControllers, readInotifyLimits, readSwapMb } from './kernel.ts'
+import {
+  findKernelCmdlineFile,
+  readCgroupControllers,
+  readInotifyLimits,
+  readSwapMb,
+  readZfsVersion,
+} from './kernel.ts'
 import { readFoundFiles } from './k3s-files.ts'
 import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
-import { findCgroupV1Consent } from './cgroup-v1.ts'
+import { findCgroupV1Consent } from './kubelet-settings.ts'
+import { readContainerLimits } from './container.ts'
 import { readFapolicyd } from './fapolicyd.ts'
 import { readBinFolder, readDataMount, readDiskMounts, findReadOnlyInstallFolders } from './mounts.ts'
 import { readOldK3sData } from './old-data.ts'
@@ -38,6 +45,8 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   mounts: readDiskMounts,
   binFolder: readBinFolder,
   cgroupV1AllowedBy: findCgroupV1Consent,
+  container: readContainerLimits,
+  zfs: readZfsVersion,
   fapolicyd: readFapolicyd,
   selinux: readSelinux,
   cloudSetup: readNmCloudSetupUnits,

@@ -38,3 +38,6 @@ export const readSwapMb = async (): Promise<number | null> => {
   const text = await readText('/proc/swaps')
   return text === null ? null : parseSwapMb(text)
 }
+
+export const readZfsVersion = async (): Promise<string | null> =>
+  (await readText('/sys/module/zfs/version', 64))?.trim() ?? null

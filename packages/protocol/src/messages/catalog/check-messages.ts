@@ -42,6 +42,24 @@ export const HOST_CHECKS = {
     why: "without it pods can't run or reach each other",
     fix: 'run this on {host}, then reboot it: sudo apt install linux-modules-extra-$(uname -r), on a Raspberry Pi with Ubuntu sudo apt install linux-modules-extra-raspi, or sudo dnf install kernel-modules-extra',
   },
+  'finding.kmsg': {
+    about: '/dev/kmsg in a container',
+    is: "{host} is a container ({kind}) that can't read /dev/kmsg",
+    why: 'the kubelet exits without it',
+    fix: 'pass the device in and restart the container. On Proxmox and LXC, add "lxc.mount.entry = /dev/kmsg dev/kmsg none bind,create=file" and "lxc.cgroup2.devices.allow = c 1:11 rwm" to its config. On Incus, run: incus config device add {host} kmsg unix-char path=/dev/kmsg',
+  },
+  'finding.proc-sys': {
+    about: '/proc/sys in a container',
+    is: '{host} is a container ({kind}) with a read-only /proc/sys',
+    why: "the kubelet exits if it can't set {settings}",
+    fix: "run this on the machine that runs the container: printf '%s\\n' {settings} | sudo tee /etc/sysctl.d/90-kubelet.conf && sudo sysctl --system",
+  },
+  'finding.user-namespace': {
+    about: 'unprivileged container',
+    is: '{host} is an unprivileged container ({kind})',
+    why: "the kubelet exits if it can't read /dev/kmsg or set sysctls",
+    fix: 'use a virtual machine, or put this in the spec: options: { kubelet-arg: [feature-gates=KubeletInUserNamespace=true] }',
+  },
   'finding.memory': {
     about: 'memory',
     is: '{host} has {have} MB of memory; for the role {role} it needs {need} MB',
@@ -71,6 +89,12 @@ export const HOST_CHECKS = {
     is: "k3s's data folder on {host} is on {filesystem}",
     why: "containers can't be unpacked there",
     fix: 'mount a disk with ext4 or xfs at that folder on {host} (by default /var/lib/rancher), or set snapshotter: native under options, which takes more space',
+  },
+  'finding.zfs': {
+    about: 'version of ZFS',
+    is: "k3s's data folder on {host} is on ZFS {version}",
+    why: "overlayfs needs ZFS 2.2 or newer, so containers can't be unpacked there",
+    fix: 'upgrade ZFS, mount a disk or zvol with ext4 or xfs at that folder on {host} (by default /var/lib/rancher), or set snapshotter: native under options, which takes more space',
   },
   'finding.latency': {
     about: 'disk latency',

@@ -1,4 +1,13 @@
-import type { ClusterSpec, Finding, HostView, HostMeasurements, Role, Message } from '@drover/protocol'
+import type {
+  ClusterSpec,
+  Finding,
+  HostCheckCode,
+  HostView,
+  HostMeasurements,
+  Role,
+  Message,
+} from '@drover/protocol'
+import type { UnmetRequirement } from '@drover/protocol/systems'
 
 /** The input of a host check: the host, its inventory, and its intended role and spec. */
 export type HostCheckInput = {
@@ -18,3 +27,6 @@ export type HostCheckFault = readonly [level: Finding['level'], args?: Message['
  * e.g. because its Drover agent is too old.
  */
 export type HostCheck = (target: HostCheckInput) => readonly HostCheckFault[] | null
+
+export const faultsWithCode = (code: HostCheckCode, unmet: readonly UnmetRequirement[]): HostCheckFault[] =>
+  unmet.filter((one) => one.code === code).map(({ args }) => ['fatal', args])

@@ -34,6 +34,15 @@ const results = (setup: HostSetup): readonly HostCheckResult[] => {
 const faultsOf = (code: HostCheckCode, setup: HostSetup): NonNullable<HostCheckResult['faults']> | null =>
   results(setup).find((one) => one.code === code)?.faults ?? null
 
+const LXC = { kind: 'lxc', kmsg: false, lockedSysctls: ['kernel.panic'] }
+const UNPRIVILEGED = { ...LXC, userNamespace: { isAllowed: false } }
+const OLD_ZFS = { measured: { filesystem: 'zfs' }, traits: { zfs: '2.1.11-1' } }
+const GATE = { options: { 'kubelet-arg': ['feature-gates=KubeletInUserNamespace=true'] } }
+const onExt4 = (point: string): HostTraits => ({
+  ...OLD_ZFS.traits,
+  mounts: [{ point, filesystem: 'ext4', freeMb: 90_000, noexec: false, readOnly: false }],
+})
+
 /** For each check, a host that fails it, with the expected severity and headline. */
 const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: string; readonly is: string }>> =
   {
@@ -43,6 +52,23 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
       is: 'one runs without the cgroup controller memory',
     },
     'finding.cgroup': { measured: { cgroup: 'v1' }, level: 'fatal', is: 'one uses cgroup v1' },
+    'finding.kmsg': {
+      traits: { container: LXC },
+      level: 'fatal',
+      is: "one is a container (lxc) that can't read /dev/kmsg",
+    },
+    'finding.proc-sys': {
+      traits: { container: LXC },
+      spec: GATE,
+      level: 'fatal',
+      is: 'one is a container (lxc) with a read-only /proc/sys',
+    },
+    'finding.user-namespace': {
+      traits: { container: UNPRIVILEGED },
+      level: 'fatal',
+      is: 'one is an unprivileged container (lxc)',
+    },
+    'finding.zfs': { ...OLD_ZFS, level: 'fatal', is: "k3s's data folder on one is on ZFS 2.1.11-1" },
     'finding.memory': {
       measured: { memoryMb: 1_024 },
       level: 'note',
@@ -202,6 +228,40 @@ describe('harmless host conditions', () => {
       'a kernel with the newer tables of iptables alone',
       'finding.modules',
       { measured: { modules: { iptable_nat: 'missing', nf_tables: 'available', nft_compat: 'available' } } },
+    ],
+    [
+      'an unprivileged container with the feature gate',
+      'finding.user-namespace',
+      { traits: { container: UNPRIVILEGED }, spec: GATE },
+    ],
+    [
+      'an unprivileged container with the gate in its own config',
+      'finding.user-namespace',
+      { traits: { container: { ...LXC, userNamespace: { isAllowed: true } } } },
+    ],
+    [
+      'no /dev/kmsg, with the feature gate',
+      'finding.kmsg',
+      { traits: { container: UNPRIVILEGED }, spec: GATE },
+    ],
+    ['ZFS 2.2', 'finding.zfs', { ...OLD_ZFS, traits: { zfs: '2.2.0-pve3' } }],
+    ['ZFS 2.10', 'finding.zfs', { ...OLD_ZFS, traits: { zfs: '2.10.1-1' } }],
+    ['ZFS of an unknown version', 'finding.zfs', { ...OLD_ZFS, traits: {} }],
+    [
+      'old ZFS with another snapshotter',
+      'finding.zfs',
+      { ...OLD_ZFS, spec: { options: { snapshotter: 'native' } } },
+    ],
+    ['old ZFS with Docker', 'finding.zfs', { ...OLD_ZFS, spec: { options: { docker: true } } }],
+    [
+      'old ZFS with a data-dir on ext4',
+      'finding.zfs',
+      { ...OLD_ZFS, traits: onExt4('/srv'), spec: { options: { 'data-dir': '/srv/k3s' } } },
+    ],
+    [
+      'old ZFS with ext4 for containerd alone',
+      'finding.zfs',
+      { ...OLD_ZFS, traits: onExt4('/var/lib/rancher/k3s/agent/containerd') },
     ],
     [
       'no vxlan, with another backend',

@@ -1,7 +1,7 @@
-import type { HostTraits } from '@drover/protocol'
+import { type HostCheckCode, type HostTraits, K3S_LAYOUT } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import { k3sFoldersOf } from '@drover/protocol/systems'
-import type { HostCheck, HostCheckInput } from './check.ts'
+import { CONTAINERD_SUBFOLDER, k3sFoldersOf, unmetStorageRequirements } from '@drover/protocol/systems'
+import { faultsWithCode, type HostCheck, type HostCheckInput } from './check.ts'
 
 /**
  * Below `least`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
@@ -53,13 +53,18 @@ export const checkNoexec: HostCheck = (target) => {
   return disk.noexec ? [['fatal', { point: disk.point }]] : []
 }
 
-/** File systems that can't back containerd's overlayfs snapshotter. */
-const NO_OVERLAY = /^(?:overlay|nfs|cifs|smb|9p|vfat|exfat|fuse|ecryptfs)/
+/** On ZFS, it is common to mount another file system for containerd alone. */
+const containerdDisk = (target: HostCheckInput, data: string): Mount | undefined =>
+  [`${data}/${CONTAINERD_SUBFOLDER}`, `${data}/agent`]
+    .flatMap((folder) => target.measured.traits?.mounts?.filter(({ point }) => point === folder) ?? [])
+    .at(0) ?? plannedDisk(target)
 
-export const checkFilesystem: HostCheck = (target) => {
-  const { spec, role, host } = target
-  const { filesystem } = plannedDisk(target) ?? target.measured
-  if (filesystem === undefined || filesystem === '') return null
-  const snapshotter = k3sOptionsFor(spec, role, host.name)['snapshotter'] ?? 'overlayfs'
-  return snapshotter === 'overlayfs' && NO_OVERLAY.test(filesystem) ? [['fatal', { filesystem }]] : []
-}
+export const checkStorage =
+  (code: HostCheckCode): HostCheck =>
+  (target) => {
+    const { spec, role, host, measured } = target
+    const options = k3sOptionsFor(spec, role, host.name)
+    const { filesystem } = containerdDisk(target, k3sFoldersOf(options).data ?? K3S_LAYOUT.data) ?? measured
+    if (filesystem === undefined || filesystem === '') return null
+    return faultsWithCode(code, unmetStorageRequirements({ filesystem, zfs: measured.traits?.zfs }, options))
+  }

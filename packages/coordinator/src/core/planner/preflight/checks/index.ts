@@ -1,12 +1,6 @@
 import type { HostCheckCode } from '@drover/protocol'
 import type { HostCheck } from './check.ts'
-import {
-  checkFilesystem,
-  checkDiskLatency,
-  checkNoexec,
-  checkReadOnlyFolders,
-  checkDiskSpace,
-} from './disk.ts'
+import { checkStorage, checkDiskLatency, checkNoexec, checkReadOnlyFolders, checkDiskSpace } from './disk.ts'
 import {
   checkClock,
   checkClockSkew,
@@ -26,6 +20,7 @@ import {
 } from './network.ts'
 import { checkForeignK3s, checkHostname, checkOtherKubernetes, checkUsedPorts } from './conflicts.ts'
 import { checkCgroupVersion } from './cgroup-version.ts'
+import { checkContainer } from './container.ts'
 import { checkFapolicyd, checkSelinux, checkSelinuxFolders } from './security-modules.ts'
 
 /** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */
@@ -33,11 +28,15 @@ export const HOST_CHECK_EVALUATORS: Readonly<Record<HostCheckCode, HostCheck>> =
   'finding.controllers': checkCgroupControllers,
   'finding.cgroup': checkCgroupVersion,
   'finding.modules': checkKernelModules,
+  'finding.kmsg': checkContainer('finding.kmsg'),
+  'finding.proc-sys': checkContainer('finding.proc-sys'),
+  'finding.user-namespace': checkContainer('finding.user-namespace'),
   'finding.memory': checkMemory,
   'finding.disk': checkDiskSpace,
   'finding.read-only': checkReadOnlyFolders,
   'finding.noexec': checkNoexec,
-  'finding.filesystem': checkFilesystem,
+  'finding.filesystem': checkStorage('finding.filesystem'),
+  'finding.zfs': checkStorage('finding.zfs'),
   'finding.latency': checkDiskLatency,
   'finding.clock': checkClock,
   'finding.clock-apart': checkClockSkew,

@@ -27,10 +27,16 @@ const kubeletSources = async ({ host, data }: CollectorContext): Promise<readonl
   ]
 }
 
-/** Returns the file outside the spec that lets the kubelet run on cgroup v1, or null. */
-export const findCgroupV1Consent = async (tools: CollectorContext): Promise<string | null> => {
+/** Returns the first file with settings for the kubelet whose text passes the test, or null. */
+export const findKubeletSetting = async (
+  tools: CollectorContext,
+  isIn: (text: string) => boolean,
+): Promise<string | null> => {
   const files = fileSourceOf(tools.host)
-  for (const path of await kubeletSources(tools))
-    if (mentionsCgroupV1Consent(await files.text(path))) return path.slice(0, 200)
+  for (const path of await kubeletSources(tools)) if (isIn(await files.text(path))) return path.slice(0, 200)
   return null
 }
+
+/** Returns the file outside the spec that lets the kubelet run on cgroup v1, or null. */
+export const findCgroupV1Consent = (tools: CollectorContext): Promise<string | null> =>
+  findKubeletSetting(tools, mentionsCgroupV1Consent)
