@@ -144,6 +144,8 @@ replace_command() {
 why_node_fails() {
   if systemctl --quiet is-active fapolicyd.service 2>/dev/null; then
     printf '%s' "fapolicyd may block it. To allow it: printf 'allow perm=any all : dir=%s/\\n' '$SOURCE' $OPT | sudo tee -a /etc/fapolicyd/rules.d/35-drover.rules && sudo fagenrules --load && sudo systemctl restart fapolicyd"
+  elif [ "$(getconf LONG_BIT 2>/dev/null)" = 32 ]; then
+    printf 'this is a 32-bit system; install a 64-bit one, such as Raspberry Pi OS (64-bit), or use another machine'
   else
     printf 'is this the archive for %s?' "$(uname -m)"
   fi

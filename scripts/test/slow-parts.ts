@@ -11,7 +11,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/release/*'],
   postgres: ['test/contracts/store/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,units,private-ca,needrestart,up,agent-update*}',
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*}',
   ],
   ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full}'],
   'stand-in': ['test/lab/k3s-*contract'],

@@ -3,6 +3,7 @@ import { CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
 import { askForMissingSecrets } from './ask-for-secrets.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
+import { k3sRequirementProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
 import { type EnrolledHost, enrolHosts, type Enrolment, withEnrolment } from './enrol-hosts.ts'
 import { readHostNetworks } from './host-network.ts'
@@ -58,6 +59,7 @@ const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }:
 const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
   const { io } = session.progress
   const { options, target } = overview
+  throwProblems(session, await k3sRequirementProblems(overview.hosts, target))
   if (isInstalling) io.out(renderOverview(overview, io.columns))
   if (options.yes === true) return true
   const isEdited =
