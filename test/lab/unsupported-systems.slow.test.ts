@@ -29,8 +29,8 @@ const zfs = (version: string): readonly Change[] => [
 ]
 
 const NO_KMSG: Change = [
-  'touch /run/kmsg; mount --bind /dev/kmsg /run/kmsg; umount /dev/kmsg; rm /dev/kmsg',
-  'touch /dev/kmsg; mount --bind /run/kmsg /dev/kmsg; umount /run/kmsg',
+  'touch /run/kmsg; mount --bind /dev/kmsg /run/kmsg; umount -l /dev/kmsg; rm /dev/kmsg',
+  'touch /dev/kmsg; mount --bind /run/kmsg /dev/kmsg; umount -l /run/kmsg',
 ]
 
 /** The machine's own value stays as it is. */
