@@ -69,11 +69,7 @@ describe.skipIf(skipOrFail())("systems that can't run Drover or k3s", () => {
     for (const host of hosts) expect(await lab.host(host).must(list)).toBe('')
   }
   /** Without a terminal or --yes, `drover up` stops at its question, after all checks. */
-  const expectAccepted = async (rest: string): Promise<void> => {
-    const { stdout, stderr } = await up(rest)
-    expect(stdout + stderr).toContain('--yes')
-    expect(stderr).not.toContain("can't run k3s")
-  }
+  const NOT_APPROVED = { code: 3, stderr: expect.stringContaining('not approved') as string }
   const runJoinCommand = async () => {
     const { line } = JSON.parse(await laptop.must('drover join-command -o json')) as { line: string }
     return lab.host('board').sh(line)
@@ -114,7 +110,7 @@ describe.skipIf(skipOrFail())("systems that can't run Drover or k3s", () => {
 
   test('drover up accepts ZFS 2.2, and a read-only /proc/sys that has the right value', async () => {
     await during([...zfs('2.2.0-1'), readOnlyPanic(10)])
-    await expectAccepted(`${ONE} ${BOARD}`)
+    expect(await up(`${ONE} ${BOARD}`)).toMatchObject(NOT_APPROVED)
   })
 
   test('drover up accepts ZFS 2.1 on a host for which the spec has another snapshotter', async () => {
@@ -123,12 +119,12 @@ describe.skipIf(skipOrFail())("systems that can't run Drover or k3s", () => {
       `${laptop.home}/native.yaml`,
       `cluster: home\nk3s: { version: ${k3s.version} }\nservers: { names: [one] }\nagents: { names: [board] }\nnodes: { board: { options: { snapshotter: native } } }\n`,
     )
-    await expectAccepted(`${ONE} ${BOARD} --file native.yaml`)
+    expect(await up(`${ONE} ${BOARD} --file native.yaml`)).toMatchObject(NOT_APPROVED)
   })
 
   test("drover up accepts a coordinator's own host without /dev/kmsg, on ZFS 2.1", async () => {
     await during([NO_KMSG, ...zfs('2.1.11-1')])
-    await expectAccepted(`${ONE} --coordinator ${BOARD}`)
+    expect(await up(`${ONE} --coordinator ${BOARD}`)).toMatchObject(NOT_APPROVED)
   })
 
   test('drover up creates a cluster in a container that is set up properly', async () => {

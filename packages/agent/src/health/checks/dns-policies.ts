@@ -56,16 +56,17 @@ const mayAdmitDns = ({ ingress }: Policy): boolean =>
       ),
   )
 
+const mayHaveItems = async (api: K3sContext['api'], path: string): Promise<boolean> => {
+  const response = await api.send(path)
+  if (response?.status === 404) return false
+  return response?.status !== 200 || parseJsonAs(ObjectListSchema, response.body)?.items.length !== 0
+}
+
 /** An agent may not list these kinds, so there it counts that their API group exists. */
 const mayHaveOtherPolicies = async ({ api }: K3sContext): Promise<boolean> => {
   for (const [group, kinds] of Object.entries(OTHER_POLICIES)) {
     if ((await api.send(`/apis/${group}`))?.status === 404) continue
-    for (const kind of kinds) {
-      const response = await api.send(`/apis/${group}/${kind}?limit=1`)
-      if (response?.status === 404) continue
-      if (response?.status !== 200 || parseJsonAs(ObjectListSchema, response.body)?.items.length !== 0)
-        return true
-    }
+    for (const kind of kinds) if (await mayHaveItems(api, `/apis/${group}/${kind}?limit=1`)) return true
   }
   return false
 }
