@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs'
 import process from 'node:process'
 import * as z from 'zod'
-import type { InventorySectionName } from '@drover/protocol'
+import { type InventorySectionName, TIME_LIMITS_MS } from '@drover/protocol'
 import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { runProgram } from '../host/real/exec.ts'
 import type { UnitsWriter } from '../host/units.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
 import { childInvocation } from '../runner/child-process.ts'
 
-const TIMEOUT_SECONDS = 60
+const TIMEOUT_SECONDS = TIME_LIMITS_MS.program / 1000
 
 /**
  * Deliberately loose. The child and the coordinator both validate each section, so loading the section

@@ -1,4 +1,10 @@
-import { formatNameList, type HostResponse, JoinTokenBodySchema, shellQuote } from '@drover/protocol'
+import {
+  formatNameList,
+  type HostResponse,
+  JoinTokenBodySchema,
+  shellQuote,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
 import { findHostsToRejoin } from '../agent-updates/hosts-to-rejoin.ts'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
@@ -34,7 +40,8 @@ const TOKEN_MINUTES = 60
 /** The join command itself waits for the coordinator without a limit. */
 const JOIN_TIMEOUT_S = 600
 const POLL_INTERVAL_MS = 400
-const INVENTORY_TIMEOUT_MS = 120_000
+/** Longer than a host gives its inventory, so that its error arrives first. */
+const INVENTORY_TIMEOUT_MS = 2 * TIME_LIMITS_MS.program
 
 export const foreignHostProblem = (host: SshHost): CliError =>
   new CliError(3, `${host.label} has a Drover agent of another coordinator, or was removed from this one`, {
@@ -142,7 +149,7 @@ const missingInventoryProblem = async (host: SshHost): Promise<CliError> => {
     "journalctl -u drover-agent -n 200 -o cat | grep -E '^(the |reading the )?inventory' | tail -n 1",
   )
   const cause = stdout.trim() === '' ? '' : `:${outputExcerpt({ stdout, stderr: '' })}`
-  return new CliError(1, `${host.label} is enrolled, but hasn't sent its inventory within 2 min${cause}`, {
+  return new CliError(1, `${host.label} is enrolled, but hasn't sent its inventory within 4 min${cause}`, {
     remedy: `To see its log: ${rootCommandLine(host, 'journalctl -u drover-agent')}`,
   })
 }

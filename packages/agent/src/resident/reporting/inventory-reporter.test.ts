@@ -170,8 +170,8 @@ describe('startInventoryReporter', () => {
   it('the inventory reporter times out a hung child process and serves the next request', async () => {
     collectResult = () => new Promise(() => undefined)
     reporter.collect([])
-    await advance(120_000)
-    expect(errors).toEqual([expect.stringContaining('took longer than 120 s')])
+    await advance(240_000)
+    expect(errors).toEqual([expect.stringContaining('took longer than 240 s')])
     collectResult = async (names) => line(names)
     reporter.collect(['state'])
     await advance(0)

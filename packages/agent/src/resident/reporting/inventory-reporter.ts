@@ -1,4 +1,9 @@
-import type { ToCoordinatorBody, Inventory, InventorySectionName } from '@drover/protocol'
+import {
+  type ToCoordinatorBody,
+  type Inventory,
+  type InventorySectionName,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryOutput } from '../../inventory/inventory-output.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
@@ -28,7 +33,7 @@ export type InventoryReporter = {
 /** Ten minutes, because the planner won't use an inventory older than 15 minutes. */
 const COLLECT_INTERVAL_MS = 600_000
 /** A backstop: the child process has its own, much shorter timeout. */
-const COLLECT_TIMEOUT_MS = 120_000
+const COLLECT_TIMEOUT_MS = 2 * TIME_LIMITS_MS.program
 /** Failed sections are retried after 5 s. The delay then doubles, up to the regular collection interval. */
 const INITIAL_RETRY_MS = 5_000
 /**

@@ -1,10 +1,10 @@
-import { DroverError, type ErrorCode } from '@drover/protocol'
+import { DroverError, type ErrorCode, TIME_LIMITS_MS } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { poll } from '../../host/poll.ts'
 import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
-const TIMEOUT_SECONDS = 100
+const TIMEOUT_SECONDS = TIME_LIMITS_MS.program / 1000
 const MAX_POLLS = 240
 
 /** A k3s command, the unit to run it in, and the error to throw if it fails. */
