@@ -45,9 +45,8 @@ export {
   type ClusterViewPatch,
   splitFactsBySource,
   STALE_AFTER_MS,
-  etcdStaleAfterMs,
 } from './view.ts'
-export { maxDurationMs, TIME_LIMITS_MS } from './time-limits.ts'
+export { etcdStaleAfterMs, maxDurationMs, TIME_LIMITS_MS } from './time-limits.ts'
 export {
   REQUESTS,
   type RequestKind,
@@ -327,7 +326,6 @@ export {
   PlanSchema,
   type PlanResponse,
   type Diff,
-  type PlanDiffs,
 } from './resources/plan.ts'
 export { type CertificatesResponse } from './resources/certificates.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'

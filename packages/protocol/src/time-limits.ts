@@ -1,4 +1,5 @@
 import type { Ms } from './ids.ts'
+import { STALE_AFTER_MS } from './view.ts'
 
 /**
  * The time limits that many parts share. They fit a host 30 times slower than a server, such as a Raspberry
@@ -17,3 +18,9 @@ export const TIME_LIMITS_MS = {
 
 /** The limit on all of a piece of work that keeps making progress, given its limit without progress. */
 export const maxDurationMs = (stallMs: Ms): Ms => 3 * stallMs
+
+/**
+ * The age at which a server's etcd status is stale during a membership change. Facts are as old as the start
+ * of their read, so on a slow host they age by two reads before the next ones arrive.
+ */
+export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs

@@ -151,9 +151,3 @@ export type ClusterViewPatch = {
  * membership change, when servers report every second.
  */
 export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const
-
-/**
- * The age at which a server's etcd status is stale during a membership change. Facts are as old as the start
- * of their read, so on a slow host they age by two reads before the next ones arrive.
- */
-export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs

@@ -1,6 +1,16 @@
 import { K3sVersionSchema } from '@drover/protocol'
-import { isMap, isSeq, parseDocument } from 'yaml'
+import { type Document, isMap, isSeq, parseDocument } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
+
+/** Lists the image archives of each architecture for which the spec has none. */
+const addImages = (doc: Document, files: readonly K3sFile[]): void => {
+  for (const [arch, images] of Map.groupBy(
+    files.filter(({ kind }) => kind === 'images'),
+    (file) => file.arch,
+  ))
+    if (!isSeq(doc.getIn(['k3s', 'images', arch])))
+      doc.setIn(['k3s', 'images', arch], doc.createNode(images.map(({ name, sha256 }) => ({ name, sha256 }))))
+}
 
 /**
  * Makes an existing spec install the given files, as when `drover up` is repeated with them after a failed
@@ -16,12 +26,7 @@ export const withK3sFiles = (text: string, files: readonly K3sFile[], isApproved
   if (origin !== 'release' || (isFixed && version !== binary.version)) return text
   doc.setIn(['k3s', 'version'], binary.version)
   doc.setIn(['k3s', 'origin'], 'cache')
-  for (const [arch, images] of Map.groupBy(
-    files.filter(({ kind }) => kind === 'images'),
-    (file) => file.arch,
-  ))
-    if (!isSeq(doc.getIn(['k3s', 'images', arch])))
-      doc.setIn(['k3s', 'images', arch], doc.createNode(images.map(({ name, sha256 }) => ({ name, sha256 }))))
+  addImages(doc, files)
   const edited = doc.toString({ flowCollectionPadding: false, lineWidth: 0 })
   return text.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
 }

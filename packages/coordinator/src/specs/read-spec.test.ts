@@ -34,7 +34,6 @@ beforeEach(async () => {
   await new Promise<void>((resolve) => void fixture.server.listen(0, '127.0.0.1', resolve))
   const base = `http://127.0.0.1:${String((fixture.server.address() as AddressInfo).port)}`
   const coordinator = await startTestCoordinator()
-  const { now } = coordinator.context
   Object.assign(coordinator.context, {
     channels: createReleaseChannels({ base: `${base}/channels`, limitMs: 30_000 }),
     releases: createReleaseChecksums({ base, limitMs: 30_000 }),

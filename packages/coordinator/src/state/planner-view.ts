@@ -214,7 +214,6 @@ const hostView = (options: HostViewInput): HostView => {
     ...(measured === null ? {} : { measured }),
     ...(options.doubts ? doubtOf(state, host) : {}),
     ...plannerFactsOf(host),
-    readMs: host.facts?.readMs,
     external: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
   }
 }
@@ -254,10 +253,12 @@ const cachedPlannerFacts = memoizeByIdentity((value: StoredFacts['value']) => to
  * Returns a host's own reported state in the form that the planner reads. It is cached, because most hosts
  * report the same for days.
  */
-export const plannerFactsOf = ({ facts }: Pick<HostRow, 'facts'>): Pick<HostView, 'own' | 'seenAt'> =>
+export const plannerFactsOf = ({
+  facts,
+}: Pick<HostRow, 'facts'>): Pick<HostView, 'own' | 'seenAt' | 'readMs'> =>
   facts === null
     ? { own: DEFAULT_OWN_FACTS, seenAt: null }
-    : { own: cachedPlannerFacts(facts.value), seenAt: facts.seenAt }
+    : { own: cachedPlannerFacts(facts.value), seenAt: facts.seenAt, readMs: facts.readMs }
 
 const cachedMeasurements = (
   { cache }: FleetState,
