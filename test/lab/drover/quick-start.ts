@@ -96,6 +96,10 @@ export const openQuickStart = async ({
     type: (text) => laptop.must(inShell(text)),
     typeOnTerminal: (text) => laptop.onTerminal(inShell(text)),
     close: async () => {
+      if (process.env['DROVER_KEEP_LAB'] === '1') {
+        say(`kept lab ${lab.name}, and the laptop in ${laptop.home}`)
+        return lab.keep()
+      }
       await lab.close()
       rmSync(work, { recursive: true, force: true })
     },
