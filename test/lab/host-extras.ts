@@ -153,6 +153,16 @@ export const hostExtras: readonly HostExtra[] = [
       })),
   },
   {
+    what: "a resolv.conf that names the lab's router",
+    why: 'without a name server, k3s makes CoreDNS forward to a public one',
+    when: 'k3sReal',
+    onlyContainers: true,
+    files: ({ gateway }) =>
+      gateway === null
+        ? []
+        : [{ path: '/etc/resolv.conf', text: `nameserver ${stripPrefixLength(gateway)}\n` }],
+  },
+  {
     what: 'containerd: restrict_oom_score_adj',
     why: "test machines lack CAP_SYS_RESOURCE, and runc ends with `can't get final child's PID from pipe: EOF` there",
     when: 'k3sReal',
@@ -194,7 +204,8 @@ export function hostExtrasFor(needs: LabHostRequirements): HostExtra[] {
 }
 
 function networkFile(nic: PluggedNic, gateway: string | null): ExtraFile {
-  const route = gateway === null ? [] : [`Gateway=${stripPrefixLength(gateway)}`]
+  const route =
+    gateway === null ? [] : ['Gateway', 'DNS'].map((key) => `${key}=${stripPrefixLength(gateway)}`)
   const lines = ['[Match]', `Name=${nic.name}`, '', '[Network]', `Address=${nic.address}`, ...route]
   return {
     path: join('/etc/systemd/network', `10-${nic.name}.network`),
@@ -203,11 +214,12 @@ function networkFile(nic: PluggedNic, gateway: string | null): ExtraFile {
 }
 
 function connectionFile(nic: PluggedNic, gateway: string | null): ExtraFile {
-  const address = [nic.address, ...(gateway === null ? [] : [stripPrefixLength(gateway)])].join(',')
+  const route =
+    gateway === null ? [] : ['gateway', 'dns'].map((key) => `${key}=${stripPrefixLength(gateway)}\n`)
   const connection = `[connection]\nid=${nic.name}\ntype=ethernet\ninterface-name=${nic.name}\n`
   return {
     path: `/etc/NetworkManager/system-connections/${nic.name}.nmconnection`,
-    text: `${connection}[ipv4]\nmethod=manual\naddress1=${address}\n[ipv6]\nmethod=link-local\n`,
+    text: `${connection}[ipv4]\nmethod=manual\naddress1=${nic.address}\n${route.join('')}[ipv6]\nmethod=link-local\n`,
     mode: 0o600,
   }
 }
