@@ -261,12 +261,13 @@ change_host() {
   if [ "$MODE" = install ]; then keep_proxies; fi
   # A package's upgrade may be unattended, so it leaves a stopped or disabled service as it is.
   if [ "$MODE" = package-configure ] && [ -e "$UNIT" ]; then KEEP_STATE=yes; else KEEP_STATE=no; fi
-  put "$UNIT" 0644 "$(cat "$RELEASES/$RELEASE/drover-coordinator.service")"
   switch_to "releases/$RELEASE"
   sync_path "$OPT"
-  sync_path /etc
+  # The unit comes last, because `drover up` takes it for a complete installation.
+  put "$UNIT" 0644 "$(cat "$RELEASES/$RELEASE/drover-coordinator.service")"
   if systemd_runs; then systemctl daemon-reload; fi
   if [ "$KEEP_STATE" = no ] && command -v systemctl >/dev/null 2>&1; then systemctl --quiet enable "$SERVICE"; fi
+  sync_path /etc
   OBSTACLE=$(obstacle_to_start)
   if [ -z "$OBSTACLE" ]; then
     if [ "$RESTART" = yes ]; then systemctl restart "$SERVICE"; else systemctl start "$SERVICE"; fi
@@ -362,12 +363,13 @@ HTTP_PROXY=$http
 NO_PROXY=${no_proxy-${NO_PROXY-}}"
 }
 
-# Writes a file whole or not at all, and only where it differs.
+# Writes a file atomically, also across a power cut, and only where it differs.
 put() {
   if [ -f "$1" ] && [ "$(cat "$1")" = "$3" ]; then return; fi
   ask_restart
   (umask 077 && printf '%s\n' "$3" >"$1.new")
   chmod "$2" "$1.new"
+  sync "$1.new" 2>/dev/null || sync
   mv -f "$1.new" "$1"
 }
 

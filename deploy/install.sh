@@ -520,9 +520,9 @@ change_host() {
   switch_to "releases/$RELEASE"
   sync_path "$STATE_DIR"
   sync_path "$RELEASES"
-  sync_path /etc
   systemctl daemon-reload
   systemctl --quiet enable drover-agent.service
+  sync_path /etc
   if [ "$RESTART" = yes ]; then
     rm -f "$RUN_DIR/agent-state.json"
     # It fails where the agent ends at once; await_agent sees that, and takes the release back.
@@ -555,12 +555,13 @@ config_text() {
   printf '{"urls": [%s], "key": "%s", "pin": "%s"}' "$list" "$KEY" "$PIN"
 }
 
-# Writes a file whole or not at all, and only where it differs; a change asks for a restart.
+# Writes a file atomically, also across a power cut, and only where it differs; a change asks for a restart.
 put() {
   if [ -f "$1" ] && [ "$(cat "$1")" = "$3" ]; then return; fi
   ask_restart
   (umask 077 && printf '%s\n' "$3" >"$1.new")
   chmod "$2" "$1.new"
+  sync "$1.new" 2>/dev/null || sync
   mv -f "$1.new" "$1"
 }
 

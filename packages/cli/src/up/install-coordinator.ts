@@ -102,7 +102,9 @@ const initCommand = (advertise: readonly string[]): string => {
   ])
 }
 
+/** Runs under the host's lock, so any other staging folder is what a power cut has left. */
 const unpackScript = ({ facts }: SshHost): string => `
+rm -rf /opt/.drover-release.*
 mkdir -p /opt && work=$(mktemp -d /opt/.drover-release.XXXXXX) || exit
 trap 'rm -rf "$work"' EXIT
 tar -xof - -C "$work" && [ -s "$work/VERSION" ] || exit
@@ -116,7 +118,9 @@ const installScript = (host: SshHost, advertise: readonly string[]): string => {
   const { hasCoordinator, coordinatorConfig } = host.facts
   const steps = [
     ...(hasCoordinator ? [] : ['sh "$work/install-coordinator.sh" >&2']),
-    coordinatorConfig === null ? initCommand(advertise) : 'drover-coordinator recover',
+    ...(coordinatorConfig === null
+      ? ['systemctl --quiet enable drover-coordinator', initCommand(advertise)]
+      : ['drover-coordinator recover']),
     'systemctl start drover-coordinator',
   ]
   const rollBack = hasCoordinator
