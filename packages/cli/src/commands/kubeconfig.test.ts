@@ -95,10 +95,10 @@ it('`drover kubeconfig` uses the server given with --server', async () => {
   ])
 })
 
-it('`drover kubeconfig` times out after a minute and suggests another server if there is no response', async () => {
+it('`drover kubeconfig` times out after three minutes and suggests another server if there is no response', async () => {
   const io = fakeCoordinator(TWO, null)
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-1'], io)).toBe(1)
-  expect(io.said.err).toContain("node-1 hasn't answered within 60 s")
+  expect(io.said.err).toContain("node-1 hasn't answered within 3 min")
   expect(io.said.err).toContain('choose another server, or leave out --server')
 })
 

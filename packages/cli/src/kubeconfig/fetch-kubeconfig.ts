@@ -1,4 +1,5 @@
-import { userSecretSealContext, type ClusterName, type RequestId } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { userSecretSealContext, type ClusterName, type RequestId, TIME_LIMITS_MS } from '@drover/protocol'
 import {
   fromBase64Url,
   fromUtf8,
@@ -11,16 +12,16 @@ import type { Io } from '../io.ts'
 
 const POLL_INTERVAL_MS = 250
 const PROGRESS_AFTER_MS = 3000
-const TIMEOUT_MS = 60_000
+const TIMEOUT_MS = TIME_LIMITS_MS.step
 
 type Pending = { readonly id: string; readonly cluster: string; readonly server?: string | undefined }
 
 const timeoutError = ({ cluster, server }: Pending): CliError =>
   server === undefined
-    ? new CliError(1, `no server of ${cluster} has answered within 60 s`, {
+    ? new CliError(1, `no server of ${cluster} has answered within ${formatDuration(TIMEOUT_MS)}`, {
         remedy: `See the cluster with drover status ${cluster}`,
       })
-    : new CliError(1, `${server} hasn't answered within 60 s`, {
+    : new CliError(1, `${server} hasn't answered within ${formatDuration(TIMEOUT_MS)}`, {
         remedy: `See the cluster with drover status ${cluster}, then choose another server, or leave out --server`,
       })
 

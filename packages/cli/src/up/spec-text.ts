@@ -58,6 +58,7 @@ const firewallLines = ({
   'firewall:',
   commented(`  admins: ${flow(admins)}`, 'who may reach SSH and the coordinator'),
   `  ssh: ${flow(ssh)}`,
+  commented('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
   '  expose:',
   commented('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
   ...(coordinatorPort === null || admins === ANYWHERE
