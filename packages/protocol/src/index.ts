@@ -46,7 +46,7 @@ export {
   splitFactsBySource,
   STALE_AFTER_MS,
 } from './view.ts'
-export { etcdStaleAfterMs, maxDurationMs, TIME_LIMITS_MS } from './time-limits.ts'
+export { etcdStaleAfterMs, maxDurationMs, pacedMs, TIME_LIMITS_MS } from './time-limits.ts'
 export {
   REQUESTS,
   type RequestKind,

@@ -19,8 +19,17 @@ export const TIME_LIMITS_MS = {
 /** The limit on all of a piece of work that keeps making progress, given its limit without progress. */
 export const maxDurationMs = (stallMs: Ms): Ms => 3 * stallMs
 
+const MAX_PACED_MS = 10_000
+
+/**
+ * The pause of a polling loop whose last poll took `pollMs`: its interval, or longer on a slow host. Fixed
+ * intervals would leave a starting k3s little of such a host's CPU.
+ */
+export const pacedMs = (intervalMs: number, pollMs: number): number =>
+  Math.max(intervalMs, Math.min(4 * pollMs, MAX_PACED_MS))
+
 /**
  * The age at which a server's etcd status is stale during a membership change. Facts are as old as the start
- * of their read, so on a slow host they age by two reads before the next ones arrive.
+ * of their read, so on a slow host they age by two reads and a pause before the next ones arrive.
  */
-export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs
+export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs + pacedMs(0, readMs)

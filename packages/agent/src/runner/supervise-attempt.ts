@@ -1,4 +1,11 @@
-import { DroverError, type OrderReport, STEPS, maxDurationMs, TIME_LIMITS_MS } from '@drover/protocol'
+import {
+  DroverError,
+  type OrderReport,
+  STEPS,
+  maxDurationMs,
+  pacedMs,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
 import type { CoordinatorSigningKeys } from './accept-order.ts'
 import { isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
 import type { JournalAppendHook, AttemptId } from './journal.ts'
@@ -136,13 +143,15 @@ const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<voi
   const { launcher, onReport, dir } = supervisor.options
   let lastProgress = ''
   for (let polls = 1; !supervisor.isStopped(); polls += 1) {
+    const startedAt = performance.now()
     const report = readProgress(dir, id)
     const text = report === null ? '' : JSON.stringify({ ...report, elapsedMs: 0 })
     if (report !== null && text !== lastProgress) onReport(report)
     lastProgress = text
     if (supervisor.book.find(id)?.state.at === 'ended') return
     if (polls % POLLS_PER_UNIT_CHECK === 0 && !(await launcher.isRunning(id))) return
-    await pause(supervisor, supervisor.options.pollIntervalMs ?? POLL_INTERVAL_MS)
+    const { pollIntervalMs = POLL_INTERVAL_MS } = supervisor.options
+    await pause(supervisor, pacedMs(pollIntervalMs, performance.now() - startedAt))
   }
 }
 

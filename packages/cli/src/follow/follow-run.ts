@@ -1,4 +1,4 @@
-import { type PlanResponse, formatMessage, remedyFor, type RunResponse } from '@drover/protocol'
+import { type PlanResponse, formatMessage, pacedMs, remedyFor, type RunResponse } from '@drover/protocol'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { createPortProber } from './prober.ts'
 import { CliError } from '../cli-error.ts'
@@ -11,6 +11,8 @@ import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
 
 const POLL_INTERVAL_MS = 500
+/** The display must not stand still for long, however slow the coordinator is. */
+const MAX_PAUSE_MS = 3000
 
 /** The `--verbose` flag, shared by all commands that follow a run. */
 export const VERBOSE_OPTION = [
@@ -32,6 +34,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
   const minutes = maxOutageMinutes(plan)
   let lastResponseAt = io.now()
   for (;;) {
+    const askedAt = io.now()
     const run = await fetchRun(io.client(), id).catch((error: unknown) => {
       if (!(error instanceof CliError) || io.now() - lastResponseAt > minutes * 60_000) throw error
       screen.showError(
@@ -39,6 +42,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
       )
       return null
     })
+    const pauseMs = run === null ? POLL_INTERVAL_MS : pacedMs(POLL_INTERVAL_MS, io.now() - askedAt)
     if (run !== null) {
       lastResponseAt = io.now()
       screen.show(run)
@@ -51,7 +55,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
         ),
       )
     }
-    await io.sleep(POLL_INTERVAL_MS)
+    await io.sleep(Math.min(pauseMs, MAX_PAUSE_MS))
   }
 }
 

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { type Round, formatMessage } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { createReconcileLoop } from './reconcile-loop.ts'
@@ -65,4 +65,24 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
   await vi.advanceTimersByTimeAsync(120_000)
   await loop.stop()
   expect(withLock).toHaveBeenCalledTimes(2_000)
+})
+
+it.each([
+  [10, 40],
+  [500, 5],
+])('passes that take %i ms of CPU time run %i times in 10 s of constant wake-ups', async (cpuMs, passes) => {
+  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: cpuMs * 1000, system: 0 })
+  onTestFinished(() => cpuUsage.mockRestore())
+  const runs = new Map([['home', { endedAt: null }]])
+  const state = { clusters: new Map([['home', {}]]), runs, requests: new Map(), plans: new Map() }
+  const withLock = vi.fn<(work: () => Promise<void>) => Promise<void>>((work) =>
+    work().catch(() => undefined),
+  )
+  const loop = createReconcileLoop(() => ({ state, withLock }) as unknown as Context)
+  for (let at = 0; at < 9_950; at += 50) {
+    loop.wake('home')
+    await vi.advanceTimersByTimeAsync(50)
+  }
+  await loop.stop()
+  expect(withLock).toHaveBeenCalledTimes(passes)
 })

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { type Round, createMessage } from '@drover/protocol'
+import process from 'node:process'
+import { type Round, createMessage, pacedMs } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { reconcileCluster } from './reconcile-cluster.ts'
@@ -21,7 +22,7 @@ const MAX_QUEUED_MS = 5_000
 
 /**
  * Reconciles a cluster soon after each wake-up. Passes for one cluster never overlap, and start at most four
- * times a second.
+ * times a second, or less often where they are slow.
  */
 export type ReconcileLoop = {
   readonly wake: (cluster: string | null) => void
@@ -30,7 +31,8 @@ export type ReconcileLoop = {
 
 /** The reconcile timing of one cluster. `failed` is the error of its last pass, or null if that succeeded. */
 type ClusterSchedule = {
-  last: number
+  /** When the next pass may start. */
+  nextAt: number
   timer: NodeJS.Timeout | null
   running: Promise<void> | null
   again: boolean
@@ -38,7 +40,7 @@ type ClusterSchedule = {
 }
 
 const NEW_SCHEDULE: Readonly<ClusterSchedule> = {
-  last: 0,
+  nextAt: 0,
   timer: null,
   running: null,
   again: false,
@@ -46,8 +48,16 @@ const NEW_SCHEDULE: Readonly<ClusterSchedule> = {
 }
 
 const runPass = async (context: Context, cluster: string, schedule: ClusterSchedule): Promise<void> => {
+  schedule.nextAt = performance.now() + MIN_ROUND_INTERVAL_MS
   try {
-    await context.withLock(() => reconcileCluster(context, cluster))
+    await context.withLock(() => {
+      // CPU time counts, because a pass that has waited for the network or the disk has taken nothing from k3s.
+      const [startedAt, before] = [performance.now(), process.cpuUsage()]
+      return reconcileCluster(context, cluster).finally(() => {
+        const { user, system } = process.cpuUsage(before)
+        schedule.nextAt = Math.max(schedule.nextAt, startedAt + pacedMs(0, (user + system) / 1000))
+      })
+    })
     schedule.failed = null
   } catch (error) {
     const isNew = schedule.failed !== String(error)
@@ -87,7 +97,6 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
     // This pass also serves a wake-up that came while the cluster was queued.
     clearTimeout(schedule.timer ?? undefined)
     schedule.timer = null
-    schedule.last = performance.now()
     schedule.running = runPass(context(), cluster, schedule).finally(() => {
       schedule.running = null
       if (schedule.again) wakeOne(cluster)
@@ -107,7 +116,7 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
     if (stopped || schedule.timer !== null || schedule.again) return
     schedule.timer = setTimeout(
       () => runOutsideLock(start, cluster),
-      Math.max(0, schedule.last + MIN_ROUND_INTERVAL_MS - performance.now()),
+      Math.max(0, schedule.nextAt - performance.now()),
     )
   }
   const wake = (cluster: string | null): void => {

@@ -38,7 +38,7 @@ describe('k3s startup progress', () => {
     ],
     [
       'Waiting to retrieve agent configuration; server is not ready: connection refused',
-      "the server it joins through isn't answering it yet",
+      "its k3s server isn't ready yet",
     ],
     ['Preparing data dir /var/lib/rancher/k3s/data/e53722aa', 'unpacking its files'],
     ['Starting etcd for new cluster, cluster-reset=false', 'starting etcd'],

@@ -18,7 +18,7 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
   // A k3s agent logs this every 2 s while it retries its connection to the server.
   [
     /^(?:Failed to validate connection to cluster|Waiting to retrieve agent configuration)/,
-    "the server it joins through isn't answering it yet",
+    "its k3s server isn't ready yet",
   ],
   [/^Preparing data dir /, 'unpacking its files'],
   [/^(?:Configuring database table|Running startup VACUUM)/, 'preparing its SQLite database'],

@@ -1,5 +1,6 @@
 import {
   DEFAULT_REPORTED_FACTS,
+  etcdStaleAfterMs,
   STALE_AFTER_MS,
   type HostFactsMessage,
   type NodeListReport,
@@ -229,3 +230,32 @@ it.each([0, 4, 7, 12, 20])('facts that take %i s to read never become stale', as
   reporter.stop()
   expect(Math.max(...ages, performance.now() - seenAt)).toBeLessThanOrEqual(STALE_AFTER_MS.host)
 })
+
+it.each([
+  [0, 121],
+  [2_000, 12],
+])(
+  'when observed, a host whose reads take %i ms reads %i times in two minutes, in time for etcd',
+  async (readMs, count) => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const startedAt: number[] = []
+    const reporter = startFactsReporter({
+      read: async () => {
+        startedAt.push(performance.now())
+        return readMs === 0 ? none : new Promise((resolve) => void setTimeout(resolve, readMs, none))
+      },
+      send: async () => undefined,
+      sendNodes: async () => undefined,
+      monotonic: () => performance.now(),
+      onError: () => undefined,
+      onRead: () => undefined,
+    })
+    reporter.observe({ everyMs: 1_000, forMs: 600_000 })
+    await vi.advanceTimersByTimeAsync(120_000 - readMs)
+    reporter.stop()
+    const [first = 0, second = 0] = startedAt
+    expect(startedAt).toHaveLength(count)
+    expect(second + readMs - first).toBeLessThan(etcdStaleAfterMs(readMs))
+  },
+)

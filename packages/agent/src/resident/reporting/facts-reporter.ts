@@ -1,4 +1,4 @@
-import type { ToAgentBody, HostFactsMessage, NodeListReport } from '@drover/protocol'
+import { type HostFactsMessage, type NodeListReport, pacedMs, type ToAgentBody } from '@drover/protocol'
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
@@ -120,9 +120,10 @@ const isObserved = (options: FactsReporterOptions, state: ReporterState): boolea
  */
 const waitMs = (options: FactsReporterOptions, state: ReporterState, startedAt: number): number => {
   if (state.forced || state.due) return 0
-  if (isObserved(options, state)) return state.everyMs
   const { restMs = FACTS_TIMING.restMs } = options
-  return Math.max(restMs / 5, restMs - (options.monotonic() - startedAt))
+  const readMs = options.monotonic() - startedAt
+  const idleMs = Math.max(restMs / 5, restMs - readMs)
+  return isObserved(options, state) ? Math.max(state.everyMs, Math.min(pacedMs(0, readMs), idleMs)) : idleMs
 }
 
 const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {

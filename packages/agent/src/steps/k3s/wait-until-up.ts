@@ -1,4 +1,4 @@
-import { DroverError, type Role, type StepKind, k3sUnitOf } from '@drover/protocol'
+import { DroverError, pacedMs, type Role, type StepKind, k3sUnitOf } from '@drover/protocol'
 import { describeCause } from '@drover/protocol/health'
 import { isDiagnosticLine } from '../../core/k3s/log-lines.ts'
 import { parseK3sConfigFile } from '../../core/k3s/settings/config-file.ts'
@@ -103,13 +103,16 @@ const progressMessage = (unit: UnitState, restarts: number, lines: readonly stri
  */
 export const waitUntilK3sUp = async (
   host: HostReader,
-  context: Pick<StepContext<StepKind>, 'reportProgress' | 'signal'>,
+  context: Pick<StepContext<StepKind>, 'elapsed' | 'reportProgress' | 'signal'>,
   from: K3sStartBaseline,
 ): Promise<void> => {
   const log = openStartLog(host, from.role, from.cursor)
   const report = skipRepeatedMessages(context.reportProgress)
   const pauses = await createPauseUntilReady(host)
-  await poll(pauses, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async (polls) => {
+  let polledAt = 0
+  const intervalMs = (): number => pacedMs(POLL_INTERVAL_MS, context.elapsed() - polledAt)
+  await poll(pauses, { intervalMs, signal: context.signal }, async (polls) => {
+    polledAt = context.elapsed()
     const unit = await host.units.state(k3sUnitOf(from.role))
     if (await isK3sUp(host, from.role, unit)) return true
     if (polls % 2 === 0 || isGone(unit)) await log.poll(unit)

@@ -118,12 +118,12 @@ describe('membershipOf', () => {
     ])
   })
 
-  it('a server whose facts take 4 s to read may be two reads later', () => {
+  it('a server whose facts take 4 s to read may be two reads and a pause later', () => {
     const two = converged.view.hosts[TWO]
     const hosts = { ...converged.view.hosts, ...(two && { [TWO]: { ...two, readMs: 4_000 } }) }
     const after = (ms: number) =>
       membershipOf({ ...converged, view: { ...converged.view, hosts }, now: NOW + ms, isPaced: true }, TWO)
-    expect([after(13_000), after(13_001)]).toEqual(['voter', 'late'])
+    expect([after(23_000), after(23_001)]).toEqual(['voter', 'late'])
   })
 })
 
