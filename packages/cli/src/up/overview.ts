@@ -5,7 +5,7 @@ import type { SshHost } from './check-hosts.ts'
 import type { Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
-import type { UpOptions } from './options.ts'
+import { addressOf, type UpOptions } from './options.ts'
 import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
 import type { Protection } from './protection.ts'
 import { defaultServerCount } from './spec-text.ts'
@@ -60,11 +60,12 @@ export const renderOverview = (overview: Overview, columns: number): string => {
   const { hosts, known, coordinator } = overview
   const rows = hosts.map((host) => [host.label, host.facts.hostname, host.facts.arch, roleOf(overview, host)])
   const fresh = hosts.filter((host) => known.get(host)?.online !== true).map(({ label }) => label)
+  const { port } = typeof coordinator === 'string' ? addressOf(coordinator) : coordinator.listen
   const steps = [
     ...coordinatorLines(coordinator),
     ...(fresh.length === 0 ? [] : [`install the Drover agent on ${formatNameList(fresh)}`]),
     clusterLine(overview),
-    ...protectionLines(overview.protection),
+    ...protectionLines(overview.protection, port),
     "add the cluster to your kubeconfig, as kubectl's current context",
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)

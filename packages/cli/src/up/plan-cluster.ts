@@ -19,7 +19,7 @@ import type { Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
 import { addressOf, type UpOptions } from './options.ts'
-import type { Protection } from './protection.ts'
+import { ANYWHERE, type Protection } from './protection.ts'
 import { defaultServerCount, renderSpec, withAgents } from './spec-text.ts'
 import { withK3sFiles } from './use-k3s-files.ts'
 
@@ -43,16 +43,26 @@ const tlsSansOf = ({ hostname, facts }: SshHost, nodeNetwork: string | null): re
   return all.filter((name) => /^[a-z\d.:-]+$/.test(name) && !isNodeAddress(name))
 }
 
+/**
+ * The planner opens a coordinator's port to nodes and admins. That leaves out new hosts if the admins are
+ * limited, and a coordinator in a container, whose host the planner can't tell.
+ */
+const coordinatorPortToExpose = ({ joining, chosen }: Protection, url: string): number | null => {
+  const { ip, port } = addressOf(url)
+  const isNeeded = joining.some(([{ facts, hostname }, { listeners }]) => {
+    const hasOtherListener = !facts.hasCoordinator && listeners.includes(`${String(port)}/tcp`)
+    const hasCoordinator = facts.hasCoordinator || hostname === ip || facts.addresses.map(ipOf).includes(ip)
+    return hasOtherListener || (hasCoordinator && chosen?.firewall?.admins !== ANYWHERE)
+  })
+  return isNeeded ? port : null
+}
+
 const newSpec = ({ target, hosts, files, options, coordinatorUrl, protection }: ClusterInputs): string => {
   const count = options.servers ?? defaultServerCount(hosts.length)
   const names = hosts.map(({ host }) => host.name)
   const machines = hosts.map(({ ssh }) => ssh)
   const { privateNetwork = null, wireguard = false, firewall = null } = protection.chosen ?? {}
   const nodeNetwork = privateNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
-  const { ip, port } = addressOf(coordinatorUrl)
-  const hasCoordinator = machines.some(
-    ({ facts, hostname }) => hostname === ip || facts.addresses.map(ipOf).includes(ip),
-  )
   return renderSpec({
     cluster: target.name,
     version: options.k3sVersion ?? 'stable',
@@ -61,7 +71,10 @@ const newSpec = ({ target, hosts, files, options, coordinatorUrl, protection }: 
     files,
     nodeNetwork,
     wireguard,
-    firewall: firewall && { ...firewall, coordinatorPort: hasCoordinator ? port : null },
+    firewall: firewall && {
+      ...firewall,
+      coordinatorPort: coordinatorPortToExpose(protection, coordinatorUrl),
+    },
     tlsSans: [...new Set(machines.slice(0, count).flatMap((host) => tlsSansOf(host, nodeNetwork)))],
   })
 }

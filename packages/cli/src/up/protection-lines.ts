@@ -35,13 +35,15 @@ const networkLines = ({
 const firewallLine = (
   hosts: readonly NetworkedHost[],
   { admins, ssh }: NewFirewall,
-  { wireguard }: NewProtection,
+  { wireguard, coordinatorPort }: { readonly wireguard: boolean; readonly coordinatorPort: number },
 ): string => {
   const hasPublic = hosts.some(([, network]) => publicAddressOf(network) !== undefined)
   const reason = hasPublic ? 'a host has a public address' : "a host's own firewall would block the cluster"
   const who = admins === ANYWHERE ? 'anyone' : `${admins.join(', ')}, because a host's firewall limits SSH`
   const inUse = hosts.flatMap(([{ label }, { listeners }]) => {
-    const closed = listeners.filter((port) => !ssh.some((open) => port === `${String(open)}/tcp`))
+    const closed = listeners.filter(
+      (port) => ![...ssh, coordinatorPort].some((open) => port === `${String(open)}/tcp`),
+    )
     return closed.length === 0 ? [] : [`in use on ${label}, and closed too: ${closed.join(', ')}`]
   })
   return withDetails(`turn on a firewall on each host, because ${reason} (to opt out: --no-firewall)`, [
@@ -66,7 +68,7 @@ const mergeLines = ({ joining, hasFirewall }: Protection): readonly string[] =>
   })
 
 /** The items of the overview that say how the cluster is protected. */
-export const protectionLines = (protection: Protection): readonly string[] => {
+export const protectionLines = (protection: Protection, coordinatorPort: number): readonly string[] => {
   const { joining, chosen } = protection
   const lacking = hostsLackingNft(protection)
   const exposed = joining.filter(
@@ -75,7 +77,7 @@ export const protectionLines = (protection: Protection): readonly string[] => {
   const isLeftOpen = chosen?.firewall === null && exposed.length > 0
   return [
     ...(chosen === null ? [] : networkLines(chosen)),
-    ...(chosen?.firewall ? [firewallLine(joining, chosen.firewall, chosen)] : []),
+    ...(chosen?.firewall ? [firewallLine(joining, chosen.firewall, { ...chosen, coordinatorPort })] : []),
     ...(isLeftOpen ? [`leave all ports open on the public addresses of ${namesOf(exposed)}`] : []),
     ...mergeLines(protection),
     ...(lacking.length === 0 ? [] : [`install the package nftables on ${namesOf(lacking)}`]),

@@ -1,7 +1,7 @@
 import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
-import { ANYWHERE, type NewFirewall } from './protection.ts'
+import type { NewFirewall } from './protection.ts'
 
 export type NewSpec = {
   readonly cluster: string
@@ -11,7 +11,7 @@ export type NewSpec = {
   readonly files: readonly K3sFile[]
   readonly nodeNetwork: string | null
   readonly wireguard: boolean
-  /** `coordinatorPort` is set if the coordinator runs on one of the hosts. */
+  /** `coordinatorPort` is set if the spec has to expose the coordinator's port. */
   readonly firewall: (NewFirewall & { readonly coordinatorPort: number | null }) | null
   readonly tlsSans: readonly string[]
 }
@@ -61,7 +61,7 @@ const firewallLines = ({
   commented('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
   '  expose:',
   commented('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
-  ...(coordinatorPort === null || admins === ANYWHERE
+  ...(coordinatorPort === null
     ? []
     : [
         commented(
