@@ -250,6 +250,7 @@ describe.skipIf(skipOrFail())('drover up on hosts whose saved iptables rules rej
         async () => (await dialTcp(two, one.address, port)) === 'open' || null,
       )
     await expectMerged(one)
+    expect(await reachablePortsFrom(site.lab.stranger, one.address, PORTS)).toEqual([22, 6443, 8443])
     await until(
       'the network',
       async () => (await site.laptop.sh('drover check network home')).code === 0 || null,

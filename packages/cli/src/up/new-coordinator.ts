@@ -19,6 +19,9 @@ export type NewCoordinator = CoordinatorPlace & {
   readonly firewalls: readonly HostFirewall[]
 }
 
+const portOf = ([url]: readonly string[]): number =>
+  url === undefined ? COORDINATOR_PORT : addressOf(url).port
+
 const withAddresses = async (
   session: Session,
   planned: NewCoordinator,
@@ -55,10 +58,7 @@ export const checkNewCoordinator = async (
   ])
   const firewalls = firewall ? (networks.get(host)?.firewalls ?? []) : []
   if (kept !== null) return { host, release, firewalls, ...kept, urls: kept.advertise }
-  const listen = {
-    host: '0.0.0.0',
-    port: given[0] === undefined ? COORDINATOR_PORT : addressOf(given[0]).port,
-  }
+  const listen = { host: '0.0.0.0', port: portOf(given) }
   const planned = { host, release, firewalls, listen, advertise: [], urls: [] }
   return firewalls.length > 0 ? planned : withAddresses(session, planned, { hosts, given })
 }
