@@ -77,6 +77,8 @@ describe.skipIf(skipOrFail())('drover up on hosts with a public address and a ro
 ip address add ${host.address.replace('203.0.113', '10.8.0')}/32 dev eth1
 ip route add 10.8.0.1 dev eth1
 ip route add 10.8.0.0/16 via 10.8.0.1`)
+    // The lab's router would let the laptop into the private network.
+    await site.laptop.block('ip daddr 10.8.0.0/16')
     const asked = await site.laptop.sh(site.up(firstTwo(), ''))
     expect(asked.stdout).toMatch(/private network 10\.8\.0\.0\/16\n.*turn on a firewall.*--no-firewall/)
     const optedOut = await site.laptop.sh(site.up(firstTwo(), '--no-firewall'))
@@ -222,7 +224,7 @@ describe.skipIf(skipOrFail())('drover up on hosts whose saved iptables rules rej
     const loaded = await host.must('iptables -S')
     expect(rulesIn(loaded)).toEqual(expect.arrayContaining([...rulesIn(saved)]))
     for (const text of [saved, loaded]) {
-      expect(text).toMatch(/-A FORWARD -d 10\.42\.0\.0\/16 .*drover[^]*-A FORWARD -j REJECT/)
+      expect(text).toMatch(/-A FORWARD -d 10\.42\.0\.0\/15 .*drover[^]*-A FORWARD -j REJECT/)
       expect(text).not.toMatch(/-A (INPUT|FORWARD) -j REJECT[^]*-A \1 .*drover/)
     }
   }
