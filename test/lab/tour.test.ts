@@ -57,11 +57,15 @@ describe.skipIf(skipOrFail())(
       expect(stdout).toContain('API up')
     })
 
-    test("the coordinator's unit has a watchdog and a memory limit", async () => {
+    test("the coordinator's unit has a watchdog, a memory limit and less CPU weight than k3s", async () => {
       const stdout = await lab
         .host('one')
-        .must('systemctl show drover-coordinator -p WatchdogUSec -p MemoryMax')
-      expect(stdout.trim().split('\n').toSorted()).toEqual(['MemoryMax=3221225472', 'WatchdogUSec=3min'])
+        .must('systemctl show drover-coordinator -p CPUWeight -p WatchdogUSec -p MemoryMax')
+      expect(stdout.trim().split('\n').toSorted()).toEqual([
+        'CPUWeight=20',
+        'MemoryMax=3221225472',
+        'WatchdogUSec=3min',
+      ])
     })
 
     test('the uninstall commands restore all three hosts to their original state', async () => {

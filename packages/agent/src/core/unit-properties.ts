@@ -56,3 +56,9 @@ export const isKnownTo = (version: number, property: UnitProperty): boolean =>
 /** Parses `systemctl --version`. Other output counts as the newest version, which omits nothing. */
 export const parseSystemdVersion = (text: string): number =>
   Number(/^systemd (\d+)/.exec(text)?.[1] ?? Infinity)
+
+/**
+ * A fifth of k3s's share of a busy CPU, because k3s exits when it can't renew its leases in time. `Nice`
+ * alone counts only within a cgroup.
+ */
+export const YIELD_TO_K3S = 'CPUWeight=20'

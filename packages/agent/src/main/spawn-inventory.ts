@@ -3,6 +3,7 @@ import process from 'node:process'
 import * as z from 'zod'
 import { type InventorySectionName, TIME_LIMITS_MS } from '@drover/protocol'
 import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
+import { YIELD_TO_K3S } from '../core/unit-properties.ts'
 import { runProgram } from '../host/real/exec.ts'
 import type { UnitsWriter } from '../host/units.ts'
 import type { InventoryOutput } from '../inventory/inventory-output.ts'
@@ -32,7 +33,12 @@ export const createInventoryCollector = (
     const [file, ...args] = child.command
     const result = await (canStartUnits
       ? units
-          .run({ ...child, title: 'inventory', limitSeconds: TIMEOUT_SECONDS, properties: ['Nice=10'] })
+          .run({
+            ...child,
+            title: 'inventory',
+            limitSeconds: TIMEOUT_SECONDS,
+            properties: ['Nice=10', YIELD_TO_K3S],
+          })
           .catch((error: unknown) => ({ code: null, stdout: '', stderr: String(error) }))
       : runProgram({ file, args, timeoutMs: TIMEOUT_SECONDS * 1000 }))
     const lines = result.stdout.trimEnd().split('\n')

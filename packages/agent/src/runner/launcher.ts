@@ -1,3 +1,4 @@
+import { YIELD_TO_K3S } from '../core/unit-properties.ts'
 import { runAsUnit } from '../host/run-as-unit.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 import { isUnitStopped, type UnitsReader } from '../host/units.ts'
@@ -22,6 +23,7 @@ const UNIT_PROPERTIES = [
   'UMask=0077',
   'LimitCORE=0',
   'OOMPolicy=stop',
+  YIELD_TO_K3S,
 ] as const
 
 /**

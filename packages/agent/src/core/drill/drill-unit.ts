@@ -1,7 +1,7 @@
 import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
 import { MIB } from '../disk-space.ts'
 import type { K3sFlag } from '../k3s/settings/flags.ts'
-import type { UnitProperty } from '../unit-properties.ts'
+import { type UnitProperty, YIELD_TO_K3S } from '../unit-properties.ts'
 
 export const DRILL_UNIT = 'drover-drill'
 
@@ -67,7 +67,7 @@ export const drillUnitProperties = (
   'OOMScoreAdjust=1000',
   'OOMPolicy=stop',
   'Nice=10',
-  'CPUWeight=20',
+  YIELD_TO_K3S,
   'IOWeight=20',
   'IOSchedulingPriority=7',
   'UMask=0077',

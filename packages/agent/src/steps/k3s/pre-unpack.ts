@@ -1,5 +1,6 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
 import { firstReleaseWith } from '@drover/protocol/systems'
+import { YIELD_TO_K3S } from '../../core/unit-properties.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
@@ -40,7 +41,7 @@ export const preUnpackK3s = async (
     unit: 'drover-k3s-unpack',
     command: [k3sPrograms(host).nextBinary, 'kubectl', 'version', '--client'],
     env: { K3S_DATA_DIR: STAGING_DIR },
-    properties: ['Nice=10'],
+    properties: ['Nice=10', YIELD_TO_K3S],
     limitSeconds: 300,
   })
   if (code !== 0) return removePreUnpackedK3s(host)

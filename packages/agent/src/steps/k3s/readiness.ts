@@ -17,7 +17,9 @@ export const k3sNotReadyReason = async (
   if (role === 'agent') return null
   const response = await host.kube.getAsAdmin('/readyz')
   if (response === null) return "/readyz isn't responding"
-  if (response.status !== 200 || response.body.trim() !== 'ok')
-    return `/readyz returns ${String(response.status)} ${response.body.slice(0, 200)}`
+  if (response.status !== 200 || response.body.trim() !== 'ok') {
+    const failed = response.body.match(/^\[-\].*/gm)?.join(' ') ?? response.body
+    return `/readyz returns ${String(response.status)} ${failed.slice(0, 200)}`
+  }
   return datastore === 'etcd' ? notVotingReason(await readEtcdMemberFact(host)) : null
 }
