@@ -43,6 +43,6 @@ export const requireGatePass = (root: string): string => {
   const name = `commit ${commit.slice(0, 8)}`
   if (passedOn.length > 0) return `Its ${name} passed the release gate on ${passedOn.join(', and on ')}.`
   throw new ReleaseError(
-    `${name} hasn't passed the release gate in this clone. Run it as root; it takes about an hour:\n  npm run test:release\nOr build unsigned files for your own use:\n  npm run release -- --untested`,
+    `${name} hasn't passed the release gate in this clone. Run it as root:\n  npm run test:release\nOr build unsigned files for your own use:\n  npm run release -- --untested`,
   )
 }
