@@ -5,7 +5,7 @@ import { waitUntilK3sUp } from '../k3s/wait-until-up.ts'
 import { checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
 import type { StepContext } from '../shared/step.ts'
 
-type Context = Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>
+type Context = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
 
 const UNIT = k3sUnitOf('server')
 
