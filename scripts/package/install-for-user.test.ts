@@ -1,12 +1,14 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { installForUser, pathAdvice } from './install-for-user.ts'
 
-let home = ''
-beforeEach(() => void (home = mkdtempSync(join(tmpdir(), 'drover home '))))
-afterEach(() => rmSync(home, { recursive: true }))
+const createHome = (): string => {
+  const home = mkdtempSync(join(tmpdir(), 'drover home '))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  return home
+}
 
 const write = (path: string, text: string): void => {
   mkdirSync(dirname(path), { recursive: true })
@@ -18,6 +20,7 @@ const release = (version: string) => (folder: string) => {
 }
 
 test('a second installation replaces all files of the first, and a failed build replaces none', async () => {
+  const home = createHome()
   await installForUser(home, release('1'))
   const command = await installForUser(home, release('2'))
   await expect(installForUser(home, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken')
@@ -26,12 +29,14 @@ test('a second installation replaces all files of the first, and a failed build 
 })
 
 test.each(['.local/bin/drover', '.local/share/drover/notes'])("the user's own %s is kept", async (path) => {
+  const home = createHome()
   write(join(home, path), 'mine')
   await expect(installForUser(home, release('1'))).rejects.toThrow('Move it away')
   expect(readFileSync(join(home, path), 'utf8')).toBe('mine')
 })
 
 test('the advice has the export line unless the PATH finds the new command first', async () => {
+  const home = createHome()
   const command = await installForUser(home, release('1'))
   write(join(home, 'old/drover'), '')
   expect(pathAdvice(command, `${dirname(command)}:${home}/old`)).not.toContain('export')

@@ -121,7 +121,8 @@ export const createLaptop = (
     k3sOptions: `--k3s-binary ${k3s.path} --k3s-version ${k3s.version}`,
     sh,
     must: async (line) => stdoutOrThrow([line], await sh(line)),
-    onTerminal: (line) => startOnTerminal(lab, [...inHome, 'script', '-qefc', line, join(home, 'terminal.log')]),
+    onTerminal: (line) =>
+      startOnTerminal(lab, [...inHome, 'script', '-qefc', line, join(home, 'terminal.log')]),
     trust: async (host, user = 'root') => {
       const folder = user === 'root' ? '/root' : `/home/${user}`
       await host.writeFile(`${folder}/.ssh/authorized_keys`, readFileSync(join(home, '.ssh/id.pub')))

@@ -25,7 +25,7 @@ export type QuickStart = {
   readonly lab: Lab
   readonly k3s: K3sBinary
   readonly laptop: Laptop
-  /** The README's blocks. Only `up` is edited: it has the lab's addresses and k3s file. */
+  /** The README's blocks. They are edited only to have the lab's addresses and k3s file. */
   readonly blocks: Readonly<Record<'install' | 'up' | 'use' | 'uninstall', string>>
   /** Runs text with the folder and the variables that the previous text left. Throws if a command fails. */
   readonly type: (text: string) => Promise<string>
@@ -62,7 +62,13 @@ const readBlocks = (lab: Lab, laptop: Laptop): QuickStart['blocks'] => {
   const [install = '', up = '', use = '', uninstall = ''] = blocks
   const logins = lab.hosts().map(({ address }) => ` root@${address}`)
   const withHosts = up.trim().replace(/(?: root@[\d.]+)+/, logins.join(''))
-  return { install, up: `${withHosts} ${laptop.k3sOptions}`, use, uninstall }
+  const addresses = lab.hosts().map(({ address }) => address)
+  return {
+    install,
+    up: `${withHosts} ${laptop.k3sOptions}`,
+    use,
+    uninstall: uninstall.replace(/(?<=for host in )[\d. ]+/, addresses.join(' ')),
+  }
 }
 
 /** Boots bare hosts that accept the laptop's key as root. */

@@ -24,6 +24,9 @@ export async function createGuestDisk(folder: string, image: string, guest: Gues
       timeoutMs: 600_000,
     },
   )
+  // mkfs copies no attributes to the root folder, and SELinux denies every path below one without a label.
+  const label = 'ea_set / security.selinux system_u:object_r:root_t:s0'
+  if (guest.selinux === true) await runOrThrow(['debugfs', '-w', '-R', label, join(folder, 'disk')])
   await unmountAll(root)
   for (const [name, path] of Object.entries(bootFilesOf(image))) symlinkSync(path, join(folder, name))
 }

@@ -47,13 +47,24 @@ export function createGuestMachine(lab: string, state: LabHostState, guest: Gues
   const folder = labHostFolder(lab, name)
   const inRouter = (group: string): string[] => [
     ...cgroupExecPrefix(createJoinableCgroup(lab, group)),
-    ...['nsenter', `--net=${netnsFile(lab, 'router')}`, '--'],
+    'nsenter',
+    `--net=${netnsFile(lab, 'router')}`,
+    '--',
   ]
   const leader = (): number | undefined => cgroupPids(lab, name)[0]
   const enter: Machine['enter'] = (argv) => [
     ...inRouter(`${name}.exec`),
-    ...['ssh', '-F', 'none', ...SSH_OPTIONS, '-i', join(folder, 'key'), '-S', join(folder, 'ssh')],
-    ...[`root@${stripPrefixLength(state.nics[0]?.address ?? '')}`, '--', shellLine(argv)],
+    'ssh',
+    '-F',
+    'none',
+    ...SSH_OPTIONS,
+    '-i',
+    join(folder, 'key'),
+    '-S',
+    join(folder, 'ssh'),
+    `root@${stripPrefixLength(state.nics[0]?.address ?? '')}`,
+    '--',
+    shellLine(argv),
   ]
   const waitForBoot = async (startedAt: number, previousBootId?: string): Promise<number> => {
     const saw = (): Promise<string> => Promise.resolve(consoleTail(lab, name))

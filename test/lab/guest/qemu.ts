@@ -30,14 +30,24 @@ export const qemuCommand = (
   return [
     ...qemu,
     ...'-accel tcg,thread=multi -smp 2 -m 3072 -nodefaults -display none -serial stdio'.split(' '),
-    ...['-uuid', uuid, '-kernel', join(folder, 'kernel'), '-initrd', join(folder, 'initrd')],
-    ...['-append', `root=/dev/vda ro console=${console} net.ifnames=0 lsm=yama,${security} ${QUICKER}`],
+    '-uuid',
+    uuid,
+    '-kernel',
+    join(folder, 'kernel'),
+    '-initrd',
+    join(folder, 'initrd'),
+    '-append',
+    `root=/dev/vda ro console=${console} net.ifnames=0 lsm=yama,${security} ${QUICKER}`,
     // A power cut kills only QEMU, so this machine needn't sync. What the guest has only cached is lost.
-    ...['-drive', `file=${join(folder, 'disk')},format=raw,if=virtio,cache=unsafe`],
-    ...['-device', 'virtio-rng-pci'],
+    '-drive',
+    `file=${join(folder, 'disk')},format=raw,if=virtio,cache=unsafe`,
+    '-device',
+    'virtio-rng-pci',
     ...nics.flatMap(({ port, name, mac }) => [
-      ...['-netdev', `tap,id=${name},ifname=${port},script=no,downscript=no`],
-      ...['-device', `virtio-net-pci,netdev=${name},mac=${mac},romfile=`],
+      '-netdev',
+      `tap,id=${name},ifname=${port},script=no,downscript=no`,
+      '-device',
+      `virtio-net-pci,netdev=${name},mac=${mac},romfile=`,
     ]),
   ]
 }
