@@ -60,7 +60,10 @@ export const testWorkingCluster = (current: () => QuickStart): void => {
     if (!tour.k3s.isReal) return void (await context.annotate('not checked: the stand-in runs no pods'))
     const [guest, other] = tour.lab.hosts() as [Host, Host]
     await Promise.all([guest, other].map((host) => startPod(tour, host)))
-    const fetch = `kubectl exec ${guest.name} -- wget -qO- -T 20 http://${other.name}.default.svc.cluster.local:8080`
+    // A static busybox's wget can crash.
+    const script = `ip=$(nslookup -type=a ${other.name}.default.svc.cluster.local | sed -n "s/^Address: //p")
+      printf "GET / HTTP/1.0\\r\\n\\r\\n" | nc -w 20 $ip 8080 | tail -n 1 | grep .`
+    const fetch = `kubectl exec ${guest.name} -- sh -c '${script}'`
     const saw = (): Promise<string> => tour.type(`${fetch} 2>&1 || true; kubectl get pods -A -o wide`)
     const page = await until('the other pod', () => tour.type(fetch).catch(() => null), { ...WAIT, saw })
     expect(page.trim()).toBe(other.name)
