@@ -39,5 +39,7 @@ it.each(['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS'])('a CA in %s is trusted', async
 })
 
 it('an unknown CA is refused, and the error says how to add it', async () => {
-  expect(await requestWith([])).toMatch(/doesn't trust \(\w+\)\. To add that CA, .*(update-ca|NODE_EXTRA_CA)/)
+  expect(await requestWith([])).toMatch(
+    /doesn't trust \([a-z -]+certificate\)\. To add that CA, .*(update-ca|NODE_EXTRA_CA)/,
+  )
 })

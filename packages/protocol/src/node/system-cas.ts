@@ -38,6 +38,6 @@ const howToAddCa = (): string => {
 export const explainUnknownCa = (error: NodeJS.ErrnoException): Error => {
   const { code = '' } = error
   if (!UNKNOWN_CA.test(code)) return error
-  const message = `its certificate is from a CA that ${hostname()} doesn't trust (${code}). To add that CA, ${howToAddCa()}, and restart the coordinator if it runs there`
+  const message = `its certificate is from a CA that ${hostname()} doesn't trust (${error.message.split(';')[0] ?? code}). To add that CA, ${howToAddCa()}, and restart the coordinator if it runs there`
   return Object.assign(new Error(message, { cause: error }), { code })
 }

@@ -20,7 +20,7 @@ const UNKNOWN_STATUS = { stage: 'no stage', hashmatch: false }
 
 const POLL_INTERVAL_MS = 2000
 
-export type StageContext = Pick<StepContext<'k3s.rotate'>, 'signal' | 'reportProgress'>
+export type StageContext = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
 
 export const describeResponse = (answer: LoopbackResponse | null): string =>
   answer === null ? 'no answer' : `${String(answer.status)} ${answer.body}`
@@ -31,11 +31,11 @@ export const describeResponse = (answer: LoopbackResponse | null): string =>
  */
 export const runEncryptionStage = async (
   host: HostWriter,
-  { signal, reportProgress }: StageContext,
+  { elapsed, signal, reportProgress }: StageContext,
   { stage, done }: { readonly stage: string; readonly done: readonly string[] },
 ): Promise<void> => {
   const token = await readServerToken(host)
-  const watch = await watchReencryption(host, { signal, reportProgress })
+  const watch = await watchReencryption(host, { elapsed, signal, reportProgress })
   let last = ''
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
     if (signal.aborted)

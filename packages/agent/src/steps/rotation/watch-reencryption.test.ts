@@ -27,7 +27,7 @@ it("a refused Secret fails the key rotation with k3s's error, and the next attem
       },
     },
   })
-  const context = { signal: AbortSignal.timeout(20_000), reportProgress: () => undefined }
+  const context = { elapsed: () => 0, signal: AbortSignal.timeout(20_000), reportProgress: () => undefined }
   await expect(advanceEncryptionKeyRotation(host, context, 3)).rejects.toThrow(
     'k3s couldn\'t re-encrypt a Secret: webhook "a" denied it',
   )
