@@ -13,7 +13,7 @@ BIN=/usr/local/bin
 PACKAGE_DIR=/usr/lib/drover
 PROXY_FILE=$DATA/proxy.env
 SERVICE=drover-coordinator.service
-# `drover up` writes the commands that close the port that it has opened in this host's firewall.
+# An installation over SSH writes the commands that close the port that it has opened in this host's firewall.
 CLOSE_PORT=/etc/drover-coordinator-close-port.sh
 RESTART_MARK=/run/drover-coordinator-install.restart
 
@@ -263,7 +263,7 @@ change_host() {
   if [ "$MODE" = package-configure ] && [ -e "$UNIT" ]; then KEEP_STATE=yes; else KEEP_STATE=no; fi
   switch_to "releases/$RELEASE"
   sync_path "$OPT"
-  # The unit comes last, because `drover up` takes it for a complete installation.
+  # The unit comes last, because an installation over SSH takes it for a complete installation.
   put "$UNIT" 0644 "$(cat "$RELEASES/$RELEASE/drover-coordinator.service")"
   if systemd_runs; then systemctl daemon-reload; fi
   if [ "$KEEP_STATE" = no ] && command -v systemctl >/dev/null 2>&1; then systemctl --quiet enable "$SERVICE"; fi

@@ -29,9 +29,8 @@ export const binaryInstallStep = defineStep({
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
   consent: 'allow',
-  // A release is named by its version, but a user's file only by its hash.
-  describe: ({ version, origin, sha256 }) =>
-    createMessage('step.binary.install', { version, origin, ...(origin === 'release' ? {} : { sha256 }) }),
+  describe: (params) =>
+    createMessage('step.binary.install', { version: params.version, origin: params.origin }),
   touches: (params) => [
     { what: 'file', name: K3S_LAYOUT.binary, how: 'made' },
     ...K3S_LAYOUT.links.map((name) => ({ what: 'file' as const, name, how: 'made' as const })),

@@ -4,15 +4,11 @@ import { expect, it } from 'vitest'
 import { renderPlanSummary } from './plan-summary.ts'
 
 const { describe, example } = STEPS['binary.install']
-const MINE = [{ path: 'bin/k3s', sha256: example.sha256 }]
+const MINE = [{ path: 'bin/k3s', version: example.version, sha256: example.sha256 }]
 
 it.each([
   ['cache', MINE, `k3s v1.36.2+k3s1 comes from your file bin/k3s, with SHA-256 ${example.sha256}`],
-  [
-    'cache',
-    [],
-    `k3s v1.36.2+k3s1 comes from a file in the coordinator's cache, with SHA-256 ${example.sha256}`,
-  ],
+  ['cache', MINE.map((file) => ({ ...file, version: 'v1.35.1+k3s1' })), undefined],
   ['release', MINE, "Your file isn't used"],
   ['release', [], undefined],
 ] as const)('a plan with the origin %s says where k3s comes from (%#)', (origin, given, line) => {

@@ -1,7 +1,7 @@
 import type { PlanResponse } from '@drover/protocol'
 
 /** A k3s binary on this machine that the command was given. */
-export type GivenBinary = { readonly path: string; readonly sha256: string }
+export type GivenBinary = { readonly path: string; readonly version: string; readonly sha256: string }
 
 /** Says which of the user's own k3s binaries a plan installs, and warns if it installs others instead. */
 export const binarySourceLines = (
@@ -10,11 +10,12 @@ export const binarySourceLines = (
 ): readonly string[] => {
   const installs = phases.flatMap(({ lines }) => lines).filter(({ kind }) => kind === 'binary.install')
   const lines = installs.flatMap(({ does: { args } }) => {
-    const { version = '', origin, sha256 } = args
-    const file = given.find((one) => one.sha256 === sha256)
-    const source = origin === 'file' ? 'a file on the hosts' : "a file in the coordinator's cache"
-    const from = `k3s ${String(version)} comes from ${file === undefined ? source : `your file ${file.path}`}`
-    if (sha256 !== undefined) return [`${from}, with SHA-256 ${String(sha256)}`]
+    const { version = '', origin } = args
+    // A plan takes the newest binary of a version from the cache, and the command has just put these there.
+    if (origin === 'cache')
+      return given
+        .filter((file) => file.version === version)
+        .map((file) => `k3s ${file.version} comes from your file ${file.path}, with SHA-256 ${file.sha256}`)
     return origin === 'release' && given.length > 0
       ? [
           `Your file isn't used: the spec has the hosts download k3s ${String(version)}. To use it, set k3s.version to the file's version and k3s.origin to cache.`,

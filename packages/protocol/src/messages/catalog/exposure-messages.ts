@@ -5,7 +5,7 @@ export const EXPOSURE_MESSAGES = {
   'finding.public-ports.admins':
     'anyone can reach {ports} on the public addresses of {hosts}: the spec opens them to admins, and firewall.admins includes every address',
   'finding.front-end.iptables':
-    "the iptables rules of {host} stay, and get accept rules with the comment drover ahead of their rejects, also in the file that is loaded at boot; what they allow and the spec doesn't is closed from now on",
+    "the iptables rules of {host} stay, and get Drover's accept rules ahead of their rejects, also in the file that is loaded at boot; what they allow and the spec doesn't is closed from now on",
 } as const
 
 export const EXPOSURE_FIXES = {
