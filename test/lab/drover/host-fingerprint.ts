@@ -4,7 +4,7 @@ import { until } from '../until.ts'
 /**
  * A host's state, one item per line: files with checksums, units, links, addresses, routes, mounts,
  * processes, iptables and nftables rules, and network sysctls. Short-lived processes and the Drover agent's
- * subprocesses are excluded, also those that it starts in a transient `run-*` unit.
+ * subprocesses are excluded, also those that it starts in a transient unit.
  */
 export type HostFingerprint = readonly string[]
 
@@ -44,8 +44,8 @@ find / /var/lib/rancher/ -xdev \\( ${without.map((path) => `-path ${path}`).join
 find /run /var/log -maxdepth 1 ! -name sshd.pid -printf 'file %p %y %m %u %l\\n'
 for top in /run/k3s /run/flannel /run/netns; do [ ! -e $top ] || find $top -xdev -printf 'file %p %y %m %u %l\\n'; done
 find /etc /usr/local /opt /var/lib /var/lib/rancher/ -xdev \\( ${without.map((path) => `-path ${path}`).join(' -o ')} \\) -prune -o -type f -exec sha256sum {} + | sed 's/^/hash /'
-systemctl list-unit-files --no-legend --no-pager | awk '$1 !~ /^run-/ {print "unit", $1, $2}'
-systemctl list-units --no-legend --no-pager --plain --all --state=failed,active --type=service | awk '$1 !~ /^run-/ {print "service", $1, $3}' | grep -v systemd- || true
+systemctl list-unit-files --no-legend --no-pager | awk '$1 !~ /^(run|drover-command)-/ {print "unit", $1, $2}'
+systemctl list-units --no-legend --no-pager --plain --all --state=failed,active --type=service | awk '$1 !~ /^(run|drover-command)-/ {print "service", $1, $3}' | grep -v systemd- || true
 ls /sys/class/net | sed 's/^/link /'
 ip -o address | awk '{print "address", $2, $4}'
 for family in -4 -6; do ip $family route show table all; ip $family rule; done | sed 's/^/route /; s/ expires [0-9]*sec//'
@@ -60,7 +60,7 @@ nft list ruleset 2>/dev/null | sed -E 's/(packets|bytes|expires) [0-9a-z]+//g' |
 nft list tables 2>/dev/null | grep -vE 'table ip6? (filter|nat|mangle)$' | sed 's/^/nft /' || true
 grep -rs . /proc/sys/net | grep -vE '${IGNORED_SYSCTLS}' | sed 's/^/sysctl /' || true
 agent=$(systemctl show -p MainPID --value drover-agent)
-ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service|run-[a-z0-9-]+[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
+ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service|(run|drover-command)-[A-Za-z0-9-]+[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
 `
 
 /** Copies of backups arrive at any time: their running steps, and the command that recovers the coordinator. */
