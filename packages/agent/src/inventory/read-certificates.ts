@@ -6,8 +6,6 @@ import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { readText } from './read-text.ts'
 
-/** A short timeout is enough, because the local API server responds either immediately or not at all. */
-
 /**
  * Returns the TLS certificate served on a local port, or null. k3s renews it separately from its files, so
  * only the port shows which one is in use. It isn't verified, because no data is sent and an expired
