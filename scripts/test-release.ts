@@ -1,5 +1,6 @@
 // Runs `npm run test:release`: the slow tests that `npm run release` requires. See docs/contributing/release.md.
 import { join } from 'node:path'
+import { setup as shareLabBuilds } from '../test/lab/run-folder.ts'
 import { readCleanCommit } from './release/gate-record.ts'
 import { ReleaseError } from './release/release-error.ts'
 import { runGate } from './test/run-gate.ts'
@@ -25,6 +26,7 @@ const main = async (): Promise<void> => {
   if (process.getuid?.() !== 0)
     throw new ReleaseError('the lab needs root. Run:\n  sudo -E env "PATH=$PATH" npm run test:release')
   const k3s = setUpTests({ withGuests: true })
+  process.on('exit', shareLabBuilds())
   const began = performance.now()
   const isOk = await runGate({ root, commit, k3s }, { stages: RELEASE_GATE, runFile, print: console.log })
   const minutes = ((performance.now() - began) / 60_000).toFixed(0)

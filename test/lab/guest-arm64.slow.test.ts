@@ -27,7 +27,7 @@ describe.skipIf(skipOrFail() || lacksReleaseTools())(
       await buildRelease({ ...release, arches: ['arm64'], fast: true, say: () => undefined })
       lab = await openLab({
         name: `guest-arm64-${String(process.pid)}`,
-        hosts: [{ name: 'board', guest: { arch: 'arm64' } }],
+        hosts: [{ name: 'board', guest: { arch: 'arm64', cpus: 1 } }],
       })
       const stdin = readFileSync(globSync(join(work, '*_arm64.deb'))[0] ?? '')
       await lab.host('board').must('cat >drover_arm64.deb', { stdin, timeoutMs: GUEST_TIMEOUT_MS })

@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())(
       JSON.parse(await tour.type(`drover get ${what} -o json`)) as T[]
 
     beforeAll(async () => {
-      tour = await openQuickStart({ name: 'guest-power-cuts', hosts: [{ name: 'one', guest: {} }] })
+      tour = await openQuickStart({ name: 'guest-power-cuts', hosts: [{ name: 'one', guest: { cpus: 1 } }] })
       host = tour.lab.host('one')
       await tour.type(`${tour.blocks.install}drover release-key create`)
     }, GUEST_TIMEOUT_MS)

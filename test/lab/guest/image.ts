@@ -7,6 +7,8 @@ import { runOrThrow } from '../command.ts'
 export interface GuestSpec {
   /** Defaults to this machine's. */
   readonly arch?: Arch
+  /** Defaults to two, which a real k3s needs. One wastes less of this machine's time. */
+  readonly cpus?: number
   /** Enforces Debian's SELinux policy instead of AppArmor. */
   readonly selinux?: true
   /** Configures the NICs with NetworkManager instead of systemd-networkd. */
@@ -62,6 +64,12 @@ export const bootFilesOf = (root: string): { readonly kernel: string; readonly i
   initrd: join(root, '../initrd'),
 })
 
+/** Debian's policy denies its own firewalld what it needs to start. Every other domain stays enforced. */
+const FIREWALLD_POLICY = `(typepermissive firewalld_t)
+(allow domain firewalld_t (dbus (send_msg)))
+(allow firewalld_t domain (dbus (send_msg)))
+`
+
 /** Makes a debootstrapped root bootable. */
 export const finishGuestImage = async (root: string, guest: GuestSpec): Promise<void> => {
   const { kernel, initrd } = bootFilesOf(root)
@@ -74,6 +82,8 @@ export const finishGuestImage = async (root: string, guest: GuestSpec): Promise<
   if (guest.selinux !== true) return
   const config = join(root, 'etc/selinux/config')
   writeFileSync(config, readFileSync(config, 'utf8').replace(/^SELINUX=.*$/m, 'SELINUX=enforcing'))
+  writeFileSync(join(root, 'root/lab.cil'), FIREWALLD_POLICY)
+  await runOrThrow(['chroot', root, 'semodule', '-n', '-i', '/root/lab.cil'], { timeoutMs: 900_000 })
   await labelForSelinux(root, ['/'])
 }
 

@@ -29,7 +29,9 @@ export const qemuCommand = (
   const uuid = machineId.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
   return [
     ...qemu,
-    ...'-accel tcg,thread=multi -smp 2 -m 3072 -nodefaults -display none -serial stdio'.split(' '),
+    '-smp',
+    String(guest.cpus ?? 2),
+    ...'-accel tcg -m 3072 -nodefaults -display none -serial stdio'.split(' '),
     '-uuid',
     uuid,
     '-kernel',
