@@ -429,12 +429,18 @@ fetch_release() {
   esac | tar -xof - -C "$WORK/release" || die 1 'the archive cannot be unpacked'
   rm "$WORK/archive"
   [ "$(cat "$WORK/release/VERSION")" = "$VERSION" ] || die 1 'the archive contains another version'
-  "$WORK/release/node" --version >/dev/null || node_does_not_start
+  "$WORK/release/node" -e 0 >/dev/null 2>&1 || node_does_not_start
   printf '%s\n' "$SHA256" >"$WORK/release/bundle.sha256"
   chmod 0755 "$WORK/release"
 }
 
 node_does_not_start() {
+  for setting in allow_execmem=1 deny_execmem=0; do
+    if grep -qs "^[^${setting#*=}]" "/sys/fs/selinux/booleans/${setting%=*}" && grep -qs 1 /sys/fs/selinux/enforce; then
+      die 1 "SELinux forbids executable memory, which the Drover agent's Node.js needs. Allow it, then run this again:
+  sudo setsebool -P $setting"
+    fi
+  done
   if systemctl --quiet is-active fapolicyd.service; then
     die 1 "fapolicyd is running, and the Node.js that comes with the Drover agent does not start. Allow it, then run this again:
   echo 'allow perm=any all : dir=/opt/drover/' | sudo tee -a /etc/fapolicyd/rules.d/35-drover.rules

@@ -61,6 +61,16 @@ find_bundled_node() {
   "$NODE" --version >/dev/null 2>&1
 }
 
+# Node.js would crash with a stack trace. Debian's policy has the first boolean, and Red Hat's the second.
+check_selinux() {
+  [ -e /sys/fs/selinux/enforce ] || return 0
+  for setting in allow_execmem=1 deny_execmem=0; do
+    if grep -qs "^[^${setting#*=}]" "/sys/fs/selinux/booleans/${setting%=*}" && ! "$NODE" -e 0 >/dev/null 2>&1; then
+      fail "SELinux forbids executable memory, which Node.js needs. To allow it, run: sudo setsebool -P $setting"
+    fi
+  done
+}
+
 # Renames the file into place, because two commands may start at once.
 unpack_node() {
   work=$(mktemp -d "$(dirname -- "$NODE")/.node.XXXXXX") || fail "can't unpack Node.js to $NODE. Free some space there."
@@ -97,8 +107,10 @@ if [ "${1:-}" = --bundled-node ]; then
     advice=$(system_problem)
     fail "the coordinator needs Linux with glibc on amd64 or arm64. ${advice:+$advice }To install it on such a host, run: drover up HOST"
   fi
+  check_selinux
   printf '%s\n' "$NODE"
   exit
 fi
 find_node
+check_selinux
 exec "$NODE" "$FOLDER/drover.cjs" "$@"

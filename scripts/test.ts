@@ -8,6 +8,7 @@ const isOk = await runCommandStages(
     {
       verify: [process.execPath, 'scripts/verify.ts'],
       unit: ['vitest', 'run', '--project=!slow*', '--project=!lab'],
+      image: [process.execPath, 'test/lab/build-image.ts'],
     },
     { lab: ['vitest', 'run', '--project=lab'] },
   ],

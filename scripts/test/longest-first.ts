@@ -6,7 +6,6 @@ export const SLOWEST_TEST_FILES = [
   'test/kit/sim/seeds.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha-lifecycle.slow.test.ts',
-  'test/lab/snapshots.test.ts',
   'test/lab/tour.test.ts',
   'test/lab/steps/etcd.test.ts',
   'test/lab/install.test.ts',

@@ -215,11 +215,7 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
         await host.must('nft list ruleset; systemctl list-units --all --no-legend "drover-firewall*"'),
       ).not.toContain('drover')
       expect(
-        (
-          await host.sh(
-            'ls /etc/drover/firewall /var/lib/drover/firewall /etc/systemd/system/drover-firewall.service',
-          )
-        ).stdout,
+        (await host.sh('ls /etc/drover/firewall /etc/systemd/system/drover-firewall.service')).stdout,
       ).toBe('')
     }
     expect(await reachablePorts(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })

@@ -24,6 +24,13 @@ describe.skipIf(skipOrFail())(
     }, GUEST_TIMEOUT_MS)
     afterAll(() => tour.close())
 
+    test("`drover up` refuses Debian's ban on executable memory, and prints the command that lifts it", async () => {
+      const refusal = await tour.type(`${tour.blocks.up} --yes 2>&1 || true`)
+      expect(refusal).toContain('SELinux on root@10.0.0.11 forbids executable memory')
+      expect(await tour.lab.host('one').must('ls /opt')).toBe('')
+      await tour.type(/To allow it: (.*)/.exec(refusal)?.[1] ?? 'false')
+    })
+
     test('`drover up` names firewalld before it asks, and leaves all protections on', async () => {
       expect(await typeUp(tour)).toContain('firewalld')
       expect(await tour.lab.host('one').must(PROTECTIONS)).toBe('Enforcing\nactive\nactive\n')

@@ -23,10 +23,10 @@ const token = (word: string): string => `drvj1_abcdefghij_${word.padEnd(52, 'a')
 // A shell script that replaces Node.js in tests of the installer's own logic, where the sandbox doesn't
 // matter.
 const stubNode = Buffer.from(
-  '#!/bin/sh\ncase $1 in --version) echo v24 ;; *) echo \'{"state": "enrolled"}\' >/run/drover/agent-state.json; echo {} >/var/lib/drover/enrolment.json; exec sleep 100000 ;; esac\n',
+  '#!/bin/sh\ncase $1 in -e) echo v24 ;; *) echo \'{"state": "enrolled"}\' >/run/drover/agent-state.json; echo {} >/var/lib/drover/enrolment.json; exec sleep 100000 ;; esac\n',
 )
 const brokenNode = Buffer.from(
-  "#!/bin/sh\ncase $1 in --version) echo v24 ;; *) echo 'cannot go on' >&2; exit 7 ;; esac\n",
+  "#!/bin/sh\ncase $1 in -e) echo v24 ;; *) echo 'cannot go on' >&2; exit 7 ;; esac\n",
 )
 
 describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
@@ -418,7 +418,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
 
   test('install.sh tells the user when the enrolment is waiting for approval or was refused', async () => {
     const node = Buffer.from(
-      `#!/bin/sh\ncase $1 in --version) exit ;; esac\nword=refused; grep -q pending /var/lib/drover/join-token && word=pending\necho "{\\"state\\": \\"$word\\", \\"message\\": \\"the token was used up\\", \\"name\\": \\"edge-01\\"}" >/run/drover/agent-state.json\nexec sleep 100000\n`,
+      `#!/bin/sh\ncase $1 in -e) exit ;; esac\nword=refused; grep -q pending /var/lib/drover/join-token && word=pending\necho "{\\"state\\": \\"$word\\", \\"message\\": \\"the token was used up\\", \\"name\\": \\"edge-01\\"}" >/run/drover/agent-state.json\nexec sleep 100000\n`,
     )
     await site.offer(stub('3.0.0', { node }))
     for (const on of [host, bare]) expect((await script(on, '--uninstall')).code).toBe(0)

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, readlinkSync, statSync, lstatSync } from 'node:fs'
 import { createHash } from 'node:crypto'
-import { K3S_LAYOUT, type ProxySettings, type TypedOrder } from '@drover/protocol'
+import { FIREWALL_LAYOUT, K3S_LAYOUT, type ProxySettings, type TypedOrder } from '@drover/protocol'
 import {
   type JournalAppendHook,
   type FinalRecord,
@@ -97,7 +97,12 @@ const K3S_PATHS = [
  * Paths of the step runner's temporary state: rollback copies, in-flight transactions and the firewall
  * rollback timer.
  */
-const RUNNER_PATHS = ['/var/lib/drover/undo', '/run/drover', '/var/lib/drover/firewall']
+const RUNNER_PATHS = [
+  '/var/lib/drover/undo',
+  '/run/drover',
+  FIREWALL_LAYOUT.revert,
+  `${FIREWALL_LAYOUT.folder}/transaction.json`,
+]
 
 /** The permanent firewall rules that apply to new connections. */
 const committedRules = ({ nft }: ReturnType<typeof readHostState>): string =>
@@ -130,7 +135,12 @@ const walk = (root: string, folder: string): readonly string[] =>
  */
 export const captureHostState = (root: string, withK3s = false): Readonly<Record<string, string>> => {
   const excluded = withK3s ? RUNNER_PATHS : [...K3S_PATHS, ...RUNNER_PATHS]
-  const paths = walk(root, '').filter((path) => !excluded.some((prefix) => path.startsWith(prefix)))
+  const isExcluded = (path: string): boolean => excluded.some((prefix) => path.startsWith(prefix))
+  const holdsOnlyTrialFiles = (path: string): boolean => {
+    const files = path === FIREWALL_LAYOUT.folder ? walk(root, path) : []
+    return files.length > 0 && files.every(isExcluded)
+  }
+  const paths = walk(root, '').filter((path) => !isExcluded(path) && !holdsOnlyTrialFiles(path))
   const fleet = readHostState(root)
   const { units, processes, mounts, nft, uploads } = fleet
   const loadedUnits = Object.entries(units).filter(

@@ -302,6 +302,7 @@ export const createFakeHostDir = (): string => {
     'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT\n',
   )
   writeFileSync(`${root}/etc/hostname`, 'one\n')
+  mkdirSync(`${root}/etc/drover`, { recursive: true })
   for (const path of ['/usr/sbin/keepalived', '/usr/bin/curl', '/usr/bin/apt-get']) {
     mkdirSync(dirname(`${root}${path}`), { recursive: true })
     writeFileSync(`${root}${path}`, '')

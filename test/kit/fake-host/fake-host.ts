@@ -122,6 +122,7 @@ const readTool = (root: string, tool: string, args: readonly string[]): RunResul
 
 const runNft = (root: string, state: FakeHostState, args: readonly string[]): RunResult => {
   if (args[0] === 'delete') {
+    if (args[3] === 'drover') state.nft = null
     state.nftTables = state.nftTables.filter((name) => name !== args.slice(2).join(' '))
     return ok
   }

@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
       const end = await executeOrder(on, id)
       process.stdout.write(`the power was cut: ${now} rules, then ${String(end?.type)}\n`)
       expect(await activeRules()).toBe(end?.type === 'DONE' ? 'new' : 'old')
-      expect(await on.host.sh('ls /var/lib/drover/firewall')).toMatchObject({ stdout: '' })
+      expect(await on.host.must('ls /etc/drover/firewall')).toBe('active.json\n')
       await stageAndCommitRules(on, old())
     },
   )

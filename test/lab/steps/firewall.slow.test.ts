@@ -214,7 +214,7 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
     expect(await runStep(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     expect(await ruleset()).toBe(before)
     const left = await on.host.sh(
-      'ls /etc/drover/firewall /var/lib/drover/firewall /etc/systemd/system/drover-firewall.service; systemctl cat drover-firewall; find /etc/systemd -name "*drover-firewall*"; systemctl list-timers --all | grep drover',
+      'ls /etc/drover/firewall /etc/systemd/system/drover-firewall.service; systemctl cat drover-firewall; find /etc/systemd -name "*drover-firewall*"; systemctl list-timers --all | grep drover',
     )
     expect(left.stdout).toBe('')
     expect(await isOpen(6443)).toBe(true)
@@ -231,7 +231,9 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
       else await on.host.must('systemctl stop drover-firewall-revert.timer')
       expect(await isOpen(6443)).toBe(false)
       await waitForApiPort()
-      await on.host.must('nft delete table inet drover 2>/dev/null || true; rm -rf /var/lib/drover/firewall')
+      await on.host.must(
+        'nft delete table inet drover 2>/dev/null || true; rm -f /etc/drover/firewall/revert.json',
+      )
     }
     expect(await ruleset()).toBe(before)
     expect(await runStep(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({

@@ -25,7 +25,12 @@ const A_SUPPORTED_SYSTEM =
   'a Linux with systemd and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12'
 const A_64_BIT_SYSTEM = 'a 64-bit system, such as Raspberry Pi OS (64-bit) on a Raspberry Pi 3 or newer'
 
-const systemProblem = ({ label, loginLine, facts }: SshHost): CliError | null => {
+/** A shell line for the user that runs a command as root on a host. */
+export const rootCommandLine = ({ loginLine, user }: SshHost, command: string): string =>
+  user === 'root' ? `${loginLine()} ${command}` : `${loginLine('-t')} sudo ${command}`
+
+const systemProblem = (host: SshHost): CliError | null => {
+  const { label, loginLine, facts } = host
   if (facts.unsupported.length > 0)
     return new CliError(1, `${label} isn't supported: ${facts.unsupported.join(', and ')}`, {
       remedy: `Leave it out, or install ${facts.is32Bit ? A_64_BIT_SYSTEM : A_SUPPORTED_SYSTEM}. If there is none for it, join it to the cluster by hand: see docs/guides/other-systems.md.`,
@@ -37,6 +42,11 @@ const systemProblem = ({ label, loginLine, facts }: SshHost): CliError | null =>
       remedy: `Install what is missing there, as root. On Debian and Ubuntu: apt-get install ${packages}`,
     })
   }
+  // A host that already runs Drover has a policy module of its own for that.
+  if (facts.selinuxBoolean !== '' && facts.hostId === null && !facts.hasCoordinator)
+    return new CliError(1, `SELinux on ${label} forbids executable memory, which Drover's Node.js needs`, {
+      remedy: `To allow it: ${rootCommandLine(host, `setsebool -P ${facts.selinuxBoolean}`)}`,
+    })
   return facts.hostId === null && facts.freeMb.opt < AGENT_MB
     ? new CliError(1, `${label} has ${String(facts.freeMb.opt)} MB free under /opt`, {
         remedy: `The Drover agent needs ${String(AGENT_MB)} MB. To see what is full: ${loginLine()} df -h`,
@@ -105,7 +115,3 @@ export const checkHosts = async (
     coordinator: named === undefined ? null : (listed.find((host) => isSameMachine(host, named)) ?? named),
   }
 }
-
-/** A shell line for the user that runs a command as root on a host. */
-export const rootCommandLine = ({ loginLine, user }: SshHost, command: string): string =>
-  user === 'root' ? `${loginLine()} ${command}` : `${loginLine('-t')} sudo ${command}`

@@ -19,6 +19,8 @@ export type HostFacts = {
   /** Why Drover can't run on this system. */
   readonly unsupported: readonly string[]
   readonly is32Bit: boolean
+  /** The SELinux boolean that Node.js needs, as an argument of `setsebool`, or '' if nothing is missing. */
+  readonly selinuxBoolean: string
   readonly container: HostTraits['container']
   /** The version of the ZFS module, or '' without it. */
   readonly zfs: string
@@ -69,6 +71,10 @@ fact systemd "$([ -d /run/systemd/system ] && echo yes)"
 fact libc "$(! has getconf || getconf GNU_LIBC_VERSION || echo other)"
 fact bits "$(getconf LONG_BIT)"
 fact zfs "$(cat /sys/module/zfs/version)"
+if grep -q 1 /sys/fs/selinux/enforce; then
+  ! grep -q ^0 /sys/fs/selinux/booleans/allow_execmem || fact selinuxBoolean allow_execmem=1
+  ! grep -q ^1 /sys/fs/selinux/booleans/deny_execmem || fact selinuxBoolean deny_execmem=0
+fi
 if [ -s /run/systemd/container ]; then
   fact container "$(cat /run/systemd/container)"
   fact kmsg "$( (: </dev/kmsg) && echo yes)"
@@ -132,6 +138,7 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
     arch: fact('machine') === 'aarch64' ? 'arm64' : 'amd64',
     unsupported: unsupportedReasons(fact),
     is32Bit: fact('bits') === '32',
+    selinuxBoolean: fact('selinuxBoolean'),
     container: containerOf(fact),
     zfs: fact('zfs'),
     glibcMinor: glibcMinorOf(fact('libc')),

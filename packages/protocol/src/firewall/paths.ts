@@ -1,13 +1,13 @@
 /** The files, units and nftables table that Drover's firewall uses on a host. */
 export const FIREWALL_LAYOUT = {
   table: 'inet drover',
+  /** Has every file that nft reads, because SELinux keeps nft out of Drover's folders in /run and /var/lib. */
   folder: '/etc/drover/firewall',
   active: '/etc/drover/firewall/active.json',
   /** This file records which firewall (ufw or firewalld) Drover has disabled. */
   replaced: '/etc/drover/firewall/replaced',
   unit: 'drover-firewall',
   unitFile: '/etc/systemd/system/drover-firewall.service',
-  state: '/var/lib/drover/firewall',
-  revert: '/var/lib/drover/firewall/revert.json',
+  revert: '/etc/drover/firewall/revert.json',
   revertTimer: 'drover-firewall-revert.timer',
 } as const

@@ -7,11 +7,10 @@ export const FIREWALL_PATHS = {
   active: absolutePath(FIREWALL_LAYOUT.active),
   replaced: absolutePath(FIREWALL_LAYOUT.replaced),
   unitFile: absolutePath(FIREWALL_LAYOUT.unitFile),
-  state: absolutePath(FIREWALL_LAYOUT.state),
   revert: absolutePath(FIREWALL_LAYOUT.revert),
   /**
    * A temporary file for passing a transaction to nft. Standard input won't do, because it is a socket here
    * and nft can't read from one.
    */
-  transaction: absolutePath('/run/drover/firewall-transaction.json'),
+  transaction: absolutePath(`${FIREWALL_LAYOUT.folder}/transaction.json`),
 } as const

@@ -15,8 +15,9 @@ const isArmed = async (host: BaseHostReader): Promise<boolean> =>
  */
 export const disarmRollbackTimer = async (host: BaseHostWriter): Promise<void> => {
   if (await isArmed(host)) await host.units.stop(FIREWALL_LAYOUT.revertTimer)
-  await host.files.remove(FIREWALL_PATHS.revert)
-  await host.files.removeEmpty(FIREWALL_PATHS.state)
+  // A crash leaves the transaction's file.
+  for (const path of [FIREWALL_PATHS.revert, FIREWALL_PATHS.transaction]) await host.files.remove(path)
+  await host.files.removeEmpty(FIREWALL_PATHS.folder)
 }
 
 /** Starts a systemd timer that loads the nft transaction after `windowMs`, even if the agent dies. */

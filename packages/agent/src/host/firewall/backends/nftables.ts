@@ -27,7 +27,8 @@ import { FIREWALL_PATHS } from '../paths.ts'
 import type { FirewallBackend, FirewallTrialRequest } from '../backend.ts'
 import { armRollbackTimer, disarmRollbackTimer } from '../rollback-timer.ts'
 
-const LIST = ['-j', 'list', 'table', ...FIREWALL_LAYOUT.table.split(' ')] as const
+const TABLE = ['table', ...FIREWALL_LAYOUT.table.split(' ')] as const
+const LIST = ['-j', 'list', ...TABLE] as const
 
 const COUNTS = /"(?:packets|bytes)": ?\d+/g
 
@@ -78,6 +79,15 @@ const run = async (host: BaseHostWriter, commands: readonly NftCommand[]): Promi
   } finally {
     await host.files.remove(FIREWALL_PATHS.transaction)
   }
+}
+
+/** Returns false if there was no table. It writes no file, because /etc is read-only for the agent's service. */
+const dropTable = async (host: BaseHostWriter): Promise<boolean> => {
+  if ((await read(host)) === EMPTY_FIREWALL_STATE) return false
+  const ran = await host.tools.change('nft', ['delete', ...TABLE])
+  if (ran.code !== 0 && (await read(host)) !== EMPTY_FIREWALL_STATE)
+    throw new DroverError('step.tool', "nft can't delete its table", { evidence: ran.stderr })
+  return true
 }
 
 const stage = async (host: BaseHostWriter, { ruleset, windowMs }: FirewallTrialRequest): Promise<void> => {
@@ -172,7 +182,7 @@ const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promi
 
 const restore = async (host: BaseHostWriter): Promise<void> => {
   if (await host.files.has(FIREWALL_PATHS.active)) return load(host, FIREWALL_LAYOUT.active)
-  if ((await read(host)) !== EMPTY_FIREWALL_STATE) await run(host, dropTableCommands)
+  await dropTable(host)
 }
 
 const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
@@ -188,9 +198,7 @@ const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
   }
   await host.units.reload()
   await host.files.removeEmpty(FIREWALL_PATHS.folder)
-  if ((await read(host)) === EMPTY_FIREWALL_STATE) return removed
-  await run(host, dropTableCommands)
-  return [...removed, `table ${FIREWALL_LAYOUT.table}`]
+  return (await dropTable(host)) ? [...removed, `table ${FIREWALL_LAYOUT.table}`] : removed
 }
 
 /** The firewall backend that manages Drover's own nftables table. It needs nft 1.0 or newer with JSON support. */
