@@ -46,6 +46,7 @@ const REFUSED: readonly (readonly [string, readonly Change[], RegExp])[] = [
     /32-bit system[^]*Raspberry Pi OS \(64-bit\)/,
   ],
   ['glibc 2.27', [stub('getconf', 'GNU_LIBC_VERSION', 'glibc 2.27')], /glibc 2\.27[^]*by hand/],
+  ['systemd 237', [stub('systemctl', '--version', 'systemd 237')], /systemd 237[^]*239/],
   ['no /dev/kmsg', [NO_KMSG], /can't read \/dev\/kmsg[^]*incus config device add board kmsg/],
   ['a read-only /proc/sys', [readOnlyPanic(0)], /read-only \/proc\/sys[^]*printf '%s\\n' .*kernel\.panic=10/],
 ]

@@ -22,7 +22,7 @@ export type CheckedHosts = {
 const MAX_PARALLEL_LOGINS = 8
 const AGENT_MB = 200
 const A_SUPPORTED_SYSTEM =
-  'a Linux with systemd and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12'
+  'a Linux with systemd 239 and glibc 2.28 or newer, on x86_64 or aarch64, such as Debian 12'
 const A_64_BIT_SYSTEM = 'a 64-bit system, such as Raspberry Pi OS (64-bit) on a Raspberry Pi 3 or newer'
 
 /** A shell line for the user that runs a command as root on a host. */

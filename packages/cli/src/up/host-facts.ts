@@ -68,6 +68,7 @@ fact machine "$(uname -m)"
 fact hostname "$(uname -n)"
 fact identity "$(cat /etc/machine-id /proc/sys/kernel/random/boot_id)"
 fact systemd "$([ -d /run/systemd/system ] && echo yes)"
+fact systemdVersion "$(systemctl --version | awk 'NR == 1 { print $2 }')"
 fact libc "$(! has getconf || getconf GNU_LIBC_VERSION || echo other)"
 fact bits "$(getconf LONG_BIT)"
 fact zfs "$(cat /sys/module/zfs/version)"
@@ -96,6 +97,7 @@ fact config "$(cat /var/lib/drover-coordinator/config.json)"
 fact end yes`
 
 const AGENT_MIN_GLIBC_MINOR = 28
+const MIN_SYSTEMD = 239
 
 const glibcMinorOf = (libc: string): number | null => Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) || null
 
@@ -123,6 +125,9 @@ const unsupportedReasons = (fact: (name: string) => string): readonly string[] =
     ...(MACHINES.has(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
     ...(needs64BitSystem(fact) ? ['it runs a 32-bit system on a 64-bit kernel'] : []),
     ...(fact('systemd') === 'yes' ? [] : ["it doesn't run systemd"]),
+    ...(Number.parseInt(fact('systemdVersion')) < MIN_SYSTEMD
+      ? [`it has systemd ${fact('systemdVersion')}`]
+      : []),
     ...(isLibcGood ? [] : [libc === 'other' ? "its C library isn't glibc" : `it has ${libc}`]),
   ]
 }

@@ -35,20 +35,22 @@ type Login = Coordinator & { readonly profile: Profile }
 
 const CredentialsSchema = z.object({ pin: z.string(), key: z.string(), token: z.string() })
 /** Only a coordinator that is still starting gets this long. Three exits end the wait. */
-const STARTUP_TIMEOUT_S = 300
+const STARTUP_TIMEOUT_S = 1200
 
 const localUrlOf = ({ listen: { host, port } }: CoordinatorPlace): string =>
   urlOf(['0.0.0.0', '::'].includes(host) ? '127.0.0.1' : host, port)
 
+/** Polls less often after the first seconds, because on a slow host the polls would starve the coordinator. */
 const awaitStart = async (place: CoordinatorPlace): Promise<void> => {
   const { host } = place
   const result = await host.root.run(`systemctl start drover-coordinator || exit
 restarts() { systemctl show -p NRestarts --value drover-coordinator; }
 last=$(($(restarts) + 3))
-end=$(($(date +%s) + ${String(STARTUP_TIMEOUT_S)}))
+start=$(date +%s)
 until curl -sgk --noproxy '*' -m 5 -o /dev/null '${localUrlOf(place).replaceAll("'", '')}/api/v1/health'; do
-  [ "$(date +%s)" -lt $end ] && [ "$(restarts)" -lt $last ] || { journalctl -u drover-coordinator -n 8 --no-pager -o cat >&2; exit 1; }
-  sleep 0.2
+  waited=$(($(date +%s) - start))
+  [ $waited -lt ${String(STARTUP_TIMEOUT_S)} ] && [ "$(restarts)" -lt $last ] || { journalctl -u drover-coordinator -n 8 --no-pager -o cat >&2; exit 1; }
+  if [ $waited -lt 5 ]; then sleep 0.2; else sleep 5; fi
 done`)
   if (result.code !== 0)
     throw new CliError(1, `${host.label}: the coordinator doesn't start:${outputExcerpt(result)}`, {
