@@ -220,7 +220,10 @@ describe.skipIf(skipOrFail())(
             },
           )
         await awaitState('ready')
-        await Promise.all([cuts.after(condition), tour().type(`${upgrade} --yes --canary 0 --wave-wait 0`)])
+        await Promise.all([
+          cuts.after(condition),
+          tour().type(`${upgrade} --yes --canary 0 --wave-wait 0 --wait`),
+        ])
         await awaitState('current')
         expect(await guest().must(`cat ${AGENT_LAYOUT.current}/VERSION`)).toBe(`${version}\n`)
       })

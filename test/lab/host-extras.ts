@@ -103,6 +103,7 @@ export const hostExtras: readonly HostExtra[] = [
     what: 'SSH host keys',
     why: 'the image has none, as they must not be the same on all hosts',
     when: 'always',
+    onlyContainers: true,
     commands: [{ makes: sshKey, argv: ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', sshKey] }],
   },
   {

@@ -11,7 +11,9 @@ const LAB_KEYS = '/etc/ssh/lab_keys'
 /** Turns the prepared root in a host's folder into a guest's disk, with a key for the lab's own logins. */
 export async function createGuestDisk(folder: string, image: string, guest: GuestSpec): Promise<void> {
   const root = join(folder, 'root')
-  await runOrThrow(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', join(folder, 'key')])
+  // The guest's own ssh-keygen may be for another architecture.
+  for (const key of [join(folder, 'key'), join(root, 'etc/ssh/ssh_host_ed25519_key')])
+    await runOrThrow(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', key])
   writeFileSync(join(root, LAB_KEYS), readFileSync(join(folder, 'key.pub')))
   writeFileSync(
     join(root, 'etc/ssh/sshd_config.d/lab.conf'),
