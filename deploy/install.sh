@@ -429,7 +429,8 @@ fetch_release() {
   esac | tar -xof - -C "$WORK/release" || die 1 'the archive cannot be unpacked'
   rm "$WORK/archive"
   [ "$(cat "$WORK/release/VERSION")" = "$VERSION" ] || die 1 'the archive contains another version'
-  "$WORK/release/node" -e 0 >/dev/null 2>&1 || node_does_not_start
+  # --version would succeed without the executable memory that SELinux may forbid.
+  "$WORK/release/node" -e 0 >/dev/null || node_does_not_start
   printf '%s\n' "$SHA256" >"$WORK/release/bundle.sha256"
   chmod 0755 "$WORK/release"
 }

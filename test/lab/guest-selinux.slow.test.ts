@@ -24,7 +24,7 @@ describe.skipIf(skipOrFail())(
     }, GUEST_TIMEOUT_MS)
     afterAll(() => tour.close())
 
-    test("`drover up` refuses Debian's ban on executable memory, and prints the command that lifts it", async () => {
+    test('`drover up` refuses a host whose policy forbids executable memory, and prints the command that allows it', async () => {
       const refusal = await tour.type(`${tour.blocks.up} --yes 2>&1 || true`)
       expect(refusal).toContain('SELinux on root@10.0.0.11 forbids executable memory')
       expect(await tour.lab.host('one').must('ls /opt')).toBe('')

@@ -23,11 +23,9 @@ const token = (word: string): string => `drvj1_abcdefghij_${word.padEnd(52, 'a')
 // A shell script that replaces Node.js in tests of the installer's own logic, where the sandbox doesn't
 // matter.
 const stubNode = Buffer.from(
-  '#!/bin/sh\ncase $1 in -e) echo v24 ;; *) echo \'{"state": "enrolled"}\' >/run/drover/agent-state.json; echo {} >/var/lib/drover/enrolment.json; exec sleep 100000 ;; esac\n',
+  '#!/bin/sh\ncase $1 in -e) ;; *) echo \'{"state": "enrolled"}\' >/run/drover/agent-state.json; echo {} >/var/lib/drover/enrolment.json; exec sleep 100000 ;; esac\n',
 )
-const brokenNode = Buffer.from(
-  "#!/bin/sh\ncase $1 in -e) echo v24 ;; *) echo 'cannot go on' >&2; exit 7 ;; esac\n",
-)
+const brokenNode = Buffer.from("#!/bin/sh\ncase $1 in -e) ;; *) echo 'cannot go on' >&2; exit 7 ;; esac\n")
 
 describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-install-'))

@@ -51,8 +51,8 @@ const ETCD_PACKAGE = 'etcd-server'
 /** Returns the path of the etcd binary that is stored next to an image's root. */
 export const etcdBinaryOf = (root: string): string => join(root, '../etcd')
 
-/** Part of the image's cache key. Bump it when `generalizeImage` changes. */
-const RECIPE_VERSION = 2
+/** Part of the image's cache key. Bump it when `generalizeImage` or `finishGuestImage` changes. */
+const RECIPE_VERSION = 3
 
 /** Selects a root image by Debian release and extra packages. */
 export interface RootImageSpec {

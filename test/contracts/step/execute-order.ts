@@ -101,7 +101,7 @@ const RUNNER_PATHS = [
   '/var/lib/drover/undo',
   '/run/drover',
   FIREWALL_LAYOUT.revert,
-  `${FIREWALL_LAYOUT.folder}/transaction.json`,
+  FIREWALL_LAYOUT.transaction,
 ]
 
 /** The permanent firewall rules that apply to new connections. */

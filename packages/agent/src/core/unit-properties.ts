@@ -1,5 +1,4 @@
-/** RHEL 8's. It has `Type=exec` from 240 as a backport. deploy/install.sh checks the same number. */
-export const OLDEST_SYSTEMD = 239
+import { OLDEST_SYSTEMD } from '@drover/protocol/systems'
 
 /**
  * The first systemd whose `systemd-run` accepts each property that Drover gives to a transient unit. Unlike a

@@ -1,5 +1,6 @@
 import { DroverError } from '@drover/protocol'
-import { isKnownTo, OLDEST_SYSTEMD, parseSystemdVersion, type UnitProperty } from '../core/unit-properties.ts'
+import { OLDEST_SYSTEMD } from '@drover/protocol/systems'
+import { isKnownTo, parseSystemdVersion, type UnitProperty } from '../core/unit-properties.ts'
 import type { ToolsWriter } from './tools.ts'
 
 /** A command that systemd runs as a transient unit, so that it outlives the caller. */

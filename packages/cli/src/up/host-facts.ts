@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import type { HostTraits } from '@drover/protocol'
-import { REQUIRED_SYSCTLS } from '@drover/protocol/systems'
+import { OLDEST_SYSTEMD, REQUIRED_SYSCTLS } from '@drover/protocol/systems'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
@@ -97,7 +97,6 @@ fact config "$(cat /var/lib/drover-coordinator/config.json)"
 fact end yes`
 
 const AGENT_MIN_GLIBC_MINOR = 28
-const MIN_SYSTEMD = 239
 
 const glibcMinorOf = (libc: string): number | null => Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) || null
 
@@ -125,7 +124,7 @@ const unsupportedReasons = (fact: (name: string) => string): readonly string[] =
     ...(MACHINES.has(fact('machine')) ? [] : [`its processor is ${fact('machine')}`]),
     ...(needs64BitSystem(fact) ? ['it runs a 32-bit system on a 64-bit kernel'] : []),
     ...(fact('systemd') === 'yes' ? [] : ["it doesn't run systemd"]),
-    ...(Number.parseInt(fact('systemdVersion')) < MIN_SYSTEMD
+    ...(Number.parseInt(fact('systemdVersion')) < OLDEST_SYSTEMD
       ? [`it has systemd ${fact('systemdVersion')}`]
       : []),
     ...(isLibcGood ? [] : [libc === 'other' ? "its C library isn't glibc" : `it has ${libc}`]),

@@ -9,5 +9,6 @@ export const FIREWALL_LAYOUT = {
   unit: 'drover-firewall',
   unitFile: '/etc/systemd/system/drover-firewall.service',
   revert: '/etc/drover/firewall/revert.json',
+  transaction: '/etc/drover/firewall/transaction.json',
   revertTimer: 'drover-firewall-revert.timer',
 } as const

@@ -16,6 +16,7 @@ export {
 export {
   CONTAINERD_SUBFOLDER,
   mentionsUserNamespaceGate,
+  OLDEST_SYSTEMD,
   REQUIRED_SYSCTLS,
   unmetContainerRequirements,
   type UnmetRequirement,

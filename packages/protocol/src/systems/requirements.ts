@@ -5,6 +5,9 @@ import { KUBELET_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
 import type { HostCheckCode } from '../messages/catalog/check-messages.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 
+/** RHEL 8's. It has `Type=exec` from 240 as a backport. deploy/install.sh checks the same number. */
+export const OLDEST_SYSTEMD = 239
+
 type K3sOptions = Readonly<Record<string, unknown>>
 
 /** A host check that fails, with its arguments other than the host's name. */

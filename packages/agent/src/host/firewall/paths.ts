@@ -12,5 +12,5 @@ export const FIREWALL_PATHS = {
    * A temporary file for passing a transaction to nft. Standard input won't do, because it is a socket here
    * and nft can't read from one.
    */
-  transaction: absolutePath(`${FIREWALL_LAYOUT.folder}/transaction.json`),
+  transaction: absolutePath(FIREWALL_LAYOUT.transaction),
 } as const

@@ -15,7 +15,7 @@ const isArmed = async (host: BaseHostReader): Promise<boolean> =>
  */
 export const disarmRollbackTimer = async (host: BaseHostWriter): Promise<void> => {
   if (await isArmed(host)) await host.units.stop(FIREWALL_LAYOUT.revertTimer)
-  // A crash leaves the transaction's file.
+  // The transaction file exists only if a crash has left it behind.
   for (const path of [FIREWALL_PATHS.revert, FIREWALL_PATHS.transaction]) await host.files.remove(path)
   await host.files.removeEmpty(FIREWALL_PATHS.folder)
 }
