@@ -16,7 +16,6 @@ const fixture = { root: '' }
 const keys = newOrderKeys()
 beforeEach(() => {
   fixture.root = createFakeHostDir()
-  mkdirSync(`${fixture.root}/etc/drover`)
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { type ScheduledJob, type OrderReport, formatCompactTime } from '@drover/protocol'
 import { prepareHostForStepTest } from '@drover/test/contracts/step/execute-order.ts'
 import {
@@ -39,7 +39,6 @@ const current = (): Fixture => {
 beforeEach(async () => {
   const root = createFakeHostDir()
   fixture.now = { root, reports: [], starts: [], troubles: [], open: [] }
-  mkdirSync(`${root}/etc/drover`)
   await prepareHostForStepTest(root, 'snapshot.take')
 })
 afterEach(() => {
@@ -112,7 +111,6 @@ describe('scheduled jobs in the executor', () => {
   it('a scheduled snapshot uses etcd if the host migrated to it after the schedule was set', async () => {
     removeFakeHostDir(current().root)
     current().root = createFakeHostDir()
-    mkdirSync(`${current().root}/etc/drover`)
     await prepareHostForStepTest(current().root, 'snapshot.take on etcd')
     await executorOf().fire(job())
     await ended(1)
