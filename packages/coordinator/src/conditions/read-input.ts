@@ -4,6 +4,7 @@ import {
   type ClusterResponse,
   DEFAULT_REPORTED_FACTS,
   STALE_AFTER_MS,
+  TIME_LIMITS_MS,
 } from '@drover/protocol'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { listRestoreCandidates } from '../backups/restore-candidates.ts'
@@ -51,7 +52,8 @@ const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict 
     return isRebootExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
   const seenAt = host.facts?.seenAt ?? 0
   if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
-  return now - Math.max(live.onlineAt, seenAt) > STALE_AFTER_MS.host ? failed('ReportsStale') : CHECKING
+  // A slow host that is starting k3s can take minutes for one report.
+  return now - Math.max(live.onlineAt, seenAt) > TIME_LIMITS_MS.step ? failed('ReportsStale') : CHECKING
 }
 
 /** Steps that serve a request, take snapshots or need no approval aren't drift. */

@@ -150,8 +150,10 @@ describe('startFactsReporter', () => {
     await advance(15_000)
     hangs = false
     facts = ready
-    await advance(40_000)
-    expect(errors.map(String)).toEqual([expect.stringContaining('took longer than 40 s')])
+    await advance(119_000)
+    expect(errors).toEqual([])
+    await advance(1_000)
+    expect(errors.map(String)).toEqual([expect.stringContaining('took longer than 120 s')])
     await advance(3_000)
     expect([reads, sent.at(-1)]).toEqual([3, { ageMs: 0, ...ready }])
   })

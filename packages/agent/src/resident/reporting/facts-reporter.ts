@@ -1,4 +1,10 @@
-import { type HostFactsMessage, type NodeListReport, pacedMs, type ToAgentBody } from '@drover/protocol'
+import {
+  type HostFactsMessage,
+  type NodeListReport,
+  pacedMs,
+  TIME_LIMITS_MS,
+  type ToAgentBody,
+} from '@drover/protocol'
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../shared/with-timeout.ts'
@@ -8,7 +14,7 @@ import { withTimeout } from '../shared/with-timeout.ts'
  * read. The first two count from the start of a read, as the coordinator does, which calls facts stale after
  * 45 s. So reads of up to 20 s keep them fresh.
  */
-const FACTS_TIMING = { restMs: 15_000, resendMs: 20_000, readMs: 40_000 } as const
+const FACTS_TIMING = { restMs: 15_000, resendMs: 20_000, readMs: TIME_LIMITS_MS.program } as const
 
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {

@@ -74,3 +74,14 @@ it('checking now asks the members and answers with their fresh results', async (
   }
   expect((await api(`POST ${PATH}/check`)).text).toMatch(/"healthy":false.*DiskFull/)
 })
+
+it('a connected host whose report is late counts as failing only after three minutes', async () => {
+  const reasonAfter = async (seconds: number) => {
+    fixture.coordinator.clock.advance(seconds * 1_000)
+    await reportFacts(fixture.coordinator, host('node-1'), fixture.site.nodes)
+    const { conditions = [] } = (await list()).hosts.find(({ name }) => name === 'node-2') ?? {}
+    return conditions.find(({ type }) => type === 'Reachable')
+  }
+  expect(await reasonAfter(170)).toMatchObject({ status: 'Unknown' })
+  expect(await reasonAfter(20)).toMatchObject({ status: 'False', reason: 'ReportsStale' })
+})
