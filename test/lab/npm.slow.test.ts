@@ -61,7 +61,8 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
   })
 
   test('Drover installs with npm from a git URL into an empty home, and its coordinator enrols a host', async () => {
-    // Include uncommitted changes from this checkout.
+    // Include uncommitted changes from this checkout. `git stash` fails if the index is stale, as in a copy.
+    await runOrThrow(['git', '-C', root, 'status', '--short'])
     const changed = await runOrThrow(['git', '-C', root, 'stash', 'create'])
     const repository = join(work, 'drover.git')
     await runOrThrow(['git', 'init', '--quiet', '--bare', '--initial-branch=main', repository])

@@ -8,21 +8,21 @@ import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 
 export type StepJournal = {
+  readonly id: string
   readonly kind: string
   readonly attempt: number
   readonly at: number
   readonly records: readonly JournalRecord[]
 }
 
-const OrderSchema = z.object({ kind: z.string(), attempt: z.number(), cluster: z.string() })
+const OrderSchema = z.object({ id: z.string(), kind: z.string(), attempt: z.number(), cluster: z.string() })
 
 const readJournal = (path: string): StepJournal[] => {
   const { records } = decodeRecords(readFileSync(path))
   const [received] = records
+  const [, id = '', attempt] = /([^/]+)-(\d+)\.jnl$/.exec(path) ?? []
   if (received?.type === 'FIRED')
-    return [
-      { kind: received.kind, attempt: Number(/-(\d+)\.jnl$/.exec(path)?.[1]), at: received.at, records },
-    ]
+    return [{ id, kind: received.kind, attempt: Number(attempt), at: received.at, records }]
   if (received?.type !== 'RECEIVED') return []
   const { cluster, ...order } = OrderSchema.parse(
     JSON.parse(Buffer.from(received.order, 'base64url').toString('utf8')),
@@ -112,10 +112,12 @@ export const findAgentPids = (lab: string, host: Host, kind: AgentProcess): read
 
 /**
  * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
- * processes killed.
+ * processes killed. With `order`, it spares the steps of other orders.
  */
-export const killAgent = (lab: string, host: Host, victim: AgentProcess): number => {
-  const pids = findAgentPids(lab, host, victim)
+export const killAgent = (lab: string, host: Host, victim: AgentProcess, order?: string): number => {
+  const pids = findAgentPids(lab, host, victim).filter(
+    (pid) => order === undefined || argumentsOf(pid).includes(order),
+  )
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return pids.length
 }

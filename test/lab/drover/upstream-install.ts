@@ -88,9 +88,8 @@ export const installUpstreamK3s = async (
   await host.writeFile(`/usr/local/bin/${unit}-uninstall.sh`, SCRIPT, 0o755)
   await host.writeFile(`/etc/systemd/system/${unit}.service`, unitText(options, unit))
   await host.writeFile(`/etc/systemd/system/${unit}.service.env`, env.join(''), 0o600)
-  await host.must(`systemctl enable -q ${unit} && systemctl daemon-reload && systemctl restart ${unit}`, {
-    timeoutMs: 300_000,
-  })
+  const start = `systemctl enable -q ${unit} && systemctl daemon-reload && systemctl restart ${unit}`
+  await host.must(`${start} || { journalctl -u ${unit} -n 20 -o cat >&2; exit 1; }`, { timeoutMs: 300_000 })
 }
 
 /**

@@ -81,6 +81,8 @@ export function writeEtcdConfig(self: LocalMember, startOptions: EtcdStartOption
   const loopback = loopbackOf(ip)
   const config = {
     'advertise-client-urls': clientUrl(ip),
+    // The default of k3s's etcd. Debian's older one has none when a config file is used.
+    'auto-compaction-mode': 'periodic',
     'client-transport-security': tls(context, 'server-client', 'server-ca'),
     'data-dir': etcdFolder(context),
     'election-timeout': 5000,
