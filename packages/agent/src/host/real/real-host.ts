@@ -51,9 +51,9 @@ export const createRealHost = (
   signal: AbortSignal = new AbortController().signal,
   data?: string,
 ): HostWriter => {
-  const client = createLoopbackClient()
-  const loopback: LoopbackClient =
+  const inDataFolder = (client: LoopbackClient): LoopbackClient =>
     data === undefined ? client : (request) => client(withCertificatesIn(data, request))
+  const loopback = inDataFolder(createLoopbackClient())
   const files = { ...createFileReader(''), ...createFileWriter('') }
   return createHostFromSubsystems({
     files,
@@ -91,7 +91,7 @@ export const createRealHost = (
       copy: (wanted) => saveEtcdSnapshot(ETCD_SNAPSHOT_REQUEST, wanted, signal),
     },
     kube: {
-      ...createKubeReader(loopback, createHttpClient(10_000)),
+      ...createKubeReader(loopback, inDataFolder(createHttpClient(10_000))),
       kubectl: (args, timeoutMs = TIME_LIMITS_MS.program) =>
         runProgram({ file: k3sPrograms({ files }).binary, args: ['kubectl', ...args], timeoutMs }),
       change: (change) => loopback(buildChangeRequest(change)),
