@@ -58,9 +58,10 @@ export const createMessageHandlers = ({
     sendAll().catch(onError).finally(runMinorGc)
   }
   return {
-    order: (body) => {
-      paths.close() // Close the network test listeners first, because the step may start k3s, which needs their ports.
-      return orders.submit(body)
+    order: async (body) => {
+      await orders.submit(body)
+      // A step for the cluster may start k3s, which needs the ports of the network probes.
+      if (orders.open() > 0) paths.close()
     },
     observe: async (body) => facts.observe(body),
     'check-health': async () => void health.checkNow().then(facts.healthChecked),

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -37,6 +38,7 @@ const order = { order: 'AAAA', signature: 'A'.repeat(86) }
 const makeOrders = () => {
   const kept = {
     submitted: [] as unknown[],
+    areBackgroundOrders: false,
     pending: [] as OrderReport[],
     acknowledged: [] as OrderReport['order'][],
     parts: null as ExecutorCallbacks | null,
@@ -48,7 +50,7 @@ const makeOrders = () => {
       kept.pending = kept.pending.filter((one) => one.order !== ended)
     },
     pending: () => kept.pending,
-    open: () => kept.submitted.length,
+    open: () => (kept.areBackgroundOrders ? 0 : kept.submitted.length),
     start: () => undefined,
     stop: () => undefined,
   }
@@ -189,6 +191,23 @@ describe('the agent daemon against a minimal coordinator', () => {
     await eventually('the order', () => executor.kept.submitted.length === 1)
     expect(executor.kept.submitted).toEqual([order])
     expect(executor.kept.parts?.serverNow()).toBeGreaterThan(1_700_000_000_000)
+  })
+
+  it.each([
+    ['keeps listening for network probes during a background order', true, 1],
+    ['frees the ports of network probes for a step that may start k3s', false, 0],
+  ])('the agent %s', async (_, areBackgroundOrders, count) => {
+    executor.kept.areBackgroundOrders = areBackgroundOrders
+    await start()
+    await waitForMessage('inventory')
+    const ports = [{ proto: 'udp', port: 28_473 }]
+    const request = { id: randomUUID(), key: randomUUID(), ip: '127.0.71.3', ports, pods: '10.42.0.0/16' }
+    await coordinator.send('paths.listen', { ...request, forMs: 20_000 })
+    expect((await waitForMessage('paths.listening')).body.ports).toEqual(ports)
+    await coordinator.send('order', order)
+    const from = coordinator.received.length
+    await coordinator.send('paths.listen', { ...request, forMs: 0 })
+    expect((await waitForMessage('paths.listening', from)).body.ports).toHaveLength(count)
   })
 
   it('the agent resends a step result until the coordinator stores it, then sends fresh facts', async () => {
