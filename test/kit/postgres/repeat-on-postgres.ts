@@ -28,11 +28,11 @@ export const repeatTestFiles = (patterns: readonly string[]): void => {
     if (files.length === 0) throw new Error(`no test file matches ${pattern}`)
     for (const file of files.toSorted())
       describe(`${file}:`, async () => {
-        // A file skips its tests for SQLite's own features while it is imported.
+        // Tests of SQLite's own features are skipped as they are declared, which is after the import if they
+        // are inside a `describe`.
         vi.stubEnv('DROVER_TEST_DATABASE', 'postgres')
         // The query makes Node evaluate a file that this process has already run on SQLite.
         await import(new URL(`${file}?postgres`, SOURCES).href)
-        vi.unstubAllEnvs()
       })
   }
 }
