@@ -89,8 +89,12 @@ export type AgentProcess = 'run' | 'run-step'
 
 const FILES: Readonly<Record<AgentProcess, string>> = { run: '/agent.cjs', 'run-step': '/children.cjs' }
 
-const isVictim = (pid: number, victim: AgentProcess): boolean => {
+/** A kind of process, or the child of one order. */
+type Victim = AgentProcess | { readonly order: string }
+
+const isVictim = (pid: number, victim: Victim): boolean => {
   const args = argumentsOf(pid)
+  if (typeof victim === 'object') return args.includes(victim.order) && isVictim(pid, 'run-step')
   return (
     args[0]?.endsWith('/node') === true &&
     args.some((word) => word.endsWith(FILES[victim])) &&
@@ -107,17 +111,15 @@ const argumentsOf = (pid: number): string[] => {
 }
 
 /** Returns this machine's PIDs of one kind of Drover agent process on a host. */
-export const findAgentPids = (lab: string, host: Host, kind: AgentProcess): readonly number[] =>
+export const findAgentPids = (lab: string, host: Host, kind: Victim): readonly number[] =>
   cgroupPids(lab, host.name).filter((pid) => isVictim(pid, kind))
 
 /**
  * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
- * processes killed. With `order`, it spares the steps of other orders.
+ * processes killed.
  */
-export const killAgent = (lab: string, host: Host, victim: AgentProcess, order?: string): number => {
-  const pids = findAgentPids(lab, host, victim).filter(
-    (pid) => order === undefined || argumentsOf(pid).includes(order),
-  )
+export const killAgent = (lab: string, host: Host, victim: Victim): number => {
+  const pids = findAgentPids(lab, host, victim)
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return pids.length
 }

@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     since = Date.now()
     const name = await take()
     const before = await waitForUploadProgress(30_000_000)
-    expect(killAgent(site.lab.name, one, 'run-step', backupJournals()[0]?.id)).toBe(1)
+    expect(killAgent(site.lab.name, one, { order: backupJournals()[0]?.id ?? '' })).toBe(1)
     const { bytes } = await waitForBackup(name)
     const ends = await until('the end of the order', () =>
       backupJournals().some((one) => finalJournalRecordOf(one) !== undefined)
