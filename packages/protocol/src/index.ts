@@ -34,7 +34,7 @@ export { type PlanStepGroup, buildPlanStepGroups } from './summary/step-lines.ts
 export { latestStepAttempts } from './summary/step-states.ts'
 export { planRiskWarnings } from './summary/step-risks.ts'
 export { MESSAGES } from './messages/catalog/all-messages.ts'
-export { type StepClass, type StepDefinition } from './step.ts'
+export { type StepClass, type StepDefinition, type StepQueue } from './step.ts'
 export {
   type Fact,
   type Role,

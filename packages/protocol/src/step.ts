@@ -15,6 +15,11 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
  * of the operator key.
  */
 export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
+/**
+ * A host runs one order at a time from each queue: `main` for changes of the cluster, `side` for long work
+ * such as transfers and drills, and `urgent` for what must wait for neither.
+ */
+export type StepQueue = 'main' | 'side' | 'urgent'
 /** A resource that a step creates, changes or removes on the host. */
 export type HostChange = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'
@@ -39,6 +44,11 @@ export type StepDefinition<K extends string, P, R> = {
    * beside its other steps.
    */
   readonly anyHost?: true
+  /**
+   * Chooses the host's queue. By default that is `main`, or `side` for an order without a cluster.
+   * `isDraining` says whether the host is draining a Node.
+   */
+  readonly queue?: (params: P, isDraining: () => boolean) => StepQueue
   /**
    * Returns the values that must match the approved plan, for a step whose host or params may change during a
    * run. By default the host and all params must match.

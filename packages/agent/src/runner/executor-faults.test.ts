@@ -43,7 +43,9 @@ describe('executor fault handling', () => {
     })
   }
   const launcher: Launcher = { start: inProcess, isRunning: async () => false }
-  const executorOf = (change: { launcher?: Launcher; host?: HostWriter } = {}): Executor => {
+  const executorOf = (
+    change: { launcher?: Launcher; host?: HostWriter; hook?: () => void } = {},
+  ): Executor => {
     const executor = createExecutor({
       dir: `${fixture.root}.journal`,
       host: fakeHostAt(fixture.root),
@@ -70,6 +72,17 @@ describe('executor fault handling', () => {
     await Promise.all([executor.submit(signed), executor.submit(signed)])
     await ended('done')
     expect(recordsOf(install).filter(({ type }) => type === 'RECEIVED')).toHaveLength(1)
+    expect(await readJournalHead(fakeHostAt(fixture.root))).toMatchObject({ count: 1 })
+  })
+
+  it("an order that is sent again because it didn't reach the journal is counted once", async () => {
+    const signed = await sealAndSign(keys, install, STEP_TEST_SECRETS)
+    const hook = (): never => {
+      throw new Error('killed')
+    }
+    await Promise.allSettled([executorOf({ hook }).submit(signed)])
+    await executorOf().submit(signed)
+    await ended('done')
     expect(await readJournalHead(fakeHostAt(fixture.root))).toMatchObject({ count: 1 })
   })
 

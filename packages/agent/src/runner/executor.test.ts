@@ -13,8 +13,7 @@ import {
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
-import type { AttemptId } from './journal.ts'
-import { journalFileName, readJournal } from './journal.ts'
+import { type AttemptId, journalFileName, readJournal } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { runJournaledOrder } from './run-journaled.ts'
 
@@ -130,6 +129,19 @@ describe('createExecutor', () => {
     await executor.submit(await sealAndSign(keys, install, STEP_TEST_SECRETS))
     await ended(1)
     expect([results(), executor.open()]).toEqual([[`${install.id} done`], 0])
+  })
+
+  it("the rescue of a full etcd doesn't wait behind a drill or a step", async () => {
+    const [stuck, others] = [[orderForCase('backup.drill'), install], launcher([])]
+    const rescue = orderForCase('etcd.disarm')
+    const executor = executorOf({
+      start: async (id, limitMs) => (id.order === rescue.id ? others.start(id, limitMs) : undefined),
+      isRunning: async (id) => id.order !== rescue.id || others.isRunning(id),
+    })
+    for (const order of [...stuck, rescue])
+      await executor.submit(await sealAndSign(keys, order, STEP_TEST_SECRETS))
+    await ended(1)
+    expect(results()).toEqual([expect.stringContaining(rescue.id)])
   })
 
   it("an uncordon doesn't wait behind a drain, whose pods may need that Node", async () => {

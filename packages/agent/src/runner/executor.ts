@@ -5,12 +5,16 @@ import {
   type Order,
   type OrderReport,
   DROVER_LAYOUT,
+  isStepKind,
+  NO_CLUSTER,
+  type StepDefinition,
+  type StepQueue,
+  STEPS,
 } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
-import { belongsInSideQueue } from './side-queue.ts'
 import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
 import {
   type Supervisor,
@@ -94,9 +98,7 @@ const RETAINED_JOURNALS = 200
 type ExecutorState = {
   readonly options: ExecutorOptions
   readonly book: JournalStore
-  readonly queue: AttemptQueue
-  /** The queue of restore drills, and of the orders that concern no cluster or mustn't wait. */
-  readonly sideQueue: AttemptQueue
+  readonly queues: Readonly<Record<StepQueue, AttemptQueue>>
   /** The promise chain that serializes submissions. */
   submissions: Promise<void>
   /** Attempts with a corrupt journal. Each is reported once and never modified. */
@@ -116,12 +118,11 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       execute: (id) => superviseAttempt(supervisor, id),
       backOff: (id, options) => reportAndBackOff(supervisor, id, options),
     })
-  const [queue, sideQueue] = [createQueue(), createQueue()]
+  const queues = { main: createQueue(), side: createQueue(), urgent: createQueue() }
   const state: ExecutorState = {
     options,
     book: supervisor.book,
-    queue,
-    sideQueue,
+    queues,
     submissions: Promise.resolve(),
     corrupt: new Set(),
   }
@@ -147,11 +148,10 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
           entry.state.at === 'ended' && !entry.state.acknowledged ? [finalReportOf(entry)] : [],
         )
         .filter((one) => one !== null),
-    open: queue.size,
+    open: queues.main.size,
     stop: () => {
       stopped = true
-      queue.stop()
-      sideQueue.stop()
+      for (const queue of Object.values(queues)) queue.stop()
     },
   }
 }
@@ -162,12 +162,16 @@ const orderOf = ({ options }: ExecutorState, { records: [first] }: JournaledAtte
 const isDraining = (state: ExecutorState): boolean =>
   state.book.all().some((entry) => isAttemptUnfinished(entry) && orderOf(state, entry)?.kind === 'node.drain')
 
-const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue =>
-  order !== null && belongsInSideQueue(order, () => isDraining(state)) ? state.sideQueue : state.queue
+const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue => {
+  if (order === null || !isStepKind(order.kind)) return state.queues.main
+  const step = STEPS[order.kind] as Pick<StepDefinition<string, unknown, unknown>, 'queue'>
+  const chosen = step.queue?.(order.params, () => isDraining(state))
+  return state.queues[chosen ?? (order.cluster === NO_CLUSTER ? 'side' : 'main')]
+}
 
 /** An uncordon may be in either queue, so an attempt that is sent again stays where it is. */
 const requeue = (state: ExecutorState, entry: JournaledAttempt): void => {
-  if (!state.queue.has(entry.id) && !state.sideQueue.has(entry.id))
+  if (!Object.values(state.queues).some((queue) => queue.has(entry.id)))
     queueOf(state, orderOf(state, entry)).push(entry.id)
 }
 
@@ -221,7 +225,7 @@ const submitScheduledJob = async (state: ExecutorState, job: ScheduledJob): Prom
     at: () => nextArrivalTime(state),
     onReport,
   })
-  if (id !== null) state.queue.push(id)
+  if (id !== null) state.queues.main.push(id)
 }
 
 const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<void> => {
@@ -257,10 +261,14 @@ const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOr
   const id = { order: order.id, attempt: order.attempt }
   const accepted = await acceptOrder(order, options)
   if (accepted.ok) {
-    await advanceJournalHead(options.host, signed.order)
     book.append(id, [
       { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: nextArrivalTime(state) },
     ])
+    // Counted afterwards, because the coordinator takes an order that was counted twice for a sign that its
+    // database was restored. One that isn't counted does no harm.
+    await advanceJournalHead(options.host, signed.order).catch((error: unknown) =>
+      options.onWarning(`couldn't count order ${order.id}: ${String(error)}`),
+    )
     options.onReport({ ...id, state: 'received' })
     return queueOf(state, order).push(id)
   }

@@ -11,7 +11,7 @@ import type { Task } from '../tasks/task.ts'
 import { recordDrillResult } from './record-result.ts'
 import { drillFolderOf, type DrillVerdict, runDrill } from './run-drill.ts'
 import { drillDueAt } from './schedule.ts'
-import { isClusterChanging, onlineServersOf } from './servers.ts'
+import { isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
 import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
 import { drillSubjectOf } from './status.ts'
 
@@ -63,6 +63,7 @@ const enqueueDueDrills = ({ state, now }: Context): void => {
       return { cluster, backups, at: drillDueAt(state, cluster, { backups, now: now() }) ?? Infinity }
     })
     .filter(({ cluster, at }) => at <= now() && onlineServersOf(state, cluster).length > 0)
+    .filter(({ cluster }) => !isEtcdFull(state, cluster))
     .toSorted((a, b) => a.at - b.at)
   for (const { cluster, backups } of due) {
     if (state.drills.active.size >= MAX_RUNNING) return

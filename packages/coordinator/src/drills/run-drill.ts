@@ -12,7 +12,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readOrder } from '../store/orders.ts'
 import { openBackup } from './open-backup.ts'
-import { canRunDrills, findDrillBinary, isClusterChanging, onlineServersOf } from './servers.ts'
+import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects'>
 
@@ -60,6 +60,7 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     return skipped(
       `k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`,
     )
+  if (isEtcdFull(context.state, cluster)) return skipped('etcd is full')
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
   const order = await context.withLock(async () => {
     const current = context.state.clusters.get(cluster.name)

@@ -5,11 +5,16 @@ import { findArtifacts } from '../releases/find-artifacts.ts'
 import { type FleetState, isCloned, isHostOnline, memberHostsOf } from '../state/fleet-state.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
+import { isFullByReport } from '../etcd/read-cluster.ts'
 
 export const isClusterChanging = ({ runs }: FleetState, cluster: string): boolean => {
   const run = runs.get(cluster)
   return run !== undefined && isRunActive(run)
 }
+
+/** A drill would compete with the rescue of a full etcd for the servers' disks. */
+export const isEtcdFull = (state: FleetState, { settled: { roles } }: ClusterRow): boolean =>
+  memberHostsOf(state, roles).some(({ facts }) => facts !== null && isFullByReport(facts.value.facts))
 
 const leadsEtcd = ({ facts }: HostRow): number => {
   const etcd = facts?.value.facts.etcd ?? null

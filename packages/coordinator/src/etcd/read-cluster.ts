@@ -58,7 +58,7 @@ const serverOf = (host: HostRow, isFresh: boolean): EtcdServer => {
 }
 
 /** With an alarm of a member that no longer exists, the reason of k3s's exits may be the only sign. */
-const isFullByReport = ({ etcd, etcdFull, health }: ReportedFacts): boolean =>
+export const isFullByReport = ({ etcd, etcdFull, health }: ReportedFacts): boolean =>
   etcd === null
     ? etcdFull !== null || (health?.k3s?.evidence ?? '').includes('database space exceeded')
     : etcd.space?.full === true || etcdFull !== null

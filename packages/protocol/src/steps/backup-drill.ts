@@ -8,6 +8,7 @@ import { snapshotCopyStep } from './snapshot-copy.ts'
 /** Proves that a backup restores, without touching the cluster. */
 export const backupDrillStep = defineStep({
   kind: 'backup.drill',
+  queue: () => 'side',
   summary:
     "Starts a second k3s on a backup in namespaces of its own, counts the objects, reads Secrets, and removes everything again; runs beside the host's other steps.",
   params: () =>

@@ -17,6 +17,8 @@ const EXAMPLE = { cluster: ClusterNameSchema.parse('home'), incarnation: 1, full
 
 const common = {
   consent: 'allow',
+  // The steps that make room in a full etcd mustn't wait behind one that needs the API.
+  queue: ({ full }: { readonly full: boolean }) => (full ? 'urgent' : 'main'),
   touches: () => [
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`, how: 'changed' } as const,
   ],

@@ -6,6 +6,8 @@ import { defineStep } from '../step.ts'
 /** Uncordons a Node that Drover drained. Any other cordon stays, unless `always` is set. */
 export const nodeUncordonStep = defineStep({
   kind: 'node.uncordon',
+  // Another Node's drain may be waiting for a pod that can run only on the cordoned Node.
+  queue: (_params, isDraining) => (isDraining() ? 'urgent' : 'main'),
   summary:
     'Uncordons a Node that Drover has drained for an upgrade or reboot, and removes the label that says so. Any other Node is uncordoned only for `drover uncordon HOST`.',
   params: () =>
