@@ -46,6 +46,7 @@ export const createHealthHost = () => {
     /** What a read-only program prints, by its command line. Any other fails. */
     outputs: new Map<string, string>(),
     capacity: { bytes: { total: 16 * GIB, free: 8 * GIB }, inodes: { total: 1e6, free: 1e5 } },
+    pathMtu: Infinity,
     isKubeletHealthy: true,
     isContainerdResponding: true,
     binaryVersion: 'v1.36.2+k3s1',
@@ -61,6 +62,7 @@ export const createHealthHost = () => {
       outcome: state.ports.get(`${ip}:${String(port)}`) ?? 'timeout',
       connectUs: null,
     }),
+    reaches: async (_to, bytes) => bytes <= state.pathMtu,
     pingGrpc: async () => state.isContainerdResponding,
     resolve: async (server) => state.dns.get(server) ?? 'noAnswer',
     capacity: async () => state.capacity,

@@ -2,6 +2,8 @@ import { DROVER_LAYOUT, HEALTH_CHECKS, type HealthResult, k3sUnitFileOf, type Ro
 import { expect, it, onTestFinished } from 'vitest'
 import { createHealthHost } from '../../../../test/kit/resident/health-host.ts'
 import { startHealthMonitor } from './health-monitor.ts'
+import { truncateSync } from 'node:fs'
+import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.ts'
 
 const CLAIM = JSON.stringify({ cluster: 'home', incarnation: 1, seed: `h-${'a'.repeat(16)}` })
 
@@ -11,15 +13,28 @@ const start = (role: Role | null, diagnoseK3s: () => Promise<HealthResult>) => {
     fixture.write(DROVER_LAYOUT.claim, CLAIM)
     fixture.write(k3sUnitFileOf(role), '[Service]')
   }
+  const [clock, log] = [{ now: 0 }, [] as string[]]
   const monitor = startHealthMonitor({
     ...fixture,
+    host: withHostOverrides(fixture.host, {
+      units: { log: async () => ({ lines: log.splice(0), cursor: '' }) },
+    }),
     diagnoseK3s,
-    monotonic: () => 0,
+    monotonic: () => clock.now,
     onChange: () => undefined,
     onError: () => undefined,
   })
   onTestFinished(monitor.stop)
-  return { ...fixture, monitor }
+  /** Lets k3s log the lines five minutes apart, and returns the health afterwards. */
+  const afterLogging = async (...lines: readonly string[]) => {
+    for (const line of lines) {
+      clock.now += 300_000
+      log.push(line)
+      await monitor.checkNow()
+    }
+    return monitor.read()
+  }
+  return { ...fixture, monitor, afterLogging }
 }
 
 it.each([
@@ -52,4 +67,29 @@ it('only a step that started k3s drops the earlier results', async () => {
   write(DROVER_LAYOUT.started, '{}')
   monitor.onStepEnd()
   expect((await monitor.read())?.k3s).toBeUndefined()
+})
+
+it('an error that k3s keeps logging is reported until it stops, while k3s still counts as up', async () => {
+  const { afterLogging } = start('agent', async () => ({ status: 'passed' }))
+  const error = (port: number): string =>
+    `E0504 10:00:00.1 7 sync.go:12] "Failed to pull" from="10.0.0.9:${String(port)}"`
+  expect((await afterLogging(error(1), 'level=error msg="once"', error(2)))?.k3s).toEqual({
+    status: 'passed',
+  })
+  expect((await afterLogging(error(3)))?.k3s).toMatchObject({
+    status: 'passed',
+    evidence: expect.stringContaining('Failed to pull') as string,
+  })
+  expect((await afterLogging('', '', ''))?.k3s).toEqual({ status: 'passed' })
+})
+
+it('a SQLite datastore fails the disk check if it is large, or if its compaction keeps failing', async () => {
+  const { afterLogging, write, root } = start('server', async () => ({ status: 'passed' }))
+  const database = '/var/lib/rancher/k3s/server/db/state.db'
+  write(database, '')
+  expect((await afterLogging(''))?.disk?.status).toBe('passed')
+  truncateSync(root + database, 9 * 2 ** 30)
+  expect((await afterLogging(''))?.disk).toMatchObject({ reason: 'DatastoreLarge', subject: '9 GB' })
+  const line = 'time="2026-05-04T10:00:00Z" level=error msg="Compact failed: database is locked"'
+  expect((await afterLogging(line, line, line))?.disk).toMatchObject({ reason: 'CompactionFailing' })
 })

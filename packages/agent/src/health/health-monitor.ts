@@ -10,7 +10,14 @@ import { fileSourceOf } from '../host/read/k3s-settings.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { withTimeout } from '../resident/shared/with-timeout.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
-import { type CheckResult, type HostContext, type K3sCheck, type K3sContext, unknown } from './check.ts'
+import {
+  type CheckResult,
+  type HostContext,
+  type K3sCheck,
+  type K3sContext,
+  unknown,
+  worstOf,
+} from './check.ts'
 import { createAdmissionCheck } from './checks/admission.ts'
 import { checkApi, createEndpointCheck } from './checks/api.ts'
 import { checkBoot } from './checks/boot.ts'
@@ -19,12 +26,13 @@ import { createDnsCheck } from './checks/dns.ts'
 import { createInstallationCheck } from './checks/installation.ts'
 import { checkNode } from './checks/node.ts'
 import { createPodNetworkCheck } from './checks/pod-network.ts'
-import { checkDisk, checkInodes, checkMemory } from './checks/resources.ts'
+import { checkDisk, checkInodes, checkMemory, checkSqlite } from './checks/resources.ts'
 import { createWritesCheck } from './checks/writes.ts'
 import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
 import type { HealthProbes } from './probes.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
+import { createErrorWatch, type ErrorWatch } from './error-watch.ts'
 
 /**
  * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`
@@ -35,9 +43,16 @@ const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, requ
 
 const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components']
 
-const HOST_CHECKS: readonly (readonly [HealthCheck, (context: HostContext) => Promise<CheckResult>])[] = [
+const HOST_CHECKS: readonly (readonly [
+  HealthCheck,
+  (context: HostContext, errors: ErrorWatch) => Promise<CheckResult>,
+])[] = [
   ['boot', checkBoot],
-  ['disk', checkDisk],
+  [
+    'disk',
+    async (context, errors) =>
+      worstOf([await checkDisk(context), await checkSqlite(context, await errors(context))]),
+  ],
   ['inodes', checkInodes],
   ['memory', checkMemory],
 ]
@@ -82,6 +97,7 @@ type State = HealthMonitorOptions & {
   readonly runners: Readonly<Record<HealthCheck, CheckRunner>>
   readonly k3sChecks: ReturnType<typeof createK3sChecks>
   readonly warmUp: WarmUp
+  readonly errors: ErrorWatch
   /** Null outside a cluster. */
   role: Role | null
   upSince: number | null
@@ -109,10 +125,16 @@ const readK3sContext = async (context: HostContext, time: Pick<K3sContext, 'now'
   }
 }
 
+const checkK3s = async ({ diagnoseK3s, errors }: State, context: HostContext): Promise<CheckResult> => {
+  const result = { ...(await diagnoseK3s(context.host, context.role)), graceMs: 0 }
+  const [evidence] = result.status === 'passed' ? await errors(context) : []
+  return evidence === undefined ? result : { ...result, reason: 'RepeatedError', evidence }
+}
+
 const runK3sChecks = async (state: State, context: HostContext, isRequested: boolean): Promise<void> => {
   const { runners, warmUp } = state
-  const { host, role } = context
-  await runners.k3s.run(async () => ({ ...(await state.diagnoseK3s(host, role)), graceMs: 0 }), isRequested)
+  const { role } = context
+  await runners.k3s.run(() => checkK3s(state, context), isRequested)
   warmUp.observe(runners.k3s.result(), state.monotonic())
   const checks = state.k3sChecks.filter(([name]) => runsOn(role, name))
   if (runners.k3s.result()?.status !== 'passed') {
@@ -140,7 +162,9 @@ const runRound = async (state: State, isRequested: boolean): Promise<void> => {
   if (role === null) return
   const context = { host: state.host, probes: state.probes, role }
   await Promise.all([
-    ...HOST_CHECKS.map(([name, check]) => state.runners[name].run(() => check(context), isRequested)),
+    ...HOST_CHECKS.map(([name, check]) =>
+      state.runners[name].run(() => check(context, state.errors), isRequested),
+    ),
     runK3sChecks(state, context, isRequested),
   ])
 }
@@ -182,6 +206,7 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
     runners,
     k3sChecks: createK3sChecks(),
     warmUp: createWarmUp(),
+    errors: createErrorWatch(monotonic),
     role: null,
     upSince: null,
   }

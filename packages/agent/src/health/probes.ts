@@ -15,6 +15,8 @@ export type HealthProbes = {
   /** Like `request`, but each round opens a new connection, as a new client would. */
   readonly requestAsNewClient: LoopbackClient
   readonly dial: Dial
+  /** Sends one UDP packet of a size, with its headers, to a closed port. True if the peer's kernel refuses it. */
+  readonly reaches: (to: { readonly ip: string; readonly port: number }, bytes: number) => Promise<boolean>
   /** True if a gRPC server responds at a Unix socket. The kernel accepts connections even for a frozen one. */
   readonly pingGrpc: (socket: AbsolutePath) => Promise<boolean>
   /** Looks up a name at one DNS server, which is an IP address with an optional port. */

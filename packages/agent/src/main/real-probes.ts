@@ -6,6 +6,7 @@ import { TIME_LIMITS_MS } from '@drover/protocol'
 import { createTcpDialer } from '@drover/protocol/node'
 import { createHttpClient } from '../host/real/loopback.ts'
 import type { DnsOutcome, HealthProbes } from '../health/probes.ts'
+import { openEchoClient } from '../resident/probing/udp-echo.ts'
 
 /** ENODATA says that the name exists, in the other address family. */
 const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DnsOutcome>> = {
@@ -40,6 +41,18 @@ const pingGrpc: HealthProbes['pingGrpc'] = (path) =>
     socket.write(HTTP2_PREFACE)
   })
 
+/** A kernel sends about one refusal a second to a host, so the attempts span more than that. */
+const reaches: HealthProbes['reaches'] = async (to, bytes) => {
+  const echo = openEchoClient({ ...to, key: '', from: to.ip.includes(':') ? '::' : '0.0.0.0' })
+  try {
+    for (let attempt = 0; attempt < 3; attempt += 1)
+      if ((await echo.ping(bytes, 600)) === 'refused') return true
+    return false
+  } finally {
+    echo.close()
+  }
+}
+
 const capacity: HealthProbes['capacity'] = async (path) => {
   const { bsize, blocks, bavail, files, ffree } = await promisify(statfs)(path)
   return { bytes: { total: blocks * bsize, free: bavail * bsize }, inodes: { total: files, free: ffree } }
@@ -50,6 +63,7 @@ export const createRealProbes = (): HealthProbes => ({
   request: createHttpClient(40_000),
   requestAsNewClient: createHttpClient(1_000),
   dial: createTcpDialer({ from: null, withinMs: 2_500 }),
+  reaches,
   pingGrpc,
   resolve,
   capacity,

@@ -30,7 +30,7 @@ type SharedCauses = {
 }
 
 /** The pod network fails between two hosts, and these reasons don't say at which end. */
-const BETWEEN_HOSTS: ReadonlySet<string> = new Set(['PodNetworkBlocked', 'PeerUnreachable'])
+const BETWEEN_HOSTS: ReadonlySet<string> = new Set(['PodNetworkBlocked', 'PodNetworkMtu', 'PeerUnreachable'])
 /** What a k3s without its API servers, or without their quorum, reports about itself. */
 const STRANDED: ReadonlySet<string> = new Set([
   'WaitingForPeers',

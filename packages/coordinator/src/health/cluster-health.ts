@@ -23,6 +23,7 @@ import { findOldCaCertificates } from './old-ca-certificates.ts'
 import { findReturnedHostsWithVolumes } from './returned-hosts.ts'
 import { findStuckCharts } from './stuck-charts.ts'
 import { findUnscheduledUpgrade } from './unscheduled-upgrade.ts'
+import { findRepeatedErrors } from './repeated-errors.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -61,6 +62,7 @@ export const findClusterProblems = (
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findSkippedHosts(state, cluster),
     ...findUnscheduledUpgrade(state, cluster),
+    ...findRepeatedErrors(state, cluster),
     ...findMissingNodeAddresses(state, cluster),
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),

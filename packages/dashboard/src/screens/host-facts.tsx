@@ -67,7 +67,14 @@ const OsUpdates = ({ details: { seenAt, osUpdates, rebootPending } }: Props) =>
       <DefinitionList
         facts={[
           ['Last update', describeLastUpdate(osUpdates)],
-          ['Reboot', rebootPending ? `pending: ${rebootPending.reasons.join('; ')}` : 'not needed'],
+          [
+            'Reboot',
+            rebootPending
+              ? `pending: ${rebootPending.reasons.join('; ')}`
+              : osUpdates.isUnsupported
+                ? 'unknown'
+                : 'not needed',
+          ],
         ]}
       />
     </Section>

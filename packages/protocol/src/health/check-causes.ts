@@ -4,6 +4,8 @@ const READ_LOG = 'read the log with `drover logs {host} --unit {unit}`'
 const RESTART = 'run `sudo systemctl restart {unit}` on {host}'
 const REPAIR_WEBHOOK =
   'repair its Service, or delete its configuration, which `kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations` lists'
+const SHRINK_SQLITE =
+  'take a snapshot and run `sudo systemctl restart k3s` on {host}; if it keeps growing, set `datastore: etcd` in the spec'
 const CHECK_AGAIN = 'read the log with `drover logs {host} --unit drover-agent`'
 
 /** Why a Drover agent's health check fails, other than k3s being down. */
@@ -22,6 +24,11 @@ export const CHECK_CAUSES = {
     message: 'the disk of {host} is full at {subject}',
     advice: 'free some space there; `sudo k3s crictl rmi --prune` removes unused images',
   },
+  CompactionFailing: {
+    message: 'the SQLite datastore on {host} has {subject} and keeps growing, because its compaction fails',
+    advice: SHRINK_SQLITE,
+  },
+  DatastoreLarge: { message: 'the SQLite datastore on {host} has grown to {subject}', advice: SHRINK_SQLITE },
   DiskReadOnly: {
     message: 'the file system of {subject} on {host} is read-only',
     advice:
@@ -191,6 +198,11 @@ export const CHECK_CAUSES = {
   PodNetworkBlocked: {
     message: 'the pod network carries no traffic between {host} and {subject}',
     advice: 'allow that port in both directions, in the firewalls on the two hosts and between them',
+  },
+  PodNetworkMtu: {
+    message: 'the pod network loses large packets between {host} and {subject}',
+    advice:
+      'give the node interfaces of all hosts, and the path between them, the same MTU; after lowering it, restart k3s on each host',
   },
   PeerUnreachable: {
     message: "{host} can't reach {subject}, although both Nodes are Ready",

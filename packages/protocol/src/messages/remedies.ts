@@ -78,6 +78,10 @@ export const FINDING_REMEDIES: Readonly<Record<FindingCode, string>> = {
     'remove {sysctl} from {file} on {host}, or remove protect-kernel-defaults from the spec',
   'finding.no-hash':
     'import the binary with drover artifacts import FILE, or set k3s.sha256.{arch} in the spec',
+  'finding.binary-unlisted':
+    "compare the hash with the release's sha256sum file before you approve this plan",
+  'finding.kubeconfigs-stay': 'to end them now: kubectl delete clusterrolebindings -l drover/kubeconfig',
+  'finding.repeated-error': 'read the log: drover logs {host}',
   'finding.no-sums':
     'let the coordinator reach that address, set releaseBase in its config.json to a mirror, import the binary, or set k3s.sha256 in the spec',
   'finding.not-active': "if it's pending, approve it with drover approve host {host}",

@@ -33,6 +33,17 @@ const readMarkerReasons = async ({ files }: HostReader): Reasons =>
     ? markerRebootReasons((await files.text(REBOOT_MARKER_PACKAGES).catch(() => null)) ?? '')
     : []
 
+/** zypper and transactional-update write the first file, and OSTree the second. Flatcar uses Debian's marker. */
+const OTHER_MARKERS = [
+  [absolutePath('/run/reboot-needed'), '/run/reboot-needed exists'],
+  [absolutePath('/run/ostree/staged-deployment'), 'a new system image is staged'],
+] as const
+
+const readOtherMarkerReasons = async ({ files }: HostReader): Reasons =>
+  (
+    await Promise.all(OTHER_MARKERS.map(async ([path, reason]) => ((await files.has(path)) ? [reason] : [])))
+  ).flat()
+
 /** dnf leaves no marker, but the Drover agent itself still has the old glibc mapped. */
 const readLibcReasons = async ({ files }: HostReader): Reasons =>
   (await files.has(absolutePath('/usr/bin/dnf'))) &&
@@ -43,7 +54,9 @@ const readLibcReasons = async ({ files }: HostReader): Reasons =>
 /** Reads from a few files whether the host needs a reboot. A file that can't be read gives no reason. */
 export const readRebootPending: FactReader<'rebootPending'> = async (host) => {
   const found = await Promise.all(
-    [readKernelReasons, readMarkerReasons, readLibcReasons].map((read) => read(host).catch(() => [])),
+    [readKernelReasons, readMarkerReasons, readOtherMarkerReasons, readLibcReasons].map((read) =>
+      read(host).catch(() => []),
+    ),
   )
   const reasons = [...new Set(found.flat())]
     .slice(0, MAX_REBOOT_REASONS)

@@ -67,6 +67,19 @@ describe('podNetwork', () => {
     expect((await check()).status).toBe('passed')
   })
 
+  it('a path that loses large packets is named with the largest size that passes', async () => {
+    const { state, write, check } = createFlannelHost()
+    write('/sys/class/net/flannel.1/mtu', '1450\n')
+    expect((await check()).status).toBe('passed')
+    state.pathMtu = 1150
+    expect(await check()).toMatchObject({
+      reason: 'PodNetworkMtu',
+      subject: 'node-2: 1150 bytes pass, and pods send 1450',
+    })
+    state.pathMtu = 0
+    expect((await check()).status).toBe('passed')
+  })
+
   it('a peer that is down gets time to be marked NotReady, and is then skipped', async () => {
     const { state, serve, check } = createFlannelHost()
     await check()

@@ -16,8 +16,10 @@ import {
   type PodNetwork,
   readPodNetworks,
   readRouteTest,
+  type Tunnel,
 } from './flannel.ts'
 import { isNodeReady } from './node.ts'
+import { absolutePath } from '../../host/path.ts'
 
 /**
  * Every host tests its paths to the same few Nodes. That finds a fault on any host, because a test needs both
@@ -53,20 +55,41 @@ const listPeers = async ({ api, nodeName }: K3sContext): Promise<readonly Peer[]
     .map(toPeer)
 
 /** `family` is a suffix for messages, which names the IP family if the cluster has two. */
-type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly port: number; readonly family: string }
+type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly tunnel: Tunnel; readonly family: string }
+
+const SMALL_PACKET_BYTES = 100
+
+/** Checks that packets of the tunnel's full size reach a peer, and otherwise finds the largest that does. */
+const checkPacketSize = async (
+  { host, probes }: K3sContext,
+  { peer, tunnel, family }: Path,
+  ip: string,
+): Promise<CheckResult> => {
+  const mtu = Number(await host.files.text(absolutePath(`/sys/class/net/${tunnel.link}/mtu`)))
+  const passes = (bytes: number): Promise<boolean> => probes.reaches({ ip, port: DISCARD_PORT }, bytes)
+  // A peer that doesn't answer small packets either filters the refusals, so nothing can be measured.
+  if (!(mtu > SMALL_PACKET_BYTES) || (await passes(mtu)) || !(await passes(SMALL_PACKET_BYTES))) return PASSED
+  let [largest, lost] = [SMALL_PACKET_BYTES, mtu]
+  while (lost - largest > 1) {
+    const bytes = Math.floor((largest + lost) / 2)
+    if (await passes(bytes)) largest = bytes
+    else lost = bytes
+  }
+  if (await passes(mtu)) return PASSED
+  const subject = `${peer.name}${family}: ${String(largest)} bytes pass, and pods send ${String(mtu)}`
+  return failed('PodNetworkMtu', { subject })
+}
 
 /**
  * Connects to a peer's address in the pod network: its subnet's first address is on the tunnel interface, and
  * the second on cni0. A refusal is an answer too.
  */
-const checkTunnel = async (
-  { probes }: K3sContext,
-  { peer, subnet, port, family }: Path,
-): Promise<CheckResult> => {
+const checkTunnel = async (context: K3sContext, path: Path): Promise<CheckResult> => {
+  const [{ probes }, { peer, subnet, tunnel, family }] = [context, path]
   const addressAt = (offset: bigint): string => formatIpAddress(subnet.family, subnet.base + offset)
   const answers = async (address: string, to: number): Promise<boolean> =>
     ['open', 'refused'].includes((await probes.dial({ ip: address, port: to })).outcome)
-  if (await answers(addressAt(0n), DISCARD_PORT)) return PASSED
+  if (await answers(addressAt(0n), DISCARD_PORT)) return checkPacketSize(context, path, addressAt(0n))
   const ip = peer.ips.find((one) => one.includes(':') === (subnet.family === 6)) ?? peer.ips[0] ?? ''
   const [direct, ...retries] = await Promise.all([
     probes.dial({ ip, port: KUBELET_PORT }),
@@ -80,7 +103,7 @@ const checkTunnel = async (
     return failed('PeerUnreachable', { subject: `${peer.name}${family}`, evidence, graceMs: NODE_DOWN_MS })
   }
   return failed('PodNetworkBlocked', {
-    subject: `${peer.name} over ${String(port)}/udp${family}`,
+    subject: `${peer.name} over ${String(tunnel.port)}/udp${family}`,
     evidence: `${peer.name} answers at ${ip}, but not at ${addressAt(0n)} in the pod network`,
     graceMs: 10_000,
   })
@@ -100,7 +123,7 @@ const checkPeers = async (
     if (!hasRoute(subnet)) return flannelPartMissing(`the route to the pods of ${peer.name}${suffix}`)
     return network.tunnel === null
       ? PASSED
-      : checkTunnel(context, { peer, subnet, port: network.tunnel.port, family: suffix })
+      : checkTunnel(context, { peer, subnet, tunnel: network.tunnel, family: suffix })
   }
   return worstOf(await Promise.all(peers.map(checkPeer)))
 }

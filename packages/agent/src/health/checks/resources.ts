@@ -5,6 +5,7 @@ import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
 import type { Capacity } from '../probes.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 
 /** The folders that k3s writes to. Each of them may be on a file system of its own. */
 const FOLDERS = [
@@ -61,6 +62,19 @@ export const checkDisk = async (context: HostContext): Promise<CheckResult> => {
     if (evidence !== null) return failed('DiskFull', { subject: folder, evidence, graceMs: 0 })
   }
   return PASSED
+}
+
+/** etcd's default quota. A SQLite datastore of that size is slow, and has stopped being compacted. */
+const MAX_SQLITE_BYTES = 2048 * MIB
+
+/** Checks the size and the compaction of a SQLite datastore. `errors` are those that k3s keeps logging. */
+export const checkSqlite = async ({ host }: HostContext, errors: readonly string[]): Promise<CheckResult> => {
+  const database = await host.files.stat(DATASTORE_PATHS.sqlite)
+  if (database === null) return PASSED
+  const bytes = database.bytes + ((await host.files.stat(DATASTORE_PATHS.sqliteWal))?.bytes ?? 0)
+  const [subject, evidence] = [formatBytes(bytes), errors.find((error) => /^Compact failed/i.test(error))]
+  if (evidence !== undefined) return failed('CompactionFailing', { subject, evidence })
+  return bytes > MAX_SQLITE_BYTES ? failed('DatastoreLarge', { subject }) : PASSED
 }
 
 /** A file system without a fixed number of inodes, such as Btrfs, reports a total of 0 and passes. */

@@ -19,10 +19,13 @@ export const toOsUpdateRow = ({
   osUpdates,
 })
 
-/** The text of a host's REBOOT column. A Drover agent before 0.8.0 doesn't report it. */
+/**
+ * The text of a host's REBOOT column. A Drover agent before 0.8.0 doesn't report it, and without apt or dnf
+ * the lack of a marker proves nothing.
+ */
 export const rebootLabel = ({ rebootPending, osUpdates }: OsUpdateRow): string => {
   if (rebootPending !== undefined) return 'pending'
-  return osUpdates === undefined ? 'unknown' : '-'
+  return osUpdates === undefined || osUpdates.isUnsupported === true ? 'unknown' : '-'
 }
 
 const lastUpdateLabel = ({ osUpdates }: OsUpdateRow, now: number): string => {

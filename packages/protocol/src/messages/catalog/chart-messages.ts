@@ -22,6 +22,9 @@ export const CHART_MESSAGES = {
     'add-on {name} changes from version {from} to {to}, the default of this Drover release',
   'finding.chart-downgrade':
     'add-on {name} goes back from version {from} to {to}, which may not read data that {from} has written',
+  'finding.addon-values': 'this release of Drover changes these values of the add-on {name}: {paths}',
+  'finding.addon-retyped':
+    'these values of the add-on {name} change their type, because Helm now gets quoted words such as "no" as text: {paths}',
   'finding.chart-crds':
     "Helm doesn't upgrade the CRDs in a chart's crds folder, so any that add-on {name} has stay at version {from}. To see the new ones: helm show crds {chart} --version {to}",
   'finding.longhorn-downgrade': "Longhorn can't go back from version {from} to {to}",
@@ -44,6 +47,8 @@ export const CHART_FIXES = {
   'finding.chart-version': "read the chart's upgrade notes before you approve this plan",
   'finding.chart-pin': 'to stay on it, add version: {from} to the add-on',
   'finding.chart-downgrade': "back up the add-on's data before you approve this plan",
+  'finding.addon-values': "to keep one of them, set it in the add-on's values",
+  'finding.addon-retyped': 'for a switch, write true or false without quotes',
   'finding.chart-crds':
     'if the upgrade notes ask for it, first apply them: helm show crds {chart} --version {to} | kubectl apply --server-side --force-conflicts -f -',
   'finding.longhorn-downgrade': 'set version: {from} or a later one',

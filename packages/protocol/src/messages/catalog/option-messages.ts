@@ -16,6 +16,8 @@ export const OPTION_MESSAGES = {
   'spec.option.unknown-component':
     "{field}: {name} isn't a component that k3s bundles. It is passed on, and only disables a manifest file of that name{hint}",
   'spec.option.risky': '{field} is {value}, so {risk}',
+  'spec.option.bad-argument': "{field}: {component} can't parse this value, so k3s won't start: {why}",
+  'spec.option.no-effect': 'these settings have no effect, because {why}: {names}',
   'spec.option.audit-without-policy':
     'audit-log-path records nothing without a policy: add audit-policy-file to kube-apiserver-arg, and the policy to files',
   'spec.option.log-file':

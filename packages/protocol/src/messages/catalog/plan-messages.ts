@@ -119,6 +119,11 @@ export const PLAN_MESSAGES = {
   'finding.sysctl-later':
     'on {host}, {file} sets {sysctl} = {value} at every boot and so overrides {ours}; protect-kernel-defaults needs {want}',
   'finding.no-hash': 'there is no SHA-256 on record for k3s {version} on {arch}',
+  'finding.binary-unlisted':
+    "the k3s binary is the file {name} that {who} imported (SHA-256 {sha256}), and no release's checksums confirm it",
+  'finding.kubeconfigs-stay':
+    'Drover can no longer revoke the personal kubeconfigs of {users}, which work until they expire',
+  'finding.repeated-error': 'k3s keeps logging an error on {host}{others}: {error}',
   'finding.no-sums': "couldn't read the checksums at {url}: {reason}",
   'finding.no-snapshot':
     "{host} didn't take the snapshot of {cluster} planned for {planned} (tries: {tries}): {message}",

@@ -5,6 +5,8 @@ export const ROLLOUT_MESSAGES = {
   'rollout.wave': 'rollout {id} started wave {wave}: {names}',
   'rollout.stopped': 'rollout {id} stopped at {name}: {why}',
   'rollout.stopped.elsewhere': 'rollout {id} stopped at another cluster',
+  'rollout.paused.restore':
+    "rollout {id} is paused, because it was open in the backup that the coordinator's database is from, and may have been cancelled since",
   'rollout.paused': '{who} paused rollout {id}',
   'rollout.resumed': '{who} resumed rollout {id}',
   'rollout.cancelled': '{who} cancelled rollout {id}',
@@ -13,6 +15,7 @@ export const ROLLOUT_MESSAGES = {
   'rollout.done': 'rollout {id} is done',
   'rollout.skipped': 'rollout {id} skipped {name}: {why}',
   'rollout.item.offline': 'unreachable: {hosts}',
+  'rollout.item.not-rebooted': 'unreachable, and not rebooted yet: {hosts}',
   'rollout.item.reconnecting': 'waiting for {hosts} to reconnect',
   'rollout.item.busy': 'waiting for run {run} to end',
   'rollout.item.window': 'waiting for its maintenance window ({window}, {timeZone})',

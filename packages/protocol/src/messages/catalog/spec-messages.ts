@@ -15,6 +15,7 @@ export const SPEC_MESSAGES = {
     "k3s {version}, as approved for {word}: a newer one can't be looked up ({url}: {reason})",
   'spec.version-newer':
     'k3s {version} is newer than {known}, the newest that Drover knows: the spec is checked against the rules for {known}',
+  'spec.secret-suspected': '{place}: {why}',
   'spec.wildcard':
     "k3s {version} leaves {names} out of the certificate of the API, so kubectl can't connect by such a name: it needs {from} or newer, or each name in tlsSans",
 } as const
