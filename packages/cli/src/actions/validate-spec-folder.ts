@@ -67,7 +67,11 @@ const createConflictCheck = (): ((file: string, text: string) => readonly FieldE
 
 /** Checks each spec of a folder without a coordinator, and that no two are for one cluster or name one host. */
 export const validateSpecFolder = async (io: Io, folder: string): Promise<readonly SpecValidation[]> => {
-  const { specs, ignored } = findSpecs(folder)
+  const { specs, ignored, links } = findSpecs(folder)
+  for (const link of links)
+    io.err(
+      `${sanitizeLine(`Ignored, because it is a link to another folder: ${link}. Name it with -f to use its specs`)}\n`,
+    )
   if (ignored.length > 0)
     io.err(`${sanitizeLine(`Ignored, because they aren't specs: ${formatNameList(ignored)}`)}\n`)
   if (specs.length >= MANY_SPECS) io.err(`Checking ${pluralize(specs.length, 'spec')}\n`)

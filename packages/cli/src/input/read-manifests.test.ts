@@ -86,3 +86,14 @@ it("from can't leave the spec's folder, except within the Git repository that th
   for (const name of ['../../private', join(folder, 'private'), 'link'])
     expect(readFrom(name)).toThrow("is outside the spec's Git repository")
 })
+
+const readBytes = (hex: string): string | undefined => {
+  writeFileSync(join(folder, 'data.bin'), Buffer.from(hex, 'hex'))
+  return readManifestFiles('files: [{ from: data.bin }]', folder)['data.bin']
+}
+
+it('under files, UTF-16 text is read, and a binary key is refused even if it starts like UTF-16', () => {
+  expect(readBytes('fffee4000a00')).toBe('ä\n')
+  for (const hex of ['9f86d081884c7d659a2feaa0c55ad015', 'fffed081884c7d659a2feaa0c55a3015'])
+    expect(() => readBytes(hex)).toThrow("isn't UTF-8 or UTF-16 text")
+})

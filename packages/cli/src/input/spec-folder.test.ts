@@ -88,3 +88,11 @@ it.each([
   const { code, text } = await run('apply', join(folderWith({ 'app.yaml': MANIFEST }), file), ...flags)
   expect([code, text]).toEqual([2, expect.stringContaining(message)])
 })
+
+it('a link to another folder is named as ignored', async () => {
+  const folder = folderWith({ 'a.yaml': specOf('a') })
+  symlinkSync(folderWith({ 'b.yaml': specOf('b') }), join(folder, 'west'))
+  expect((await run('validate', folder)).text).toContain(
+    'Ignored, because it is a link to another folder: west',
+  )
+})

@@ -7,8 +7,15 @@ import { CliError, fileErrorText } from '../cli-error.ts'
 import { tryParseJson } from './parse-pasted-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
 
-/** `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. */
-export type SpecFolder = { readonly specs: readonly string[]; readonly ignored: readonly string[] }
+/**
+ * `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. `links` are the
+ * links to other folders, which aren't searched.
+ */
+export type SpecFolder = {
+  readonly specs: readonly string[]
+  readonly ignored: readonly string[]
+  readonly links: readonly string[]
+}
 
 /** Four times the largest spec. A larger file is never read. */
 const MAX_READ_BYTES = 1_048_576
@@ -39,9 +46,9 @@ const tooLargeError = (folder: string): CliError =>
   })
 
 /** Links to folders aren't followed, because they can form a loop. */
-const listFiles = (top: string): readonly string[] => {
+const listFiles = (top: string): { readonly files: readonly string[]; readonly links: readonly string[] } => {
   if (realPathOf(top) === parse(resolve(top)).root) throw tooLargeError(top)
-  const [folders, files]: [string[], string[]] = [[top], []]
+  const [folders, files, links]: [string[], string[], string[]] = [[top], [], []]
   let count = 0
   for (const folder of folders) {
     const entries = readFolder(folder).filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
@@ -50,10 +57,12 @@ const listFiles = (top: string): readonly string[] => {
     for (const entry of entries) {
       const path = join(folder, entry.name)
       if (entry.isDirectory()) folders.push(path)
-      else if (/\.(?:ya?ml|json)$/i.test(entry.name) && !isFolder(path)) files.push(path)
+      else if (entry.isSymbolicLink() && isFolder(path)) links.push(path)
+      else if (/\.(?:ya?ml|json)$/i.test(entry.name)) files.push(path)
     }
   }
-  return files
+  const searched = new Set(links.length === 0 ? [] : folders.map(realPathOf))
+  return { files, links: links.filter((link) => !searched.has(realPathOf(link))) }
 }
 
 const realPathOf = (path: string): string => {
@@ -107,12 +116,11 @@ const kindOf = (path: string, text: string | null): Kind => {
 
 /** Finds the specs in a folder and its subfolders. Throws if there are none. */
 export const findSpecs = (folder: string): SpecFolder => {
-  const files = listFiles(folder)
-    .toSorted(compareNames)
-    .map((path) => {
-      const text = readText(path)
-      return { path, real: realPathOf(path), text, kind: kindOf(path, text) }
-    })
+  const { files: paths, links } = listFiles(folder)
+  const files = paths.toSorted(compareNames).map((path) => {
+    const text = readText(path)
+    return { path, real: realPathOf(path), text, kind: kindOf(path, text) }
+  })
   const named = new Set(
     files.flatMap(({ path, real, text, kind }) =>
       filesNamedIn(kind === 'spec' ? (text ?? '') : '')
@@ -127,5 +135,5 @@ export const findSpecs = (folder: string): SpecFolder => {
     throw new CliError(2, `there are no specs in the folder ${folder}`, {
       remedy: 'A spec is a .yaml file with a line such as cluster: home. To get one: drover get spec CLUSTER',
     })
-  return { specs, ignored: pathsOf('other') }
+  return { specs, ignored: pathsOf('other'), links }
 }

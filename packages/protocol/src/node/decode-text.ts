@@ -26,3 +26,16 @@ export const decodeText = (bytes: Uint8Array): string => {
     return new TextDecoder('windows-1252').decode(bytes)
   }
 }
+
+/** Like `decodeText`, but returns null instead of guessing, so that a binary file isn't converted. */
+export const decodeUnicodeText = (bytes: Uint8Array): string | null => {
+  const encoding = encodingOf(bytes)
+  try {
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    // Nearly any bytes are valid UTF-16. Text in any language has line ends, spaces or ASCII punctuation.
+    const ascii = text.replaceAll(/[^\t\n\r -~]/g, '').length
+    return encoding === 'utf-8' || ascii * 4 >= text.length ? text : null
+  } catch {
+    return null
+  }
+}

@@ -62,7 +62,7 @@ it('reads values as Helm does, in the spec and in a file', () => {
 it.each([
   ['a: 1\nb: [', /line 2: /],
   ['- a', /must be keys with values/],
-  ['password: hunter2hunter2', /secret/],
+  [`token: K10${'a'.repeat(64)}::server:x`, /secret/],
 ])('refuses the values file %j at the line that names it', (text, reason) => {
   expect(parseSpec(specWith(`${WEB}, values: v.yaml`), null, { 'v.yaml': text }).faults).toMatchObject([
     { line: 10, reason: expect.stringMatching(reason) as string },

@@ -89,12 +89,11 @@ it.each([
     'files.0.content',
     'registerNode',
   ],
-  [`files: [{ path: ${PATH}, content: "client-key-data: hunter2AbC9" }]`, 'files.0.content', 'secret set'],
   ['registries:\n  auths:\n    a.lan:\n      password: @hunter2', '', 'secret set'],
   ['registries: {}\noptions: { private-registry: /srv/r.yaml }', 'registries', 'private-registry'],
 ])('%s is refused', (text, path, hint) => {
   const { faults } = parseSpec(`${HEAD}${text}`, null, {
-    'login.yaml': 'a:\n  token: hunter2\n',
+    'login.yaml': `a:\n  token: K10${'a'.repeat(64)}::server:hunter2\n`,
     binary: 'a\0',
   })
   expect(faults.map((fault) => fault.path)).toEqual([path])

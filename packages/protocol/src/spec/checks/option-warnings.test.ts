@@ -2,8 +2,10 @@ import { validSpecReplacing } from '@drover/test/kit/builders/spec-errors.ts'
 import { expect, it } from 'vitest'
 import { checkSpecOffline } from '../check-offline.ts'
 
-const warningsFor = (lines: string): readonly string[] => {
-  const { errors, remarks } = checkSpecOffline(validSpecReplacing('options: { disable: [traefik] }', lines))
+const warningsFor = (lines: string, datastore = 'etcd'): readonly string[] => {
+  const { errors, remarks } = checkSpecOffline(
+    validSpecReplacing('options: { disable: [traefik] }', lines).replace('sqlite', datastore),
+  )
   return [...errors.map(({ reason }) => `error: ${reason}`), ...remarks.map(({ message }) => message)]
 }
 
@@ -47,4 +49,30 @@ it.each([
   'options: { write-kubeconfig-mode: "0640", https-listen-port: 6443, etcd-arg: [auto-compaction-mode=periodic] }',
 ])('accepts %s without a warning', (lines) => {
   expect(warningsFor(lines)).toEqual([])
+})
+
+it.each([
+  [
+    'kube-controller-manager-arg: [cluster-signing-duration=30d]',
+    /can't parse .*cluster-signing-duration must be a duration/,
+  ],
+  ['kubelet-arg: [max-open-files=many]', /can't parse .*max-open-files must be a whole number/],
+  ['kubelet-arg: ["eviction-hard=memory.available=100MB"]', /can't parse .*eviction-hard must be a list/],
+  ['etcd-arg: [snapshot-count=5]', /because the datastore is SQLite: etcd-arg:snapshot-count$/],
+  ['etcd-s3-bucket: b, etcd-s3-folder: f', /no effect, because .*: etcd-s3-bucket, etcd-s3-folder$/],
+  [
+    'disable-kube-proxy: true, kube-proxy-arg: [proxy-mode=ipvs]',
+    /because disable-kube-proxy is set: kube-proxy-arg:proxy-mode$/,
+  ],
+  ['disable: [servicelb], servicelb-namespace: lb', /because servicelb is disabled/],
+])('warns of %s', (options, warning) => {
+  expect(warningsFor(`options: { ${options} }`, 'sqlite')).toContainEqual(expect.stringMatching(warning))
+})
+
+it('values that the components parse get no warning', () => {
+  const kubelet =
+    'sync-frequency=1m30s, "eviction-hard=memory.available<5%,nodefs.available<1Gi", "system-reserved=cpu=200m,memory=1Gi", pod-max-pids=-1'
+  expect(
+    warningsFor(`options: { kubelet-arg: [${kubelet}], kube-apiserver-arg: [min-request-timeout=300] }`),
+  ).toEqual([])
 })

@@ -16,6 +16,9 @@ import {
 } from '../options/options.ts'
 import { OWNED_OPTION_NAMES } from '../options/owned-options.ts'
 import { riskOf } from '../options/risky-options.ts'
+import { likelyTypeOf, typeMismatchOf } from '../options/argument-types.ts'
+import { hasSecretSyntax } from '../../secrets/references.ts'
+import { ineffectiveOptionWarningsOf } from './ineffective-options.ts'
 
 /** Ends a warning about an unknown name with the nearest known one, if any is near. */
 const suggestion = (name: string, known: readonly string[]): string => {
@@ -54,6 +57,13 @@ const unknownArgs = ({ field, name, text }: Item, component: string): readonly M
     )
 }
 
+const unparsableArgs = ({ field, name, text }: Item, component: string): readonly Message[] => {
+  const { flag, value } = parseSetting(name, text)
+  if (flag === null || hasSecretSyntax(value) || COMPONENT_FLAGS[name]?.includes(flag) !== true) return []
+  const why = typeMismatchOf(likelyTypeOf(name, flag), flag, value)
+  return why === null ? [] : [createMessage('spec.option.bad-argument', { field, component, why })]
+}
+
 /** What people mean by words under `disable` that k3s doesn't know. */
 const MEANT_BY_DISABLE: ReadonlyMap<string, string> = new Map([
   ['flannel', 'network.flannel: none'],
@@ -89,6 +99,7 @@ const warningsIn = (section: OptionSection, version: string): readonly Message[]
       ...(option.component === undefined
         ? unknownWord({ field, name, text }, option)
         : unknownArgs({ field, name, text }, option.component)),
+      ...unparsableArgs({ field, name, text }, option.component ?? ''),
       ...risks({ field, name, text }),
     ])
   })
@@ -119,4 +130,5 @@ export const optionWarningsOf = (spec: ClusterSpec): readonly Message[] =>
   [
     ...optionSectionsOf(spec).flatMap((section) => warningsIn(section, spec.k3s.version)),
     ...incompleteOptions(spec),
+    ...ineffectiveOptionWarningsOf(spec),
   ].slice(0, MAX_WARNINGS)

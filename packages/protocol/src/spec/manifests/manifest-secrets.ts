@@ -1,7 +1,7 @@
 import { findSecretReferences, hasMalformedReference } from '../../secrets/references.ts'
 import { findYamlSecretReferences } from '../../secrets/substitute.ts'
 import { fieldAt, type KubeObject } from './manifest-objects.ts'
-import { exemptionsIn, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
+import { cluesOf, exemptionsIn, scanComments, scanValue } from '../secrets/scan-for-secrets.ts'
 import {
   commentSecretReason,
   literalKubernetesSecretReason,
@@ -10,6 +10,7 @@ import {
   REFERENCE_IN_KEY,
 } from '../secrets/secret-reasons.ts'
 import { type FoundString, stringsIn } from '../secrets/strings-in.ts'
+import type { SecretGuess } from '../secrets/secret-warnings.ts'
 
 const MAY_REFER = /\$\{+ *secret/i
 
@@ -57,24 +58,32 @@ const hasLiteralData = ({ kind, fields }: KubeObject, isExempt: (piece: string) 
   return ![...valuesOf(fieldAt(fields, 'data')), ...(hasReference ? [] : texts)].every(isExempt)
 }
 
-const literalError = (object: KubeObject): string | undefined => {
-  const { kind, name, fields, text } = object
-  // The schemas of CRDs are large, and describe secrets with examples.
-  if (kind === 'CustomResourceDefinition') return undefined
-  const isExempt = exemptionsIn(text)
-  if (hasLiteralData(object, isExempt)) return literalKubernetesSecretReason(name)
-  const [suspect] = scanValue(fields, isExempt)
-  if (suspect !== undefined)
-    return literalSecretReason(suspect, ` at ${suspect.path.join('.')} of ${kind} ${name}`)
-  const comment = scanComments(text, isExempt)
-  return comment === null ? undefined : commentSecretReason(comment, ` in ${kind} ${name}`)
-}
+const errorOf = (object: KubeObject): string | undefined =>
+  referenceError(object) ??
+  (hasLiteralData(object, exemptionsIn(object.text)) ? literalKubernetesSecretReason(object.name) : undefined)
 
-/** Returns why a manifest's secrets, or its references to them, aren't allowed. Null if they are. */
+/** Returns why a manifest's Secrets, or its references to named secrets, aren't allowed. Null if they are. */
 export const manifestSecretError = (objects: readonly KubeObject[]): string | null => {
   for (const object of objects) {
-    const error = referenceError(object) ?? literalError(object)
+    const error = errorOf(object)
     if (error !== undefined) return error
   }
   return null
 }
+
+/** Returns the first thing in each object that looks like a secret. */
+export const manifestSecretGuesses = (objects: readonly KubeObject[]): readonly SecretGuess[] =>
+  objects.flatMap(({ kind, name, fields, text }) => {
+    // The schemas of CRDs are large, and describe secrets with examples.
+    if (kind === 'CustomResourceDefinition') return []
+    const isExempt = exemptionsIn(text)
+    const [suspect] = scanValue(fields, isExempt)
+    if (suspect !== undefined) {
+      const reason = literalSecretReason(suspect, ` at ${suspect.path.join('.')} of ${kind} ${name}`)
+      return [{ reason, clues: cluesOf(suspect) }]
+    }
+    const comment = scanComments(text, isExempt)
+    return comment === null
+      ? []
+      : [{ reason: commentSecretReason(comment, ` in ${kind} ${name}`), clues: cluesOf(comment) }]
+  })

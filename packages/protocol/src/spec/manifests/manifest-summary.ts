@@ -3,8 +3,9 @@ import { textDigest } from '../../text/text-digest.ts'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseYamlLeniently } from './manifest-yaml.ts'
-import { manifestSecretError } from './manifest-secrets.ts'
+import { manifestSecretError, manifestSecretGuesses } from './manifest-secrets.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
+import type { SecretGuess } from '../secrets/secret-warnings.ts'
 
 /** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
 type ManifestFile = { readonly suffix: string; readonly text: string; readonly sha256: string }
@@ -58,6 +59,7 @@ export type ManifestSummary = {
   readonly fault: string | null
   /** Why its secrets, or its references to named secrets, aren't allowed. */
   readonly secretError: string | null
+  readonly secretGuesses: readonly SecretGuess[]
   readonly files: readonly ManifestFile[]
   readonly ports: readonly ManifestPort[]
   /** The kind and name of each object whose deletion destroys data. */
@@ -76,6 +78,7 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
   return {
     fault: read.fault,
     secretError: manifestSecretError(objects),
+    secretGuesses: manifestSecretGuesses(objects),
     files: manifestFiles(objects),
     ports: manifestPorts(objects),
     dataObjects: objects

@@ -25,7 +25,8 @@ const normalizeList = (option: K3sOption, value: unknown): unknown => {
 }
 
 const normalizeText = (option: K3sOption, value: unknown, source: string | null): unknown => {
-  if (option.type === 'list') return normalizeList(option, value)
+  if (option.type === 'list')
+    return normalizeList(option, typeof value === 'number' ? (source ?? String(value)) : value)
   const text = source ?? value
   return typeof text === 'string' ? normalizeChoice(option, text.replace(/^0o(?=[0-7]{3}$)/, '0')) : text
 }

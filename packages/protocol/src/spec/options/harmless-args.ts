@@ -1,5 +1,6 @@
 // The component arguments that an operator may approve, each with the pattern of its harmless values. None
 // runs a program, writes outside k3s's folders and logs, or weakens authentication or authorization.
+import { BOOLEAN, DURATION, INTEGER, typeMismatchOf } from './argument-types.ts'
 
 const count = /^\d{1,6}$/
 const duration = /^\d{1,6}(?:ms|s|m|h)(?:\d{1,2}(?:s|m))?$/
@@ -156,12 +157,10 @@ export const harmlessValuesOf = (option: string, name: string): RegExp | undefin
   return Object.hasOwn(args, name) ? args[name] : undefined
 }
 
-const BOOLEAN = { valid: /^(?:true|false|[tf01])$/i, text: 'true or false', example: 'false' }
-
 /** What a component can parse at all, for the flags whose pattern implies their type. */
 const TYPES = new Map([
-  [count, { valid: /^-?\d+$/, text: 'a whole number', example: '100' }],
-  [duration, { valid: /^(?:0|(?:[\d.]+(?:[nuµm]?s|m|h))+)$/, text: 'a duration', example: '30s' }],
+  [count, INTEGER],
+  [duration, DURATION],
   [flag, BOOLEAN],
   [off, BOOLEAN],
 ])
@@ -169,8 +168,5 @@ const TYPES = new Map([
 /** Returns why a component couldn't parse a flag's value, or null if it could or the type isn't known. */
 export const argTypeError = (option: string, name: string, value: string): string | null => {
   const pattern = harmlessValuesOf(option, name)
-  const type = pattern === undefined ? undefined : TYPES.get(pattern)
-  return type === undefined || type.valid.test(value)
-    ? null
-    : `${name} must be ${type.text}, such as ${name}=${type.example}`
+  return typeMismatchOf(pattern && TYPES.get(pattern), name, value)
 }

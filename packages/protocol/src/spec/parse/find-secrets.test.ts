@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from './parse-spec.ts'
+import { formatMessage } from '../../messages/format-message.ts'
 
 const BASE = 'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [one] }\n'
 const VALUE = 'Hunter2Hunter2'
@@ -21,8 +22,15 @@ const inline = (kind: string, rest: string): Case =>
 const file = (content: string): Case =>
   spec(`files:\n  - { path: /etc/rancher/k3s/extra.conf, content: ${JSON.stringify(content)} }`)
 
-const errorsOf = (given: Case) =>
-  parseSpec(`${BASE}${given.spec}\n`, null, { 'a.yaml': given.file ?? '' }).faults
+const parse = (given: Case) => parseSpec(`${BASE}${given.spec}\n`, null, { 'a.yaml': given.file ?? '' })
+const errorsOf = (given: Case) => parse(given).faults
+const warningsOf = (given: Case) => {
+  const parsed = parse(given)
+  const notes = parsed.spec === null ? [] : parsed.notes
+  return notes
+    .filter(({ said }) => said.code === 'spec.secret-suspected')
+    .map(({ said }) => formatMessage(said))
+}
 
 describe('what is no secret', () => {
   it.each([
@@ -37,6 +45,7 @@ describe('what is no secret', () => {
     values(`{ adminPassword: "$2y$10$${'a1'.repeat(26)}", digest: "sha256:${'a1'.repeat(32)}" }`),
     values('{ password: "${secret:db}", url: "postgres://app:${secret:db}@db/app", note: "$${secret: x" }'),
     values('\n      token: public1234 # not a secret'),
+    values('{ password: "{CAMERA_PASSWORD}", url: "rtsp://me:{CAMERA_PASSWORD}@cam/main" }'),
     spec(
       'options: { kube-apiserver-arg: [service-account-max-token-expiration=24h, enable-bootstrap-token-auth=true] }',
     ),
@@ -53,10 +62,24 @@ describe('what is no secret', () => {
       'data:\n  run.sh: |\n    TOKEN=$(cat /token)\n    password = read_password()\n    : ${secret:-x}',
     ),
     manifest('ConfigMap', 'data: { ca.crt: "-----BEGIN CERTIFICATE-----\\nMIIBdzCCAR2gAwIBAgIBADAK" }'),
-  ])('passes: %j', (given) => expect(errorsOf(given)).toEqual([]))
+  ])('passes: %j', (given) => expect([errorsOf(given), warningsOf(given)]).toEqual([[], []]))
 })
 
 describe('a secret in a spec', () => {
+  it.each([
+    spec(`registries: { configs: { example.com: { auth: { username: me, password: ${VALUE} } } } }`),
+    spec(`options: { etcd-s3-secret-key: ${VALUE} }`),
+    file(`${PEM_HEADER}\n${VALUE}\n`),
+    values(`{ token: "${K3S_TOKEN}" }`),
+    manifest('Secret', `stringData: { a: ${VALUE} }`),
+    manifest('Secret', `data: { a: ${VALUE} }`),
+    spec(`tlsSans: ["https://me:${VALUE}@example.com"]`),
+  ])('that is certain, or in an invalid field, is refused without being repeated: %j', (given) => {
+    const errors = errorsOf(given)
+    expect(errors).toMatchObject([{ reason: expect.stringContaining('drover secret set') as string }])
+    expect(JSON.stringify(errors)).not.toContain(VALUE)
+  })
+
   it.each([
     values(`{ grafana: { adminPassword: ${VALUE} } }`),
     values(`{ env: [{ name: CF_DNS_API_TOKEN, value: ${VALUE} }] }`),
@@ -65,35 +88,28 @@ describe('a secret in a spec', () => {
     values(`{ args: ["--db-password=${VALUE}"] }`),
     values(`{ slack_api_url: "https://hooks.slack.com/services/T000/B000/${VALUE}" }`),
     spec(`addons: [{ name: traefik, chart: "https://me:${VALUE}@example.com/t.tgz" }]`),
-    spec(`registries: { configs: { example.com: { auth: { username: me, password: ${VALUE} } } } }`),
-    spec(`options: { etcd-s3-secret-key: ${VALUE} }`),
     spec(`# token: ${K3S_TOKEN}`),
     spec(`snapshots: false # old password: ${VALUE}`),
+    file(`client-key-data: ${VALUE}`),
     file(`[registry]\n  password = "${VALUE}"\n`),
-    file(`${PEM_HEADER}\n${VALUE}\n`),
-    manifest('Secret', `stringData: { a: ${VALUE} }`),
-    manifest('Secret', `data: { a: ${VALUE} }`),
     manifest('Secret', `stringData: { a: "\${secret:a}", password: ${VALUE} }`),
     manifest('ConfigMap', `data: { k: "${PEM_HEADER}${VALUE}" }`),
     manifest('ConfigMap', `data: { k: "${K3S_TOKEN}" }`),
     manifest('ConfigMap', `# ${K3S_TOKEN}`),
     manifest('HelmChart', `spec:\n  valuesContent: |\n    password: ${VALUE}`),
     inline('Pod', `env: [{ name: DB_PASSWORD, value: ${VALUE} }]`),
-  ])('is refused without being repeated: %j', (given) => {
-    const errors = errorsOf(given)
-    expect(errors).toMatchObject([{ reason: expect.stringContaining('drover secret set') as string }])
-    expect(JSON.stringify(errors)).not.toContain(VALUE)
+  ])('that is a guess gets a warning without being repeated: %j', (given) => {
+    expect(warningsOf(given)).toEqual([expect.stringContaining('drover secret set')])
+    expect(warningsOf(given).join('')).not.toContain(VALUE)
   })
 
-  it('is reported with its line, its path and a name to store it under', () => {
-    expect(errorsOf(values('\n      db:\n        adminPassword: 123456'))).toMatchObject([
-      {
-        path: 'addons.0.values.db.adminPassword',
-        line: 8,
-        reason: expect.stringMatching(
-          /"\$\{secret:admin-password\}".*drover secret set admin-password$/,
-        ) as string,
-      },
+  it.each([
+    [values('\n      db:\n        adminPassword: 123456'), 'line 8 of the spec'],
+    [{ ...values('a.yaml'), file: 'port: 123456\ndb:\n  adminPassword: 123456\n' }, 'line 3 of a.yaml'],
+    [manifest('ConfigMap', 'data:\n  adminPassword: "123456"'), 'line 5 of a.yaml'],
+  ])('is reported with its file, its line and a name to store it under', (given, place) => {
+    expect(warningsOf(given)).toEqual([
+      expect.stringMatching(`^${place}: .*drover secret set admin-password$`),
     ])
   })
 })

@@ -9,8 +9,9 @@ import {
 } from '../errors/spec-error.ts'
 import { fieldAt } from '../manifests/manifest-objects.ts'
 import {
+  cluesOf,
   exemptionsIn,
-  type IsExempt,
+  type LocatedSuspect,
   scanComments,
   scanText,
   scanValue,
@@ -24,6 +25,8 @@ import {
   UNSUPPORTED_REFERENCE,
 } from '../secrets/secret-reasons.ts'
 import { stringsIn } from '../secrets/strings-in.ts'
+import type { SecretGuess } from '../secrets/secret-warnings.ts'
+import type { SpecFiles } from './inline-files.ts'
 
 const ACCEPTS_REFERENCES =
   /^(?:(?:options|serverOptions|agentOptions|nodes\..+\.options)\.(?!(?:agent-)?token$)|registries\.|files\.\d+\.content$|addons\.\d+\.(?:values\.|auth\.(?:username|password)$))/
@@ -50,34 +53,57 @@ const referenceIssues = (spec: unknown): readonly SpecIssue[] =>
     return acceptsReferences(path) ? [] : [{ path, reason: UNSUPPORTED_REFERENCE }]
   })
 
-const literalIssues = (spec: unknown, isExempt: IsExempt): readonly SpecIssue[] =>
-  scanValue(spec, isExempt, isManifest).map(({ path, ...suspect }) => ({
-    path,
-    reason: acceptsReferences(path) ? literalSecretReason(suspect) : misplacedSecretReason(suspect),
-  }))
+/** Outside of a chart's values, Drover knows what a field with such a name holds. */
+const isSecretField = (path: SpecPath): boolean =>
+  !(path[0] === 'addons' && path[2] === 'values') &&
+  /token|passw|secret|private-?key|credential/i.test(String(path.at(-1)))
+
+const issueOf = ({ path, ...suspect }: LocatedSuspect): SpecIssue => ({
+  path,
+  reason: acceptsReferences(path) ? literalSecretReason(suspect) : misplacedSecretReason(suspect),
+})
+
+export type FoundSecrets = {
+  /** Wrong references, and what is certainly a secret. */
+  readonly errors: readonly FieldError[]
+  /** What only looks like a secret. That never refuses a spec. */
+  readonly guesses: readonly SecretGuess[]
+}
 
 /**
  * Finds secrets, and wrong references to named secrets, in a spec that isn't validated yet, because other
- * errors would quote them. `value` has the contents of the spec's files. The errors never include a value.
- * Manifests are checked later, with their other errors.
+ * errors would quote them. `value` has the contents of the spec's files. Manifests are checked later, with
+ * their other errors.
  */
-export const findSecrets = (source: YamlSource, text: string, value: unknown): readonly FieldError[] => {
-  const isExempt = exemptionsIn([text, ...new Set(textsOf(value, 'files', 'content'))].join('\n'))
-  const issues = [...referenceIssues(value), ...literalIssues(value, isExempt)]
-  if (issues.length > 0) return locateIssues(source, issues.slice(0, MAX_SPEC_ERRORS))
+export const findSecrets = (
+  source: YamlSource,
+  text: string,
+  { value, files }: { readonly value: unknown; readonly files: SpecFiles },
+): FoundSecrets => {
+  const contents = new Set([...textsOf(value, 'files', 'content'), ...Object.values(files)])
+  const isExempt = exemptionsIn([text, ...contents].join('\n'))
+  const suspects = scanValue(value, isExempt, isManifest)
+  const certain = suspects.filter(({ isCertain, path }) => isCertain === true || isSecretField(path))
   const comment = scanComments(text, isExempt)
-  return comment === null
-    ? []
-    : [
-        {
-          path: '',
-          line: comment.line,
-          column: 1,
-          value: null,
-          reason: commentSecretReason(comment),
-          nearest: null,
-        },
-      ]
+  return {
+    errors: locateIssues(
+      source,
+      [...referenceIssues(value), ...certain.map(issueOf)].slice(0, MAX_SPEC_ERRORS),
+    ),
+    guesses: [
+      ...suspects.map((suspect) => ({ reason: issueOf(suspect).reason, clues: cluesOf(suspect) })),
+      ...(comment === null ? [] : [{ reason: commentSecretReason(comment), clues: cluesOf(comment) }]),
+    ],
+  }
+}
+
+/** Replaces an error that would quote what looks like a secret. */
+export const withoutGuessedSecret = (guesses: readonly SecretGuess[], error: FieldError): FieldError => {
+  // An error shortens a long value.
+  const quoted = guesses.find(({ clues: [piece = ''] }) =>
+    `${error.value ?? ''} ${error.reason}`.includes(piece.slice(0, 8)),
+  )
+  return quoted === undefined ? error : { ...error, value: null, reason: quoted.reason }
 }
 
 /** A password often starts with a character that YAML reserves, and the syntax error would then quote it. */

@@ -9,7 +9,7 @@ import { cniWarningsOf } from '../checks/cni.ts'
 import { specWarningsOf } from '../checks/spec-warnings.ts'
 import { fileWarningsOf } from '../checks/files.ts'
 import { registryWarningsOf } from '../checks/registries.ts'
-import { findSecrets, withoutQuotedSecret } from './find-secrets.ts'
+import { findSecrets, withoutGuessedSecret, withoutQuotedSecret } from './find-secrets.ts'
 import { normalizeSpec } from '../normalize/normalize-spec.ts'
 import { normalizationNotes } from '../normalize/normalization-notes.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
@@ -18,6 +18,8 @@ import type { FoundRelease, ReleaseChoice } from '../release/choose-release.ts'
 import { type VersionAliasQuery, versionAliasIn, withK3sVersion } from '../release/version-alias.ts'
 import { schemaErrors } from './schema-errors.ts'
 import { type SpecFiles, inlineSpecFiles } from './inline-files.ts'
+import { validateManifest } from '../manifests/manifest-summary.ts'
+import { secretWarningsOf } from '../secrets/secret-warnings.ts'
 
 /**
  * The result of parsing a spec. If valid: the spec, notes on normalized fields, and its version alias, if
@@ -123,8 +125,18 @@ const read = (
   const unreadable = expandChartFields(source.doc, files)
   if (unreadable.length > 0) return refused(locateIssues(source, unreadable))
   const normalized = withFileContents(valueOf(source), files)
-  const secrets = findSecrets(source, text, normalized.value)
-  return secrets.length > 0 ? refused(secrets) : validateWithRelease(source, normalized, release)
+  const { errors, guesses } = findSecrets(source, text, { value: normalized.value, files })
+  if (errors.length > 0) return refused(errors)
+  const parsed = validateWithRelease(source, normalized, release)
+  if (parsed.spec === null)
+    return { ...parsed, faults: parsed.faults.map((error) => withoutGuessedSecret(guesses, error)) }
+  const inManifests = (parsed.spec.addons ?? []).flatMap(({ manifest }) =>
+    manifest === undefined ? [] : validateManifest(manifest).secretGuesses,
+  )
+  return {
+    ...parsed,
+    notes: [...parsed.notes, ...secretWarningsOf([...guesses, ...inManifests], text, files)],
+  }
 }
 
 /**

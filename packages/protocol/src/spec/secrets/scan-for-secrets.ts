@@ -3,10 +3,21 @@ import { hasHarmlessValues, isLiteral, isSecretAssignment, MAY_NAME_SECRET } fro
 
 /**
  * Something that looks like a secret. `what` describes it without its value, and `key` is what it is assigned
- * to.
+ * to. `piece` is the text itself, by which its line is found. `isCertain` means that it is no guess.
  */
-export type Suspect = { readonly what: string; readonly key: string | null }
+export type Suspect = {
+  readonly what: string
+  readonly key: string | null
+  readonly piece: string
+  readonly isCertain?: boolean
+}
 export type LocatedSuspect = Suspect & { readonly path: readonly (string | number)[] }
+
+/** Returns the pieces by which a suspect's line is found. */
+export const cluesOf = ({ piece, key }: Suspect): readonly string[] => [
+  piece.trim().split('\n', 1).join(''),
+  ...(key === null ? [] : [key]),
+]
 
 /** A comment with which the user says that a line has no secret. */
 export const NOT_A_SECRET = '# not a secret'
@@ -35,7 +46,7 @@ const isSetting = (line: string, { 0: found, 2: separator, 5: bare, index }: Reg
   STARTS_LINE.test(line.slice(0, index)) &&
   (bare === undefined || (/^[:=]/.test(separator ?? '') && line.slice(index + found.length).trim() === ''))
 
-const assignedKeyIn = (line: string, isExempt: IsExempt): string | undefined =>
+const assignmentIn = (line: string, isExempt: IsExempt): RegExpExecArray | undefined =>
   [...line.matchAll(ASSIGNMENT)].find((found) => {
     const [, key = '', , double, single, bare = ''] = found
     const value = double ?? single ?? bare
@@ -45,7 +56,7 @@ const assignedKeyIn = (line: string, isExempt: IsExempt): string | undefined =>
       (isCertain || (isUnlikeWord(value) && !CODE.test(bare))) &&
       !isExempt(value)
     )
-  })?.[1]
+  })
 
 const MAX_LINE_LENGTH = 2000
 
@@ -53,15 +64,17 @@ const suspectInLine = (line: string, isExempt: IsExempt): Suspect | null => {
   const isComment = /^\s*#/.test(line)
   const isReal = (password: string): boolean =>
     isLiteral(password) && !(isComment && EXAMPLE_PASSWORD.test(password)) && !isExempt(password)
-  if (urlPasswordsIn(line).some(isReal)) return { what: 'a password in a URL', key: null }
-  const key = MAY_NAME_SECRET.test(line) ? assignedKeyIn(line.slice(0, MAX_LINE_LENGTH), isExempt) : undefined
-  return key === undefined ? null : { what: `the value of ${key}`, key }
+  const password = urlPasswordsIn(line).find(isReal)
+  if (password !== undefined) return { what: 'a password in a URL', key: null, piece: password }
+  const [piece, key] =
+    (MAY_NAME_SECRET.test(line) ? assignmentIn(line.slice(0, MAX_LINE_LENGTH), isExempt) : undefined) ?? []
+  return piece === undefined || key === undefined ? null : { what: `the value of ${key}`, key, piece }
 }
 
 /** Finds the first secret in a string, a comment or a file of any format. */
 export const scanText = (text: string, isExempt: IsExempt): Suspect | null => {
   const format = secretFormatIn(text)
-  if (format !== null && !isExempt(text)) return { what: format, key: null }
+  if (format !== null && !isExempt(text)) return { ...format, key: null }
   for (const line of text.split('\n')) {
     const suspect = suspectInLine(line, isExempt)
     if (suspect !== null) return suspect
@@ -96,7 +109,12 @@ const suspectInField = (key: string | null, value: unknown, isExempt: IsExempt):
   if (typeof value !== 'string' && typeof value !== 'number') return null
   const text = String(value)
   if (key !== null && isSecretAssignment(key, text) && !isExempt(text))
-    return { what: `the value of ${key}`, key }
+    return {
+      what: `the value of ${key}`,
+      key,
+      piece: text,
+      isCertain: secretFormatIn(text)?.isCertain === true,
+    }
   const suspect = scanText(text, isExempt)
   return suspect === null ? null : { ...suspect, key: suspect.key ?? key }
 }

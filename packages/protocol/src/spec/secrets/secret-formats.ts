@@ -21,9 +21,19 @@ const FORMATS: readonly (readonly [what: string, pattern: RegExp])[] = [
 
 const URL_LOGIN = /:\/\/[^\s:/@"']{0,128}:([^\s/@"']{1,256})@/g
 
+/** Nothing but a secret has one of the first forms, so these are no guess. */
+const CERTAIN_FORMATS = FORMATS.slice(0, 3)
+
+export type FoundFormat = { readonly what: string; readonly piece: string; readonly isCertain: boolean }
+
 /** Says what kind of secret a text has by its form, or returns null. */
-export const secretFormatIn = (text: string): string | null =>
-  text.length < 16 ? null : (FORMATS.find(([, pattern]) => pattern.test(text))?.[0] ?? null)
+export const secretFormatIn = (text: string): FoundFormat | null => {
+  for (const format of text.length < 16 ? [] : FORMATS) {
+    const [piece] = format[1].exec(text) ?? []
+    if (piece !== undefined) return { what: format[0], piece, isCertain: CERTAIN_FORMATS.includes(format) }
+  }
+  return null
+}
 
 export const urlPasswordsIn = (text: string): readonly string[] =>
   text.includes('@') ? [...text.matchAll(URL_LOGIN)].map(([, password = '']) => password) : []

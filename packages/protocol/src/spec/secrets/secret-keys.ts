@@ -23,7 +23,7 @@ const HARMLESS_PARENT =
 const NOT_A_VALUE: readonly RegExp[] = [
   /^(?:true|false|yes|no|on|off|none|nil|null|auto|enabled|disabled|optional|required|string|[\W_]*|x{3,}|\d{1,3}|\d+[smhd])$/i,
   // References, templates and placeholders.
-  /\$[{(]|\{\{|^\$(?:[A-Z_][A-Z\d_]*|\d|__\w+\{.*|[\w-]+[.:][\w.:-]+)$|^<.*>$|^%.*%$|^__\w+__$/,
+  /\$[{(]|\{\{|^\$(?:[A-Z_][A-Z\d_]*|\d|__\w+\{.*|[\w-]+[.:][\w.:-]+)$|^<.*>$|^%.*%$|^\{[A-Za-z_][\w.-]*\}$|^__\w+__$/,
   /^(?:vault|env|file|secret|ref\+\w+|op|https?|arn):|^ENC\[|^[.~]?\/[\w./-]*$/,
   // Password hashes and certificates.
   /^\$(?:2[abxy]|[156y]|apr1|argon2\w+|scrypt|pbkdf2[\w-]*)\$|^\{S?SHA\d*\}|^sha\d+:|^-----BEGIN (?:CERT|PUBLIC)/,
