@@ -20,6 +20,7 @@ import {
   waitForEditorText,
 } from '../kit/page/browser.ts'
 import { COMMENTED_SPEC, WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
+import { startRebootRollout } from '../../packages/coordinator/src/rollouts/start-reboot-rollout.ts'
 
 const THREE = webPageClusterSpec('node-1', 'node-2', 'node-3')
 
@@ -365,6 +366,30 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This plan changes k3s from v1.36.2.k3s1 to v1.36.4.k3s1/)
     const { json } = await site.request(`GET /api/v1/forecasts/${String(page.url().split('/').at(-1))}/spec`)
     expect(json['text']).toBe(COMMENTED_SPEC.replace(', node-2, node-3', '').replace('36.2', '36.4'))
+  })
+
+  it('a user finds a rollout, and pauses, resumes and cancels it', async () => {
+    const rollout = await startRebootRollout(site.coordinator.context, {
+      clusters: [{ cluster: 'home', hosts: [] }],
+      freeHosts: [],
+      options: {},
+      strategy: undefined,
+      by: 'anna',
+    })
+    await tabToAndPress(page, /^Rollouts$/)
+    await waitForText(page, /reboot hosts\s*running/, 'table')
+    await visit(`/rollouts/${rollout.id}`, /home\s*pending/)
+    for (const [button, state] of [
+      [/^Pause/, /paused\./],
+      [/^Resume/, /running\./],
+    ] as const) {
+      await tabToAndPress(page, button)
+      await waitForText(page, state)
+    }
+    await tabToAndPress(page, /^Cancel…/)
+    await tabToAndPress(page, /^Cancel the rollout/)
+    await waitForText(page, /home\s*skipped\s*the rollout was cancelled/, 'table')
+    expect((await site.request(`GET /api/v1/rollouts/${rollout.id}`)).json['state']).toBe('cancelled')
   })
 
   it('the page points to the CLI when JavaScript is disabled', async () => {

@@ -17,6 +17,8 @@ const SCREEN_PATHS = {
   upgrade: /^\/c\/(?<cluster>[\w-]+)\/upgrade$/,
   host: /^\/h\/(?<name>[\w.-]+)$/,
   hosts: /^\/hosts$/,
+  rollouts: /^\/rollouts$/,
+  rollout: /^\/rollouts\/(?<name>ro-[a-z2-7]{16})$/,
   log: /^\/log$/,
   add: /^\/add$/,
   new: /^\/new$/,

@@ -48,6 +48,7 @@ const AccountMenu = () => {
 type Breadcrumb = readonly [string, string] | null
 
 const fleetLinks = (isScoped: boolean, mayOperate: boolean): readonly Breadcrumb[] => [
+  ['/rollouts', 'Rollouts'],
   ['/log', 'Audit log'],
   ...(isScoped ? [] : ([['/alerts', 'Alerts']] as const)),
   ['/tokens', 'API tokens'],

@@ -14,6 +14,7 @@ import { NewClusterScreen } from './new-cluster.tsx'
 import { PhoneScreen } from './phone.tsx'
 import { PlanScreen } from './plan.tsx'
 import { PortsScreen } from './ports.tsx'
+import { RolloutListScreen, RolloutScreen } from './rollouts.tsx'
 import { SnapshotsScreen } from './snapshots.tsx'
 import { SpecScreen } from './spec.tsx'
 import { TokensScreen } from './tokens.tsx'
@@ -27,6 +28,8 @@ const GLOBAL_SCREENS = {
   add: AddHostsScreen,
   new: NewClusterScreen,
   plan: PlanScreen,
+  rollouts: RolloutListScreen,
+  rollout: RolloutScreen,
   tokens: TokensScreen,
   alerts: AlertsScreen,
   phone: PhoneScreen,

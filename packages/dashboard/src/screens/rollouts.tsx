@@ -1,0 +1,104 @@
+import type { RolloutResponse, RolloutState, RolloutSummary } from '@drover/protocol/rollouts'
+import type { StatusIconKind } from '@drover/protocol/summary'
+import { capitalize } from '../format.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
+import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
+import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Section } from '../parts/section.tsx'
+import { Table } from '../parts/table.tsx'
+import { Time } from '../parts/text.tsx'
+
+const MARKS: Partial<Record<RolloutState, StatusIconKind>> = { running: 'work', stopped: 'ask', done: 'done' }
+
+/** Rollouts aren't in the live overview, so their screens ask again this often. */
+const usePollingRound = (): number => Math.floor(usePage().now / 3000)
+
+const progressOf = ({ counts }: RolloutSummary): string =>
+  Object.entries(counts)
+    .flatMap(([state, count]) => (count === 0 ? [] : `${String(count)} ${state}`))
+    .join(', ')
+
+/** The screen that lists rollouts, newest first. */
+export const RolloutListScreen = () => {
+  const { value, refusal } = useQuery('rollout.list', {}, usePollingRound())
+  if (value === null) return <LoadingOrError refusal={refusal} />
+  const rows = value.map((rollout) => ({
+    key: rollout.id,
+    cells: () => [
+      <a href={`/rollouts/${rollout.id}`}>{rollout.title}</a>,
+      rollout.state,
+      progressOf(rollout),
+      <Time at={rollout.createdAt} />,
+    ],
+  }))
+  return (
+    <>
+      <StatusHeadline
+        sentence={rows.length === 0 ? 'There are no rollouts.' : 'Rollouts'}
+        lines={['A rollout changes many clusters in waves. To start one: `drover apply -f FOLDER`']}
+      />
+      {rows.length > 0 && (
+        <Section title="Newest first">
+          <Table columns={[['Change', 2], ['State'], ['Clusters', 2], ['Created']]} rows={rows} />
+        </Section>
+      )}
+    </>
+  )
+}
+
+type ControlProps = { readonly rollout: RolloutResponse; readonly onDone: () => void }
+
+const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
+  const ask = { params: { id } }
+  if (!useHasPermission('operate') || state === 'done' || state === 'cancelled') return null
+  return (
+    <div class="does">
+      {(state === 'running' || state === 'postponed') && (
+        <ActionButton route="rollout.pause" ask={ask} onDone={onDone}>
+          Pause
+        </ActionButton>
+      )}
+      {(state === 'paused' || state === 'stopped') && (
+        <ActionButton first route="rollout.resume" ask={{ ...ask, body: { skip: [] } }} onDone={onDone}>
+          Resume
+        </ActionButton>
+      )}
+      <ConfirmButton label="Cancel…">
+        <ActionButton route="rollout.cancel" ask={ask} onDone={onDone}>
+          Cancel the rollout; begun changes finish
+        </ActionButton>
+      </ConfirmButton>
+    </div>
+  )
+}
+
+/** The screen of one rollout, with each cluster's state. */
+export const RolloutScreen = () => {
+  const params = { id: usePage().place.name }
+  const { value, refusal, again } = useQuery('rollout.read', { params }, usePollingRound())
+  if (value === null) return <LoadingOrError refusal={refusal} />
+  const rows = value.items.map(({ name, cluster, state, wave, isCanary, message }) => ({
+    key: name,
+    cells: () => [
+      cluster === null ? name : <a href={`/c/${cluster}`}>{name}</a>,
+      state,
+      isCanary ? 'canary' : wave,
+      message?.text,
+    ],
+  }))
+  return (
+    <>
+      <StatusHeadline
+        mark={MARKS[value.state] ?? 'wait'}
+        sentence={`${capitalize(value.title)}: ${value.state}.`}
+        lines={[progressOf(value), ...(value.message?.text === undefined ? [] : [value.message.text])]}
+      >
+        <Controls rollout={value} onDone={again} />
+      </StatusHeadline>
+      <Section title={value.id}>
+        <Table columns={[['Cluster'], ['State'], ['Wave'], ['Details', 3]]} rows={rows} />
+      </Section>
+    </>
+  )
+}
