@@ -235,7 +235,7 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
         stderr: expect.stringContaining('servres') as string,
       })
       for (const tier of ['a', 'b'])
-        expect(await job('plan', specWith(tier))).toMatchObject({
+        expect(await job('plan', specWith(tier), await login('planner'))).toMatchObject({
           code: 0,
           stdout: expect.stringContaining(`tier: ${tier}`) as string,
         })

@@ -38,7 +38,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
                           [--listen 0.0.0.0:8443] [--owner NAME] [--recovery-key-file FILE | --no-recovery-key]
                           [--database-url-file FILE|-]
   drover-coordinator recover               print a new API token, as JSON
-                          [--owner NAME] [--role admin|operator|auditor|viewer]
+                          [--owner NAME] [--role admin|operator|planner|auditor|viewer]
   drover-coordinator backup FILE           write a verified backup of the database
   drover-coordinator export FOLDER         write encrypted backups of the coordinator and its clusters, for a move
   drover-coordinator restore               rebuild a lost coordinator on this machine; asks for the recovery key

@@ -9,7 +9,8 @@ it("an API role can't create tokens for a more privileged role", () => {
   ).toEqual({
     viewer: ['viewer', 'auditor'],
     auditor: ['viewer', 'auditor'],
-    operator: ['viewer', 'auditor', 'operator'],
-    admin: ['viewer', 'auditor', 'operator', 'admin'],
+    planner: ['viewer', 'auditor', 'planner'],
+    operator: ['viewer', 'auditor', 'planner', 'operator'],
+    admin: ['viewer', 'auditor', 'planner', 'operator', 'admin'],
   })
 })

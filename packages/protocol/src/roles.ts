@@ -2,21 +2,28 @@
  * The permission that an API route requires. `public` needs no token. `ticket` needs the credential that a
  * host receives with a step, instead of an API token.
  */
-export type Permission = 'public' | 'ticket' | 'read' | 'operate' | 'secret' | 'admin'
+export type Permission = 'public' | 'ticket' | 'read' | 'plan' | 'operate' | 'secret' | 'admin'
 
 /** The permissions of each role. Public routes are open to all roles. */
 const ROLE_RIGHTS = {
   viewer: ['read'],
   auditor: ['read'],
-  operator: ['read', 'operate'],
-  admin: ['read', 'operate', 'secret', 'admin'],
+  planner: ['read', 'plan'],
+  operator: ['read', 'plan', 'operate'],
+  admin: ['read', 'plan', 'operate', 'secret', 'admin'],
 } as const satisfies Readonly<Record<string, readonly Permission[]>>
 
 /** The role of an API token. */
 export type ApiRole = keyof typeof ROLE_RIGHTS
 
 /** All roles, from least to most privileged. */
-export const API_ROLES = ['viewer', 'auditor', 'operator', 'admin'] as const satisfies readonly ApiRole[]
+export const API_ROLES = [
+  'viewer',
+  'auditor',
+  'planner',
+  'operator',
+  'admin',
+] as const satisfies readonly ApiRole[]
 
 const rightsOf = (role: ApiRole): readonly Permission[] => ROLE_RIGHTS[role]
 

@@ -111,6 +111,17 @@ export const testSharing = (): void => {
     },
   )
 
+  it("a manifest isn't published without its archive", async () => {
+    const { root, dataDir } = newMachine()
+    writeDatabaseUrl(dataDir, await createTestDatabase())
+    const { db, close } = await openDatabase(dataDir, { now: 1 })
+    onTestFinished(close)
+    mkdirSync(join(root, 'snapshots/home'), { recursive: true })
+    writeFileSync(join(root, 'snapshots/home/a.manifest'), 'a')
+    await createPublisher(db, root, []).publishAll(new AbortController().signal)
+    expect(await sharedTables(db).selectFrom('shared_file').select('path').execute()).toEqual([])
+  })
+
   it("a standby that can't copy a backup's archive leaves out its manifest", async () => {
     const [{ root, dataDir }, standby] = [newMachine(), newMachine()]
     writeDatabaseUrl(dataDir, await createTestDatabase())

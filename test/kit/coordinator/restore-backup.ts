@@ -47,7 +47,11 @@ export const restoreDatabaseBackup = async (fixture: Fixture, file: string): Pro
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
   await restartCoordinatorWith(fixture, (root) =>
-    restoreDatabase({ file, yes: true }, { dataDir: dataDirAt(root), now: 0 }, terminal),
+    restoreDatabase(
+      { file, yes: true },
+      { dataDir: dataDirAt(root), now: fixture.coordinator.clock.now() },
+      terminal,
+    ),
   )
   return printed.join('')
 }

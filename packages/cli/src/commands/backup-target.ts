@@ -77,7 +77,10 @@ export const backupTarget: CliCommand = (backup, io) => {
     .addHelpText('after', '\nExample: drover backup target list')
     .action(async () => {
       const targets = await io.client().call('target.list')
-      const errors = targets.flatMap(({ name, error }) => (error === null ? [] : ['', `${name}: ${error}`]))
+      const errors = targets.flatMap(({ name, error, unreadable = [] }) => [
+        ...(error === null ? [] : ['', `${name}: ${error}`]),
+        ...unreadable.map((text) => `${name} can't deliver ${text}`),
+      ])
       printResult(
         io,
         targets,

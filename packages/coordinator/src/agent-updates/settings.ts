@@ -5,6 +5,7 @@ import { commit } from '../context/commit.ts'
 import type { ChangeDeps } from '../context/context.ts'
 import { agentUpdatesRow, readAgentUpdates, type StoredAgentUpdates } from '../store/agent-updates.ts'
 import { newestKeyOf } from './host-states.ts'
+import { RECORD_NAMES } from '../context/revocations.ts'
 
 export const changeAgentUpdates = (
   context: ChangeDeps,
@@ -43,11 +44,13 @@ export const setReleaseKey = async (
     throw new DroverError('update.signature', "a rotation isn't signed by the key that it replaces")
   const change = (before: StoredAgentUpdates) => {
     const merged = mergeRotations(before.rotations, rotations)
-    if (newestKeyOf(key, merged) === key) return { key, rotations: merged }
+    const wasRotated = context.removals.removedUpTo(RECORD_NAMES.releaseKey(key)) > 0
+    if (newestKeyOf(key, merged) === key && !wasRotated) return { key, rotations: merged }
     throw new DroverError(
       'resource.conflict',
       `the release key ${key} has been rotated: use its successor's file`,
     )
   }
   await changeAgentUpdates(context, change, createMessage('agent-update.key', { who: by, key }))
+  for (const { from } of rotations) context.removals.addRecord(RECORD_NAMES.releaseKey(from))
 }

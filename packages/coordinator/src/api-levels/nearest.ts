@@ -19,6 +19,8 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   drain: ['snapshot'],
   uncordon: ['snapshot'],
   'os-update': ['snapshot'],
+  // The role that can only plan is shown as the nearest one with fewer permissions.
+  planner: ['viewer'],
   // Old clients see a cached Helm chart as an image archive.
   chart: ['images'],
 }

@@ -12,8 +12,10 @@ type Scan = { readonly backups: readonly BackupFile[]; readonly replaced: readon
 const toBackupFiles = async (archive: LocalArchive): Promise<readonly BackupFile[]> => {
   const { cluster, createdAt } = archive.manifest
   if (cluster === null) return []
-  const modifiedAt = (await orIfMissing(stat(archive.path), null))?.mtimeMs ?? createdAt
-  return [{ ...cluster, since: Math.min(createdAt, Math.round(modifiedAt)), archive }]
+  const found = await orIfMissing(stat(archive.path), null)
+  return found === null
+    ? [{ ...cluster, since: createdAt, archive, damage: 'the backup file is missing' }]
+    : [{ ...cluster, since: Math.min(createdAt, Math.round(found.mtimeMs)), archive }]
 }
 
 /** Chooses among the files of one name. After a rollback, an older release may have stored a newer snapshot. */

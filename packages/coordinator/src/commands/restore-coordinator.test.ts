@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, join, dirname } from 'node:path'
 import { formatPublicKey } from '@drover/protocol/node'
 import { isLaterTerm } from '@drover/protocol/wire'
 import { newManifestKeys, writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
@@ -27,9 +27,11 @@ import { type DataDir, dataDirAt, readKeys, readSettings } from '../system/data-
 import { ARGUMENT_PARSERS } from './arguments.ts'
 import { runExportCommand } from './export.ts'
 import { runInitCommand } from './init.ts'
-import { useFirstIntact } from './recovery/choose-backups.ts'
+import { useFirstIntact, possiblyNewerThan } from './recovery/choose-backups.ts'
 import { readLocalAgent } from './recovery/local-agent.ts'
 import { restoreCoordinator } from './restore-coordinator.ts'
+import { backupPathOf } from '@drover/protocol/backups'
+import { unusable } from '../targets/target-store.ts'
 
 const top = mkdtempSync(join(tmpdir(), 'drover-recover-'))
 const [old, work] = [dataDirAt(join(top, 'old')), join(top, 'work')]
@@ -163,6 +165,18 @@ describe('restore from encrypted backups', () => {
     const [, , older = ''] = run.output.split('\n')
     await restore(['--yes', '--backup', older.split(/ +/)[1] ?? ''])
     expect(await setting('marker')).toBe('older')
+  })
+
+  it("skips a backup that the target can't deliver, and knows which unreadable files may be newer", async () => {
+    const backup = { ...(await writeTestArchive(work, newManifestKeys())), read: async function* () {} }
+    const archived = () => Promise.reject(unusable('it is archived'))
+    const lines: string[] = []
+    expect(await useFirstIntact([backup], archived, (line) => void lines.push(line))).toBeNull()
+    expect(lines).toEqual([expect.stringContaining('it is archived')])
+    const folder = `${dirname(backupPathOf(backup.manifest))}/`
+    const paths = [`${folder}1960.manifest`, `${folder}2999.manifest`, folder, 'other/2999.manifest']
+    const unreadable = paths.map((path) => ({ path, reason: '' }))
+    expect(possiblyNewerThan(backup.manifest, unreadable)).toEqual(paths.slice(1, 3))
   })
 
   it("doesn't choose an older backup because the disk is full", async () => {

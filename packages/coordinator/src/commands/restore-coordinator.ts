@@ -5,6 +5,7 @@ import { archiveFolderOf } from '../backups/archive-folder.ts'
 import { localUrlsOf, type Network, settingsForThisMachine } from './recovery/choose-address.ts'
 import {
   type Candidate,
+  possiblyNewerThan,
   useFirstIntact,
   type VerifiedBackups,
   verifyBackups,
@@ -27,6 +28,7 @@ import type { DatabaseCommandContext, InitOutput } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Terminal } from './prompt.ts'
 import { controlService, coordinatorServiceState } from './service.ts'
+import type { UnreadableFile } from '../targets/target-store.ts'
 
 /** `release` is the folder of this program. */
 export type RecoveryContext = DatabaseCommandContext & {
@@ -37,10 +39,12 @@ export type RecoveryContext = DatabaseCommandContext & {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
+type FoundBackups = VerifiedBackups & { readonly unreadable: readonly UnreadableFile[] }
+
 type Recovery = RecoveryContext & {
   readonly args: RecoveryArguments
   readonly key: RecoveryKey
-  readonly backups: VerifiedBackups
+  readonly backups: FoundBackups
   readonly service: ReturnType<typeof coordinatorServiceState>
 }
 
@@ -51,19 +55,27 @@ const findBackups = async (
   args: RecoveryArguments,
   key: RecoveryKey,
   { agent, env, terminal }: RecoveryContext,
-): Promise<VerifiedBackups> => {
+): Promise<FoundBackups> => {
   const trusted = trustedKeysOf(args.coordinatorKey, key, agent)
   const url = args.from ?? HOST_COPY_LAYOUT.copies
   if (args.from === undefined && !existsSync(url))
     refuseCommand(`this machine holds no backups in ${url}. ${OTHER_SOURCES}`)
   if (!url.startsWith('s3://') && !existsSync(url))
     refuseCommand(`there is no folder ${url}. --from takes a folder or s3://BUCKET/PREFIX`)
-  const found = await findBackupsInTarget({ ...args.target, url, env }, new AbortController().signal)
+  const unreadable: UnreadableFile[] = []
+  const found = await findBackupsInTarget(
+    { ...args.target, url, env },
+    new AbortController().signal,
+    (file) => unreadable.push(file),
+  )
+  for (const { path, reason } of unreadable) terminal.out(`Skipping ${JSON.stringify(path)}: ${reason}.\n`)
   const backups = verifyBackups(found, trusted)
   for (const line of backups.rejected) terminal.out(`${line}\n`)
   if (backups.coordinator.length === 0)
-    refuseCommand(`${url} has no backup of the coordinator that this key belongs to. ${OTHER_SOURCES}`)
-  return backups
+    refuseCommand(
+      `${url} has no ${unreadable.length > 0 ? 'readable ' : ''}backup of the coordinator that this key belongs to. ${OTHER_SOURCES}`,
+    )
+  return { ...backups, unreadable }
 }
 
 const stageNewestBackup = async ({ args, key, backups, dataDir, terminal }: Recovery): Promise<Candidate> => {
@@ -140,6 +152,9 @@ const restoreData = async (recovery: Recovery): Promise<Restored | null> => {
   const { args, agent, backups, dataDir, terminal, now } = recovery
   const plan = await planRecovery(recovery)
   terminal.out(formatRecoveryPlan(plan, now))
+  const newer = args.backup === undefined ? possiblyNewerThan(plan.manifest, backups.unreadable) : []
+  if (newer.length > 0)
+    terminal.out(`This may not be the newest backup, because ${JSON.stringify(newer[0])} can't be read.\n`)
   const runningEpoch = await checkOldCoordinator(recovery, plan)
   if (hasData(dataDir)) terminal.out(`${dataDir.root} already has data. It will be set aside and kept.\n`)
   if (existsSync(databaseSettingsFileOf(dataDir))) terminal.out(ON_SQLITE_AFTERWARDS)

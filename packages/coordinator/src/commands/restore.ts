@@ -130,7 +130,10 @@ const validateBackup = async (
 
 const timeText = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
 
-const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBackupSummary): string =>
+const summary = (
+  file: string,
+  { hosts, clusters, newest, openRuns, openRollouts }: DatabaseBackupSummary,
+): string =>
   [
     `${file} is a complete backup of this coordinator's database.`,
     `  last event  ${newest === null ? 'none' : `${timeText(newest)} UTC`}`,
@@ -139,6 +142,7 @@ const summary = (file: string, { hosts, clusters, newest, openRuns }: DatabaseBa
     ...openRuns.map(
       ({ id, cluster, by }) => `  open run    ${id} on ${cluster}, approved by ${by}: will be paused`,
     ),
+    ...openRollouts.map((id) => `  rollout     ${id}: will be paused`),
     '',
   ].join('\n')
 

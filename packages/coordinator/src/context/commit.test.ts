@@ -1,12 +1,11 @@
 import { sql } from 'kysely'
-import type { HostId } from '@drover/protocol'
+import { type HostId, createMessage } from '@drover/protocol'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createMessage } from '@drover/protocol'
 import { commit, commitHostReport } from './commit.ts'
 import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -57,6 +56,8 @@ const run = (id: string, more: Partial<RunRow> = {}): RunRow => ({
   forecast: 'fc-a' as RunRow['forecast'],
   state: { kind: 'running' },
   attempts: {},
+  kind: 'spec',
+  origin: 'user',
   approvedBy: 'me',
   startedAt: 1,
   endedAt: null,

@@ -6,9 +6,12 @@ import { policyFailure } from '../state/tasks.ts'
 import { plannerFactsOf } from '../state/planner-view.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 
-/** Returns the hosts that a cluster's last run skipped. */
-export const hostsSkippedByLastRun = ({ runs, hosts }: FleetState, cluster: string): readonly HostRow[] => {
-  const run = runs.get(cluster)
+/** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
+export const hostsSkippedByLastRun = (
+  { specRuns, hosts }: FleetState,
+  cluster: string,
+): readonly HostRow[] => {
+  const run = specRuns.get(cluster)
   return run === undefined ? [] : agentsSkippedBy(run).flatMap((id) => hosts.get(id) ?? [])
 }
 

@@ -8,11 +8,11 @@ import type { ClusterRow } from '../store/clusters.ts'
  * run. Agents that a run skipped get a run of their own.
  */
 export const findUnscheduledUpgrade = (
-  { runs, plans }: FleetState,
+  { runs, specRuns, plans }: FleetState,
   { name, spec }: ClusterRow,
 ): Finding[] => {
-  const run = runs.get(name)
-  if (run?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
+  const run = specRuns.get(name)
+  if (run === undefined || runs.get(name)?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
   const wait = plans.get(name)?.waits.find(({ reason }) => reason.code === 'wait.window')
   if (wait === undefined) return []
   const said = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })

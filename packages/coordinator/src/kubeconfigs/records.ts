@@ -1,4 +1,4 @@
-import { type HostId } from '@drover/protocol'
+import { type HostId, createMessage, type Finding, formatNameList } from '@drover/protocol'
 import { kubernetesUserOf, type PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { commit } from '../context/commit.ts'
 import type { CommitDeps, Context } from '../context/context.ts'
@@ -62,4 +62,15 @@ export const kubeconfigView = (
     kubernetesUser: kubernetesUserOf(record.user, record.id),
     state: stateOf(context, cluster, record),
   }
+}
+
+/** Warns of the kubeconfigs that would outlive a release of their cluster. */
+export const findValidKubeconfigs = (context: Deps, cluster: ClusterRow): readonly Finding[] => {
+  const valid = recordsOf(context.state, cluster).filter((record) =>
+    ['active', 'revoking'].includes(stateOf(context, cluster, record)),
+  )
+  const users = formatNameList([...new Set(valid.map(({ user }) => user))])
+  return valid.length === 0
+    ? []
+    : [{ level: 'asks', said: createMessage('finding.kubeconfigs-stay', { users }), on: [] }]
 }

@@ -9,6 +9,7 @@ import { IS_BACKUP_SETTING, readSetting } from '../store/settings.ts'
 import { summarizeHost } from '../state/host-summary.ts'
 import { DB_RESTORE_SETTING_KEY, type DatabaseRestoreRecord } from '../state/recovery.ts'
 import { loadTakeoverState } from '../takeover/load.ts'
+import type { KindsWithPolicy } from '../store/restore-policies.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
 
@@ -18,20 +19,22 @@ export const saveDatabaseRestoreRecord = async (
   record: DatabaseRestoreRecord,
   otherChanges: Changes = {},
 ): Promise<void> => {
-  const settings = [{ key: DB_RESTORE_SETTING_KEY, value: record }, ...(otherChanges.settings ?? [])]
+  const settings = [{ key: DB_RESTORE_SETTING_KEY, value: record } as const, ...(otherChanges.settings ?? [])]
   await commit(context, { ...otherChanges, settings })
   context.state.recovery.restore = record
 }
+
+type PausedChanges = { run: 'runs'; orders: 'orders'; rollout: 'rollouts' }[KindsWithPolicy<'pause'>]
 
 const isExpiredChange = (order: OrderRow, now: number): boolean =>
   isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
 
 /**
- * Pauses every open run and cancels the open steps of offline hosts, because work that is open in the backup
- * may have ended long ago. The exception is a disruptive step that was sent and is past its deadline. No host
- * will start it now, and it must block other changes until its host reports the result.
+ * Pauses every open run and rollout, and cancels the open steps of offline hosts, because work that is open
+ * in the backup may have ended long ago. The exception is a disruptive step that was sent and is past its
+ * deadline. No host will start it now, and it must block other changes until its host reports the result.
  */
-const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
+const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, PausedChanges | 'events'>> => {
   const [at, message] = [now(), createMessage('run.paused.restore')]
   const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
   const orders = [...state.orders.values()].filter(
@@ -43,6 +46,16 @@ const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, 'runs
       ...run,
       state: { kind: 'paused', said: message, cause: 'database-restore' },
     })),
+    rollouts: [...state.rollouts.values()]
+      .filter((rollout) => rollout.state === 'running' || rollout.state === 'postponed')
+      .map((rollout) => ({
+        rollout: {
+          ...rollout,
+          state: 'paused',
+          message: createMessage('rollout.paused.restore', { id: rollout.id }),
+        },
+        changedItems: [],
+      })),
     orders: orders.map((order) => ({
       ...order,
       state: { kind: 'superseded', at, by: order.run ?? 'restore' },
@@ -82,7 +95,7 @@ export const pauseAfterDatabaseRestore = async (
   )
   context.log.warn(
     host === null ? {} : { host },
-    'the database is an older copy: open runs are paused, and repair, catch-up, certificate renewal and pruning are off; see `drover recovery`',
+    'the database is an older copy: open runs and rollouts are paused, and repair, catch-up, certificate renewal and pruning are off; see `drover recovery`',
   )
 }
 

@@ -13,8 +13,9 @@ import {
 } from '../store/cluster-secrets.ts'
 import { encryptSecret, readSecret } from '../store/secrets.ts'
 import { approvedUsesOf, secretView } from '../views/secrets.ts'
+import { RECORD_NAMES } from '../context/revocations.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock'>
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock' | 'removals'>
 type SecretKey = { readonly cluster: string; readonly name: string }
 
 /** Newest first. */
@@ -46,7 +47,9 @@ export const setNamedSecret = (
     const [newest] = stored
     if (newest !== undefined && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
       return { ...secretView(state, newest), changed: false }
-    const revision = Math.max(newest?.revision ?? 0, highestReportedRevision(state, key)) + 1
+    // A revision is never used twice, because plans and approvals name a value by it.
+    const deleted = context.removals.removedUpTo(RECORD_NAMES.secret(key))
+    const revision = Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key)) + 1
     const next = { ...key, revision, setAt: context.now() }
     const view = secretView(state, next)
     const id = clusterSecretId(next)
@@ -68,6 +71,7 @@ export const deleteNamedSecret = (context: Deps, key: SecretKey): Promise<Secret
         'resource.conflict',
         `the secret ${key.name} is used by ${formatNameList(view.usedBy)}: remove the reference from the spec of ${key.cluster} and apply it first`,
       )
+    context.removals.addRecord(RECORD_NAMES.secret(key), newest.revision)
     await deleteClusterSecrets(context.db, stored)
     return view
   })

@@ -2,30 +2,31 @@ import { createMessage, formatMessage } from '@drover/protocol'
 import type { Context } from '../context/context.ts'
 import { isWindowWait } from '../core/planner/upgrade/maintenance-window.ts'
 import type { ItemProgress, Rollout, RolloutItem } from '../core/rollouts/rollout.ts'
+import type { RunOrigin } from '../core/run/purpose.ts'
 import { canRetryRun } from '../core/run/run.ts'
 import { retryRun } from '../operations/control-run.ts'
 import { approvePlan } from '../operations/plans/approve-plan.ts'
 import type { StoredPlan } from '../operations/plans/create-plan.ts'
 import { isDbRestoreUnconfirmed } from '../state/recovery.ts'
-import { readRun, readRuns, type RunRow } from '../store/runs.ts'
+import { readRuns, type RunRow } from '../store/runs.ts'
 import { commonObstacleOf } from './obstacles.ts'
 
 export type ItemInRollout = { readonly rollout: Rollout; readonly item: RolloutItem }
 
-/** The approver of a rollout's runs. After a restart, it identifies the run that an item has already started. */
+export const originOf = ({ id }: Rollout): RunOrigin => `rollout/${id}`
+
 export const approverOf = ({ id, approvedBy, createdBy }: Rollout): string =>
   `${approvedBy ?? createdBy} (rollout ${id})`
 
-/** Returns the run that the rollout has started for an item, or null. */
+/** Returns the last run that the rollout has started for an item, or null. */
 export const findItemRun = async (
   { db, state }: Pick<Context, 'db' | 'state'>,
   rollout: Rollout,
   item: RolloutItem,
 ): Promise<RunRow | null> => {
-  const [last, by] = [state.runs.get(item.name), approverOf(rollout)]
-  if (last?.approvedBy === by) return last
-  if (item.run !== null) return readRun(db, item.run)
-  return (await readRuns(db, { cluster: item.name, limit: 20 })).find((run) => run.approvedBy === by) ?? null
+  const [last, origin] = [state.runs.get(item.name), originOf(rollout)]
+  if (last?.origin === origin) return last
+  return (await readRuns(db, { cluster: item.name, origin, limit: 1 }))[0] ?? null
 }
 
 /** Approves a plan in the rollout's name. */
@@ -41,7 +42,8 @@ export const approveItemPlan = async (
     const isHeld = isDbRestoreUnconfirmed(context.state) || commonObstacleOf(context, item) !== null
     if (current?.state !== 'running' || isStarting !== true || isHeld) throw new RolloutHeldError()
   }
-  const run = await approvePlan(context, { row, hash: row.hash, by: approverOf(rollout), check })
+  const [by, origin] = [approverOf(rollout), originOf(rollout)]
+  const run = await approvePlan(context, { row, hash: row.hash, by, origin, check })
   return { state: 'running', run: run.id }
 }
 
@@ -50,31 +52,48 @@ export class RolloutHeldError extends Error {
   override readonly name = 'RolloutHeldError'
 }
 
-const continueRun = async (context: Context, item: RolloutItem, run: RunRow): Promise<ItemProgress> => {
-  const isLast = context.state.runs.get(run.cluster)?.id === run.id
-  if (item.attempt > 1 && isLast && canRetryRun(run)) await retryRun(context, run)
+/** Follows or retries an item's run. Returns null if a later attempt needs a new one. */
+const continueRun = async (
+  context: Context,
+  item: RolloutItem,
+  run: RunRow,
+): Promise<ItemProgress | null> => {
+  if (item.attempt > 1 && run.state.kind !== 'done') {
+    if (context.state.runs.get(run.cluster)?.id !== run.id) return null
+    if (canRetryRun(run)) await retryRun(context, run)
+  }
   return { state: 'running', run: run.id }
 }
 
 /**
- * Implements `start` for a kind that starts one run per cluster. `plan` is called only if the item has no run
- * yet, and returns the plan to approve, or the item's outcome without one. On a later attempt, a run that has
- * stopped is retried.
+ * Implements `start` for a kind that starts runs. `plan` returns the plan to approve, or the item's outcome
+ * without one. On a later attempt, a run that has stopped is retried. If another run has followed it, or it
+ * is done and `hasMoreWork`, the item is planned again.
  */
 export const startItemRun = async (
   context: Context,
-  { rollout, item }: ItemInRollout,
+  { rollout, item, hasMoreWork = false }: ItemInRollout & { readonly hasMoreWork?: boolean },
   plan: () => Promise<StoredPlan | ItemProgress>,
 ): Promise<ItemProgress> => {
   const run = await findItemRun(context, rollout, item)
-  if (run !== null) return continueRun(context, item, run)
+  const isUsedUp = run === null || (hasMoreWork && run.state.kind === 'done')
+  const continued = isUsedUp ? null : await continueRun(context, item, run)
+  if (continued !== null) return continued
   const obstacle = commonObstacleOf(context, item)
   if (obstacle?.state === 'pending') throw new RolloutHeldError()
   if (obstacle !== null) return { ...obstacle, state: obstacle.state }
   const planned = await plan()
   if ('state' in planned) return planned
+  return approveUnlessFatal(context, { rollout, item }, planned)
+}
+
+const approveUnlessFatal = async (
+  context: Context,
+  turn: ItemInRollout,
+  planned: StoredPlan,
+): Promise<ItemProgress> => {
   const fatal = planned.forecast.findings.find(({ level }) => level === 'fatal')
-  if (fatal === undefined) return approveItemPlan(context, { rollout, item }, planned)
+  if (fatal === undefined) return approveItemPlan(context, turn, planned)
   return {
     state: 'failed',
     message: createMessage('rollout.item.plan-error', { why: formatMessage(fatal.said) }),
@@ -86,7 +105,7 @@ export const progressOfRun = ({ state: fleet }: Pick<Context, 'state'>, row: Run
   const { id: run, state, cluster } = row
   if (state.kind === 'done') return { state: 'done', run }
   if (state.kind === 'superseded')
-    return { state: 'skipped', run, message: createMessage('rollout.item.replaced', { run: state.by }) }
+    return { state: 'failed', run, message: createMessage('rollout.item.replaced', { run: state.by }) }
   if (state.kind === 'cancelled')
     return { state: 'failed', run, message: createMessage('rollout.item.run-cancelled', { who: state.by }) }
   if (state.kind === 'paused')

@@ -28,7 +28,7 @@ const faultsIn = (conditions: readonly Condition[], host: string | null): readon
   conditions.flatMap(({ type, status, reason, message, muted, causedBy }) =>
     status === 'True' || muted !== null || BACKUP_CONDITIONS.has(type)
       ? []
-      : [{ type, host, status, reason, isEffect: causedBy !== undefined, text: message.replace(/\.$/, '') }],
+      : [{ type, host, status, reason, causedBy, text: message.replace(/\.$/, '') }],
   )
 
 /** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
@@ -42,7 +42,6 @@ const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: CurrentConditions
           host,
           status: 'Unknown',
           reason: 'RunInProgress',
-          isEffect: false,
           text: `${host} hasn't repeated its health checks`,
         }))
 
@@ -65,7 +64,7 @@ const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fa
       const [status, reason] = isUnreachable
         ? (['False', 'HostUnreachable'] as const)
         : (['Unknown', 'Reconnecting'] as const)
-      return { type: 'Reachable', host, status, reason, isEffect: false, text: `${host} is unreachable` }
+      return { type: 'Reachable', host, status, reason, text: `${host} is unreachable` }
     })
 
 /** While hosts are still reconnecting to a new coordinator, nothing is known about their cluster. */
@@ -89,10 +88,12 @@ export const observeHealth = async (
   const entries = await mapYielding(items, (item) => {
     const current = clusters.get(item.cluster ?? '')
     const faults = current === undefined ? hostFaultsOf(context, item) : clusterFaultsOf(context, current)
-    const hasJustConnected = requiredHostsOf(state, item).some(
+    const required = requiredHostsOf(state, item)
+    const hasJustConnected = required.some(
       (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,
     )
-    return [item.name, { faults: excuseReconnects(context, faults), hasJustConnected }] as const
+    const health = { faults: excuseReconnects(context, faults), hasJustConnected }
+    return [item.name, { ...health, isOffline: required.every((id) => isOffline(state, id)) }] as const
   })
   return new Map(entries)
 }

@@ -4,6 +4,7 @@ import { MAX_ROLLOUT_ITEMS, type StrategyRequest } from '@drover/protocol/rollou
 import type { Context } from '../context/context.ts'
 import type { Rollout } from '../core/rollouts/rollout.ts'
 import { createRollout } from './create-rollout.ts'
+import { memberHostsOf } from '../state/fleet-state.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { assertInNoCluster } from '../operations/maintenance/reboot-free-host.ts'
 
@@ -15,6 +16,13 @@ export type RebootRolloutRequest = {
   readonly strategy: StrategyRequest | undefined
   readonly by: string
 }
+
+const bootsOf = ({ state }: Context, { cluster, hosts }: RebootRolloutRequest['clusters'][number]): Json =>
+  Object.fromEntries(
+    memberHostsOf(state, state.clusters.get(cluster)?.settled.roles ?? {})
+      .filter(({ id }) => hosts.length === 0 || hosts.includes(id))
+      .map(({ id, facts }) => [id, facts?.boot ?? null]),
+  )
 
 /** Starts a rollout with one item for each cluster, and one for each host that is in no cluster. */
 export const startRebootRollout = (context: Context, request: RebootRolloutRequest): Promise<Rollout> => {
@@ -35,7 +43,7 @@ export const startRebootRollout = (context: Context, request: RebootRolloutReque
     kind: 'reboot',
     title: options.ifNeeded === true ? 'reboot the hosts that need it' : 'reboot hosts',
     params: options as Json,
-    items: [...clusters, ...hosts],
+    items: [...clusters.map((item) => ({ ...item, params: bootsOf(context, item) })), ...hosts],
     strategy,
     by,
   })

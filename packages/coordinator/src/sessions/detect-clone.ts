@@ -19,7 +19,7 @@ const MAX_BOOTS = 8
  */
 const CLONE_GONE_AFTER_MS = 120_000
 
-const keyOf = (host: HostId): string => `boots/${host}`
+const keyOf = (host: HostId): `boots/${string}` => `boots/${host}`
 
 /**
  * Records a session's boot id before anything is sent to it. If an earlier boot id returns after a later one,

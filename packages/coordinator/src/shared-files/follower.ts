@@ -3,7 +3,6 @@ import { createWriteStream } from 'node:fs'
 import { rename, rm, stat, utimes } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import { fsyncPath } from '@drover/protocol/node'
 import { makePrivateFolder, orIfMissing } from '../backups/backup-folders.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../releases/partial-uploads.ts'
@@ -14,7 +13,7 @@ import {
   type SharedFileRow,
 } from '../store/postgres/shared-file-rows.ts'
 import { describeSpaceShortage, freeDiskBytes, RESERVED_DISK_BYTES } from '../system/free-space.ts'
-import { isSameFile, isSharedPath, manifestsLast, SHARED_FOLDERS } from './large-files.ts'
+import { archiveOf, isSameFile, isSharedPath, manifestsLast, SHARED_FOLDERS } from './large-files.ts'
 
 const PAGE_SIZE = 2_000
 const RETRY_MS = 30_000
@@ -75,11 +74,10 @@ export async function* sharedFileChanges(db: Db, revision: number): AsyncGenerat
 
 type Pending = { readonly row: SharedFileRow; failure?: { readonly text: string; readonly at: number } }
 
-/** A backup counts once its manifest exists, so that waits until its archive has been copied. */
-const awaitsArchive = ({ path, content }: SharedFileRow, pending: ReadonlyMap<string, Pending>): boolean =>
-  content !== null &&
-  path.endsWith(MANIFEST_SUFFIX) &&
-  pending.has(path.slice(0, -MANIFEST_SUFFIX.length) + ARCHIVE_SUFFIX)
+const awaitsArchive = ({ path, content }: SharedFileRow, held: ReadonlyMap<string, unknown>): boolean => {
+  const archive = archiveOf(path)
+  return content !== null && archive !== null && !held.has(archive)
+}
 
 /**
  * It deletes a file only if the database records its deletion. An empty or older database therefore costs no
@@ -112,7 +110,7 @@ export const createFollower = (db: Db, root: string): Follower => {
       for (const path of manifestsLast([...pending.keys()])) {
         signal.throwIfAborted()
         const entry = pending.get(path)
-        if (entry === undefined || awaitsArchive(entry.row, pending)) continue
+        if (entry === undefined || awaitsArchive(entry.row, held)) continue
         if (performance.now() - (entry.failure?.at ?? -Infinity) < RETRY_MS) continue
         try {
           await apply(entry.row, signal, onCopy)

@@ -3,7 +3,7 @@
 import type { Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { MANIFEST_SUFFIX } from '@drover/protocol/backups'
+import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import { orIfMissing } from '../backups/backup-folders.ts'
 import type { SharedFileRow } from '../store/postgres/shared-file-rows.ts'
 
@@ -61,3 +61,10 @@ export const createFolderLister = (root: string): (() => Promise<ReadonlyMap<str
     return folders
   }
 }
+
+/**
+ * Returns the archive that a manifest describes, or null for any other file. A backup counts once its
+ * manifest exists.
+ */
+export const archiveOf = (path: string): string | null =>
+  path.endsWith(MANIFEST_SUFFIX) ? path.slice(0, -MANIFEST_SUFFIX.length) + ARCHIVE_SUFFIX : null

@@ -11,7 +11,7 @@ import {
   writeSharedChunk,
   writeSharedFile,
 } from '../store/postgres/shared-file-rows.ts'
-import { createFolderLister, isSameFile, isSharedPath, manifestsLast } from './large-files.ts'
+import { archiveOf, createFolderLister, isSameFile, isSharedPath, manifestsLast } from './large-files.ts'
 
 /** Each chunk is a statement of its own, so other queries wait for one chunk at most. */
 const CHUNK_BYTES = 262_144
@@ -114,13 +114,16 @@ export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFi
   const running = new Map<string, Promise<void>>()
   const publishOne = async (path: string, signal?: AbortSignal): Promise<void> => {
     while (running.has(path)) await running.get(path)?.catch(() => undefined)
+    const [shared, archive] = [sharedIn(publishing, dirname(path)), archiveOf(path)]
+    if (archive !== null && !shared.has(archive) && !shared.has(path)) return
     const job = publishFile(publishing, path, signal).finally(() => running.delete(path))
     running.set(path, job)
     await job
   }
   return {
     publish: async (paths) => {
-      for (const path of paths.map((one) => relative(root, one)).filter(isSharedPath)) await publishOne(path)
+      for (const path of manifestsLast(paths.map((one) => relative(root, one)).filter(isSharedPath)))
+        await publishOne(path)
     },
     publishAll: async (signal, onFile) => {
       const errors: unknown[] = []

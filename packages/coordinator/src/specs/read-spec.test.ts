@@ -141,5 +141,6 @@ it("a failed k3s version lookup uses the newest cached release, or else reports 
   expect(notes(await plan(spec('latest', 'cache')))).toContain(
     "k3s v1.36.1+k3s1, the newest in the coordinator's cache",
   )
-  expect(fixture.asked).toEqual([])
+  // Only the question of who may approve the imported binary needs the release's checksums.
+  expect(fixture.asked).toEqual(['/v1.36.1%2Bk3s1/sha256sum-amd64.txt'])
 })

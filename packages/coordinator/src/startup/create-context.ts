@@ -34,6 +34,7 @@ import type { OpenDatabaseOptions } from '../store/sqlite/open.ts'
 import { activateNextSigningKey } from '../system/next-signing-key.ts'
 import { createLock } from '../system/lock.ts'
 import { loadFleetState } from '../state/load.ts'
+import { reapplyRemovals } from '../context/reapply-removals.ts'
 
 /** Options for starting a coordinator. `onCommit` is for tests. */
 export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
@@ -164,6 +165,7 @@ const syncRevocations = async (
 ): Promise<Revocations> => {
   const removals = openRevocations(dataDir)
   await reapplyRevocations(db, { ids: removals.all(), now, gone: asRemovedHost })
+  await reapplyRemovals(db, removals)
   removals.add(await readRevokedIds(db))
   return removals
 }

@@ -17,6 +17,8 @@ type LocationBase = {
   readonly copies: ReadonlyMap<string, SignedManifest>
   /** When the location last confirmed its copies, or null if it hasn't since the coordinator started. */
   readonly checkedAt: Time | null
+  /** Describes each file that the last listing couldn't read. */
+  readonly unreadable?: readonly string[]
   /** Why the location last failed, with the next step, or null if it works. */
   readonly error: string | null
   /** Streams a copy's encrypted archive. The caller checks the bytes against the manifest. */

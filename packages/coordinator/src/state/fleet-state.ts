@@ -80,6 +80,8 @@ export type FleetState = {
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
+  /** The run that each cluster names as its `specRun`. */
+  readonly specRuns: ReadonlyMap<string, RunRow>
   /** Open step orders. An ended one stays until its host has reported newer facts. */
   readonly orders: ReadonlyIndexedMap<string, OrderRow, 'host' | 'cluster'>
   /** Open requests. Closed ones are only in the database. */
@@ -205,6 +207,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   live: new Map(),
   clusters: new IndexedMap<string, ClusterRow, 'host'>({ host: ({ settled }) => Object.keys(settled.roles) }),
   runs: new Map(),
+  specRuns: new Map(),
   orders: new IndexedMap<string, OrderRow, 'host' | 'cluster'>({
     host: ({ host }) => [host],
     cluster: ({ cluster }) => [cluster],

@@ -1,6 +1,7 @@
 import { canonicalJson, type Json, textDigest, type ReportedFacts } from '@drover/protocol'
 import type { HostRow } from '../store/hosts.ts'
 import type { HostSummary } from './recovery.ts'
+import { revisionsIn } from './secret-revisions.ts'
 
 const digest = (value: Json | undefined): string | undefined =>
   value === undefined ? undefined : `digest ${textDigest(canonicalJson(value)).slice(0, 8)}`
@@ -22,6 +23,13 @@ const membership = ({ claim, k3s, binary }: ReportedFacts): Partial<HostSummary>
 
 const settings = ({ config, firewall, schedule, manifests }: ReportedFacts): Partial<HostSummary> => ({
   'k3s settings': digest(config?.text),
+  files: digest(config?.files as Json | undefined),
+  ...Object.fromEntries(
+    revisionsIn({ config, manifests }).map(([name, revision]) => [
+      `secret ${name}`,
+      `revision ${String(revision)}`,
+    ]),
+  ),
   firewall: digest(firewall.active?.rules),
   'snapshot schedule': digest(schedule?.text),
   ...Object.fromEntries(

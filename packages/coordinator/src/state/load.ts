@@ -6,7 +6,7 @@ import { type HostRow, readHosts } from '../store/hosts.ts'
 import { type OrderRow, readRecentOrders } from '../store/orders.ts'
 import { readOpenRequests } from '../store/requests.ts'
 import { readOpenRollouts } from '../store/rollouts.ts'
-import { readLastRuns } from '../store/runs.ts'
+import { readLastRuns, readSpecRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
 import { loadDrillRecords } from './drills.ts'
@@ -81,6 +81,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   const reportedAt = await loadHosts(db, state, now)
   for (const cluster of await readClusters(db)) state.clusters.set(cluster.name, cluster)
   for (const run of await readLastRuns(db)) state.runs.set(run.cluster, run)
+  for (const run of await readSpecRuns(db)) state.specRuns.set(run.cluster, run)
   for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
     state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
   for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))

@@ -1,5 +1,6 @@
-import { canonicalJson, type Plan, type Json } from '@drover/protocol'
+import { canonicalJson, type Plan, type Json, type Run } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
+import { isRunActive } from '../core/run/run.ts'
 import { openRequests, type FleetState } from './fleet-state.ts'
 
 /**
@@ -11,6 +12,8 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (plan.phases.some((phase) => phase.lines.length > 0)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
+  // Only a completed run lets policies change the cluster again.
+  if (hasStopped(state.specRuns.get(cluster.name))) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.settled.secrets, plan.settled.secrets)) return false
@@ -20,5 +23,8 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
     cluster.settled.versionWord === plan.settled.versionWord && textOf(cluster.spec) === textOf(plan.spec)
   )
 }
+
+const hasStopped = (run: Run | undefined): boolean =>
+  run !== undefined && run.state.kind !== 'done' && !isRunActive(run)
 
 const textOf = (spec: Plan['spec']): string => canonicalJson(spec as unknown as Json)

@@ -54,7 +54,8 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       transferClusterName(state, cluster)
       forgetPendingPlans(state)
     },
-    runs: ({ runs }, run) => {
+    runs: ({ runs, specRuns, clusters }, run) => {
+      if (clusters.get(run.cluster)?.specRun === run.id) specRuns.set(run.cluster, run)
       // Don't let a superseded run replace the cluster's newest one. It can still be updated by a host's late
       // report.
       const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
@@ -86,11 +87,11 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
     deletedCopies: ({ backups }, { cluster, name }) => void backups.delete(backupKey(cluster, name)),
     deletedEarlierCopies: ({ earlierBackups }, { uid, snapshot }) =>
       void earlierBackups.delete(backupKey(uid, snapshot.name)),
-    deletedClusters: (
-      { clusters, plans, waiting, orders, networkChecks, backupErrors, recovery, tasks, conditions, cache },
-      name,
-    ) => {
-      clusters.delete(name)
+    deletedClusters: (state, name) => {
+      const { plans, waiting, orders, networkChecks, backupErrors, recovery, tasks, conditions, cache } =
+        state
+      state.clusters.delete(name)
+      state.specRuns.delete(name)
       networkChecks.delete(name)
       plans.delete(name)
       conditions.delete(name)

@@ -1,7 +1,7 @@
-import type { HostFacts } from '@drover/protocol'
-import { clusterOfHost, type FleetState } from './fleet-state.ts'
+import type { HostFacts, Plan } from '@drover/protocol'
+import { clusterOfHost, memberHostsOf, type FleetState } from './fleet-state.ts'
 
-const revisionsIn = ({
+export const revisionsIn = ({
   manifests,
   config,
 }: Pick<HostFacts, 'manifests' | 'config'>): readonly (readonly [string, number])[] =>
@@ -22,3 +22,14 @@ export const highestReportedRevision = (
     .filter(({ id }) => (clusterOfHost(state, id)?.name ?? cluster) === cluster)
     .flatMap(({ facts }) => (facts === null ? [] : revisionsIn(facts.value.facts)))
     .reduce((highest, [other, revision]) => (other === name ? Math.max(highest, revision) : highest), 0)
+
+/** Returns the secrets of which a member has a newer value than the plan, as after a database restore. */
+export const secretsRolledBackBy = (state: FleetState, { cluster, settled }: Plan): readonly string[] => {
+  if (settled.secrets === undefined) return []
+  const reported = memberHostsOf(state, settled.roles)
+    .flatMap(({ facts }) => (facts?.value.facts.claim?.cluster === cluster ? [facts.value.facts] : []))
+    .flatMap(revisionsIn)
+  return Object.entries(settled.secrets)
+    .filter(([name, planned]) => reported.some(([other, revision]) => other === name && revision > planned))
+    .map(([name]) => name)
+}

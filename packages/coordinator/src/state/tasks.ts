@@ -1,4 +1,5 @@
 import type { Time } from '@drover/protocol'
+import type { PolicyTask } from '../core/run/purpose.ts'
 
 /** Consecutive failures of a background task, for one cluster or for the coordinator. */
 export type TaskFailure = {
@@ -23,16 +24,11 @@ export type TaskStatus = {
 
 type WithTasks = { readonly tasks: ReadonlyMap<string, TaskStatus> }
 
-/** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
-export const POLICY_TASKS = ['repair', 'catch-up', 'os-updates', 'renew-certificates'] as const
-
 /** This task's status has the reason why the coordinator isn't backed up. */
 export const COORDINATOR_BACKUP_TASK = 'back-up-database'
 
 /** A task's failures aren't reported in `drover status` until they have lasted this long. */
 export const MIN_REPORTED_FAILURE_MS = 300_000
-
-export type PolicyTask = (typeof POLICY_TASKS)[number]
 
 /** Returns why an automatic task such as repair currently can't act on a cluster, or undefined if it can. */
 export const policyFailure = ({ tasks }: WithTasks, task: PolicyTask, cluster: string): string | undefined =>

@@ -11,7 +11,11 @@ export const readArtifacts = async (db: Db): Promise<Artifact[]> =>
       .orderBy('added_at', 'desc')
       .orderBy(insertionOrder('artifact'))
       .execute()
-  ).map(({ added_at, ...row }) => ({ ...row, addedAt: added_at }))
+  ).map(({ added_at, imported_by: by, ...row }) => ({
+    ...row,
+    addedAt: added_at,
+    ...(by === null ? {} : { importedBy: by }),
+  }))
 
 /** Deletes an artifact's row. Returns false if there was none. */
 export const deleteArtifact = async (db: Db, sha256: string): Promise<boolean> =>
@@ -19,8 +23,8 @@ export const deleteArtifact = async (db: Db, sha256: string): Promise<boolean> =
 
 /** Records an artifact whose file is in the cache folder. */
 export const writeArtifact = async (db: Db, artifact: Artifact): Promise<void> => {
-  const { addedAt, ...row } = artifact
-  const columns = { ...row, added_at: addedAt }
+  const { addedAt, importedBy = null, ...row } = artifact
+  const columns = { ...row, added_at: addedAt, imported_by: importedBy }
   await db
     .insertInto('artifact')
     .values(columns)

@@ -6,7 +6,7 @@ import type { Db } from './db.ts'
  * A complete backup in the backup store, with its snapshot and when it arrived. Backups stored by an older
  * release have no UID until they are assigned one.
  */
-export type BackupFile = Pick<CachedBackup, 'snapshot' | 'since' | 'archive' | 'legacyPath'> & {
+export type BackupFile = Pick<CachedBackup, 'snapshot' | 'since' | 'archive' | 'legacyPath' | 'damage'> & {
   readonly uid?: string
 }
 

@@ -17,6 +17,8 @@ export type ClusterRow = {
   readonly spec: ClusterSpec
   readonly settled: ResolvedConfig
   readonly createdAt: Time
+  /** The last run that applied the spec. The spec is fully applied only if that run is done. */
+  readonly specRun?: string
 }
 
 /** Returns the cluster version that a plan records as its base. Approval compares it with the current one. */
@@ -34,6 +36,7 @@ export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
       spec: parseStoredJson(JSON_DOCUMENTS.spec, row.spec, ref),
       settled: parseStoredJson(JSON_DOCUMENTS.choices, row.settled, ref),
       createdAt: row.created_at,
+      ...(row.spec_run === null ? {} : { specRun: row.spec_run }),
     }
   })
 
@@ -47,6 +50,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
     spec: JSON.stringify(row.spec),
     settled: JSON.stringify(row.settled),
     created_at: row.createdAt,
+    spec_run: row.specRun ?? null,
     json_version: JSON_VERSION,
   }
   await recordClusterCreation(db, row)

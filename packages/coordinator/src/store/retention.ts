@@ -46,6 +46,7 @@ const pruneRuns: RetentionRule['forget'] = async (db, before, max) => {
     .select(['id', 'forecast_id'])
     .where('ended_at', '<', before)
     .where((by) => by.not(isLastRun(by)))
+    .where('id', 'not in', db.selectFrom('cluster').select('spec_run').where('spec_run', 'is not', null))
     .limit(max)
     .execute()
   if (runs.length === 0) return 0
@@ -155,7 +156,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
   {
     what: 'runs and their approved plans',
     days: 365,
-    stays: 'the last run of each cluster, and runs that are open',
+    stays: 'the last run of each cluster, the last one that applied its spec, and runs that are open',
     forget: pruneRuns,
   },
   {

@@ -34,6 +34,8 @@ const RUN: RunRow = {
   forecast: 'fc-a',
   state: { kind: 'running' },
   attempts: { k: { sent: 1, done: 0, failed: 0 } },
+  kind: 'spec',
+  origin: 'user',
   approvedBy: 'me',
   startedAt: 1,
   endedAt: null,

@@ -1,4 +1,5 @@
 import type { Run, Time } from '@drover/protocol'
+import type { RunKind, RunOrigin } from '../core/run/purpose.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { insertionOrder } from './insertion-order.ts'
@@ -8,6 +9,9 @@ import type { Schema } from './schema.ts'
 /** A stored run, with its cluster, its approver, and its start and end times. */
 export type RunRow = Run & {
   readonly cluster: string
+  readonly kind: RunKind
+  readonly origin: RunOrigin
+  /** For display only. */
   readonly approvedBy: string
   readonly startedAt: Time
   readonly endedAt: Time | null
@@ -28,6 +32,8 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
       forecast_id: row.forecast,
       state: JSON.stringify(row.state),
       spent: JSON.stringify(row.attempts),
+      kind: row.kind,
+      origin: row.origin,
       approved_by: row.approvedBy,
       started_at: row.startedAt,
       ended_at: row.endedAt,
@@ -45,9 +51,10 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
     .execute()
 }
 
-/** Filters runs by cluster (null for all) and pages backwards from `before`, up to 500 at a time. */
+/** Filters runs by cluster (null for all) and origin, and pages backwards from `before`, up to 500 at a time. */
 export type RunFilter = {
   readonly cluster?: string | null
+  readonly origin?: RunOrigin
   readonly before?: Pick<RunRow, 'id' | 'startedAt'> | null
   readonly limit?: number
 }
@@ -57,10 +64,11 @@ const MAX_PAGE_SIZE = 500
 /** Reads a page of runs, newest first. */
 export const readRuns = async (
   db: Db,
-  { cluster = null, before = null, limit = MAX_PAGE_SIZE }: RunFilter = {},
+  { cluster = null, origin, before = null, limit = MAX_PAGE_SIZE }: RunFilter = {},
 ): Promise<RunRow[]> => {
   let query = db.selectFrom('run').selectAll()
   if (cluster !== null) query = query.where('cluster', '=', cluster).where(belongsToLatestCluster('run'))
+  if (origin !== undefined) query = query.where('origin', '=', origin)
   if (before !== null)
     query = query.where((by) =>
       by(by.refTuple('started_at', 'id'), '<', by.tuple(before.startedAt, before.id)),
@@ -91,6 +99,12 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   ).map(fromRow)
 }
 
+/** Reads the runs that clusters name as their spec run. */
+export const readSpecRuns = async (db: Db): Promise<RunRow[]> =>
+  (
+    await db.selectFrom('run').innerJoin('cluster', 'cluster.spec_run', 'run.id').selectAll('run').execute()
+  ).map(fromRow)
+
 export const readRun = async (db: Db, id: string): Promise<RunRow | null> => {
   const row = await db.selectFrom('run').selectAll().where('id', '=', id).executeTakeFirst()
   return row === undefined ? null : fromRow(row)
@@ -108,6 +122,8 @@ const fromRow = (row: Schema['run']): RunRow => ({
   forecast: row.forecast_id,
   state: parseStoredJson(JSON_DOCUMENTS.runState, row.state, refOf(row)),
   attempts: parseStoredJson(JSON_DOCUMENTS.attempts, row.spent, refOf(row)),
+  kind: row.kind,
+  origin: row.origin,
   approvedBy: row.approved_by,
   startedAt: row.started_at,
   endedAt: row.ended_at,

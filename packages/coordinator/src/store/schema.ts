@@ -1,5 +1,6 @@
 import type { ApiRole, AuditEntry, Request } from '@drover/protocol'
 import type { Generated } from 'kysely'
+import type { RunKind, RunOrigin } from '../core/run/purpose.ts'
 
 type Json = string
 /** The version of the JSON in a row's columns; see `json/upgrades.ts`. */
@@ -106,6 +107,7 @@ export type Schema = {
     spec: Json
     settled: Json
     created_at: number
+    spec_run: string | null
   }
   /** Every cluster that exists or has existed, with the sequence numbers of its first event and audit entry. */
   cluster_identity: {
@@ -142,6 +144,8 @@ export type Schema = {
       started_at: number
       ended_at: number | null
       planned: number | null
+      kind: RunKind
+      origin: RunOrigin
     }
   orders: Orders & Owned
   request: Requests & Owned
@@ -155,6 +159,7 @@ export type Schema = {
     arch: 'amd64' | 'arm64'
     size: number
     added_at: number
+    imported_by: string | null
   }
   copy: {
     cluster: string

@@ -1,6 +1,7 @@
 import type { Db } from './db.ts'
 import { JSON_VERSION, parseStoredJson, settingDocument } from './json/index.ts'
 import { transact } from './transact.ts'
+import type { SettingName } from './restore-policies.ts'
 
 /** A stored setting, or null. `T` is the type that `json/documents.ts` validates for this key. */
 export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => {
@@ -19,8 +20,8 @@ export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => 
  */
 export const IS_BACKUP_SETTING = 'is-backup'
 
-/** A key and its value, which is stored as JSON. */
-export type Setting = { readonly key: string; readonly value: unknown }
+/** A key and its value, which is stored as JSON. A new key needs a restore policy. */
+export type Setting = { readonly key: SettingName | `${SettingName}/${string}`; readonly value: unknown }
 
 export const writeSetting = async (db: Db, { key, value }: Setting): Promise<void> => {
   const row = { key, value: JSON.stringify(value), json_version: JSON_VERSION }

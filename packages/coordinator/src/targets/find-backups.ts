@@ -15,6 +15,7 @@ import { decodeText, parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { openTarget, type TargetAccess } from './open-target.ts'
 import { mapInBatches, pairFiles, readMatchingVersion, readSmallFile } from './stored-backups.ts'
 import { fileErrorText } from '../system/file-error-text.ts'
+import { skipUnreadable, type UnreadableFile } from './target-store.ts'
 
 /** A target as a command line names it. `env` provides the AWS and proxy variables. */
 export type TargetArguments = {
@@ -72,24 +73,30 @@ const accessFrom = async (given: TargetArguments): Promise<TargetAccess> => {
 
 /**
  * Lists the backups of all installations in a bucket or folder, including those that were deleted or
- * overwritten but still have a version. It needs no database and writes nothing.
+ * overwritten but still have a version. It needs no database and writes nothing. A file that can't be read is
+ * reported and skipped.
  */
 export const findBackupsInTarget = async (
   target: TargetArguments,
   signal: AbortSignal,
+  onUnreadable: (file: UnreadableFile) => void = () => undefined,
 ): Promise<readonly FoundBackup[]> => {
   const store = openTarget(await accessFrom(target))
   const found = await mapInBatches(
-    pairFiles(await store.list('', signal)),
+    pairFiles(await store.list('', signal, onUnreadable)),
     async ({ path, manifestFile, archives }) => {
-      const text = String(await readSmallFile(store, manifestFile, signal))
+      const text = await readSmallFile(store, manifestFile, signal).then(
+        String,
+        skipUnreadable(manifestFile.path, null, onUnreadable),
+      )
+      if (text === null) return []
       const read = async function* (reading: AbortSignal): AsyncGenerator<Uint8Array> {
         const expected = parseJsonBytesAs(ChecksumSchema, utf8(text.split('\n', 1).join('')))
         if (!expected.ok) throw new DroverError('copy.damaged', "the backup's manifest is damaged")
         yield* readMatchingVersion(store, { archives, expected: expected.value }, reading)
       }
-      return { path, text, read }
+      return [{ path, text, read }]
     },
   )
-  return [...new Map(found.map((backup) => [`${backup.path} ${backup.text}`, backup])).values()]
+  return [...new Map(found.flat().map((backup) => [`${backup.path} ${backup.text}`, backup])).values()]
 }

@@ -1,10 +1,17 @@
 import { createHash } from 'node:crypto'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { DroverError } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
 import { folderErrorOf } from './folder-errors.ts'
-import { type StoredFile, storedWrongly, type TargetStore, unusable } from './target-store.ts'
+import {
+  type StoredFile,
+  storedWrongly,
+  type TargetStore,
+  unusable,
+  skipUnreadable,
+  TargetDownError,
+  type UnreadableFile,
+} from './target-store.ts'
 import { createThrottle, damagedUpload, hasChecksum, type Throttle, type Upload } from './upload.ts'
 
 /** The file that tells a mounted target from the empty mount point beneath it. */
@@ -29,7 +36,7 @@ const openFolder = (root: string, stallMs = STALL_MS): Folder => {
       let isLate = false
       const timer = setTimeout(() => {
         isLate = true
-        reject(new DroverError('target.unreachable', `${root} doesn't respond: check its mount`))
+        reject(new TargetDownError(`${root} doesn't respond: check its mount`))
       }, stallMs).unref()
       last = last
         .then(async () => (isLate ? undefined : resolve(await operation())))
@@ -80,7 +87,11 @@ const fileAt = async (folder: Folder, path: string): Promise<readonly StoredFile
     : [{ path, bytes: found.size, modifiedAt: found.mtimeMs, version: null, etag: '' }]
 }
 
-const walk = async (folder: Folder, prefix: string): Promise<readonly StoredFile[]> => {
+const walk = async (
+  folder: Folder,
+  prefix: string,
+  onUnreadable?: (file: UnreadableFile) => void,
+): Promise<readonly StoredFile[]> => {
   const parent = prefix.slice(0, prefix.lastIndexOf('/') + 1)
   const skipped = parent.endsWith('lost+found/') ? ['ENOENT', 'EACCES'] : ['ENOENT']
   const entries = await folder.run(() =>
@@ -88,8 +99,10 @@ const walk = async (folder: Folder, prefix: string): Promise<readonly StoredFile
   )
   const files: StoredFile[] = []
   for (const entry of (entries ?? []).filter(({ name }) => (parent + name).startsWith(prefix))) {
-    if (entry.isDirectory()) files.push(...(await walk(folder, `${parent}${entry.name}/`)))
-    if (entry.isFile()) files.push(...(await fileAt(folder, parent + entry.name)))
+    if (!entry.isDirectory() && !entry.isFile()) continue
+    const path = `${parent}${entry.name}${entry.isDirectory() ? '/' : ''}`
+    const found = entry.isDirectory() ? walk(folder, path, onUnreadable) : fileAt(folder, path)
+    files.push(...(await found.catch(onUnreadable && skipUnreadable(path, [], onUnreadable))))
   }
   return files
 }
@@ -178,9 +191,9 @@ export const createFolderStore = ({
   const [folder, throttle] = [openFolder(url, stallMs), createThrottle(bandwidth)]
   const unlink = (path: string) => folder.run(() => rm(join(url, path), { force: true }))
   return {
-    list: async (prefix) => {
+    list: async (prefix, _signal, onUnreadable) => {
       await (isUnmarked ? requireFolder(folder) : requireMarker(folder))
-      return (await walk(folder, prefix)).filter(({ path }) => !path.endsWith(PARTIAL))
+      return (await walk(folder, prefix, onUnreadable)).filter(({ path }) => !path.endsWith(PARTIAL))
     },
     read: ({ path }, signal) => readFile(folder, path, signal),
     write: async (path, upload, signal) => {
@@ -193,7 +206,7 @@ export const createFolderStore = ({
       return true
     },
     discardPartial: async (prefix, keep) => {
-      for (const { path } of await walk(folder, prefix))
+      for (const { path } of await walk(folder, prefix, () => undefined))
         if (path.endsWith(PARTIAL) && !keep.has(path.slice(0, -PARTIAL.length))) await unlink(path)
     },
   }

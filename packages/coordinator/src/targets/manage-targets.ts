@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises'
 import { stat } from 'node:fs/promises'
 import { DroverError } from '@drover/protocol'
 import {
@@ -11,16 +12,22 @@ import {
 import type { Context } from '../context/context.ts'
 import { deleteBackupTarget, readBackupTargets, writeBackupTarget } from '../store/backup-targets.ts'
 import { markFolder } from './folder-store.ts'
-import { accessTo, locationKeyOf } from './open-target.ts'
+import { accessTo, locationKeyOf, openTarget } from './open-target.ts'
 import { locateBucket } from './s3/client.ts'
 import { selectUploads } from './select-uploads.ts'
 import { testTarget } from './test-target.ts'
+import { RECORD_NAMES } from '../context/revocations.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now'>
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now' | 'removals'
+>
 type Tested = { target: TargetResponse; notes: string[] }
 
 /** Less than the 30 s that clients wait for a response. */
 const TEST_LIMIT_MS = 25_000
+/** A target that is down mustn't keep another from being added. */
+const OTHER_TARGET_LIMIT_MS = 5_000
 const S3_FIELDS = ['endpoint', 'region', 'addressing', 'ca', 'lock', 'credentials'] as const
 
 export const targetResponseOf = (
@@ -38,6 +45,7 @@ export const targetResponseOf = (
     newestAt: manifests.length === 0 ? null : Math.max(...manifests.map(backupTimeOf)),
     checkedAt,
     error,
+    ...(location?.unreadable?.length ? { unreadable: location.unreadable.slice(0, 20) } : {}),
   }
 }
 
@@ -72,11 +80,13 @@ const placeOf = (target: BackupTarget): string => {
   return `${host}/${bucket}/${prefix}`
 }
 
+const samePlace = ({ url }: BackupTarget, { name }: BackupTarget): DroverError =>
+  new DroverError('resource.conflict', `${url} is already the target ${name}`)
+
 /** Two targets in one place would count as two copies, and prune each other's backups. */
 const rejectSamePlace = (others: readonly BackupTarget[], target: BackupTarget): void => {
   const same = others.find((other) => other.name !== target.name && placeOf(other) === placeOf(target))
-  if (same !== undefined)
-    throw new DroverError('resource.conflict', `${target.url} is already the target ${same.name}`)
+  if (same !== undefined) throw samePlace(target, same)
 }
 
 const rejectDuplicate = async ({ db }: Deps, target: BackupTarget): Promise<void> => {
@@ -116,6 +126,33 @@ const prepareFolder = async (
     : []
 }
 
+/**
+ * Tests a target, and throws if another target shows the test's file, as through a link or a second host
+ * name.
+ */
+const testPlace = async (
+  context: Deps,
+  target: BackupTarget,
+  {
+    credentials,
+    signal,
+  }: { readonly credentials: TargetChange['credentials']; readonly signal: AbortSignal },
+): Promise<readonly string[]> => {
+  const others = (await readBackupTargets(context.db)).filter(({ name }) => name !== target.name)
+  const shows = async (other: BackupTarget, path: string): Promise<boolean> => {
+    const listing = openTarget(await accessTo(context, other)).list(path, signal)
+    return Promise.race([
+      listing.then(({ length }) => length > 0),
+      wait(OTHER_TARGET_LIMIT_MS, false, { ref: false }),
+    ])
+  }
+  return testTarget(await accessTo(context, target, credentials), signal, async (path) => {
+    const shown = await Promise.all(others.map((other) => shows(other, path).catch(() => false)))
+    const same = others[shown.indexOf(true)]
+    if (same !== undefined) throw samePlace(target, same)
+  })
+}
+
 export const addTarget = async (
   context: Deps,
   { name, url, ...change }: TargetChange & Pick<BackupTarget, 'name' | 'url'>,
@@ -134,7 +171,7 @@ export const addTarget = async (
     name,
     url: url.replace(/\/$/, ''),
     retention: DEFAULT_TARGET_RETENTION,
-    updatedAt: 0,
+    updatedAt: context.removals.removedUpTo(RECORD_NAMES.target(name)),
   }
   const target = applyChange(context, defaults, change)
   const { credentials } = change
@@ -143,7 +180,7 @@ export const addTarget = async (
   await rejectDuplicate(context, target)
   const notes = await withTimeLimit(target, async (signal) => [
     ...(await prepareFolder(context, target)),
-    ...(await testTarget(await accessTo(context, target, credentials), signal)),
+    ...(await testPlace(context, target, { credentials, signal })),
   ])
   await context.withLock(async () => {
     await rejectDuplicate(context, target)
@@ -157,9 +194,10 @@ export const updateTarget = async (context: Deps, name: string, change: TargetCh
   const before = await requireTarget(context, name)
   const target = applyChange(context, before, change)
   const { credentials } = change
-  const access = await accessTo(context, target, credentials)
   const isConnectionChanged = S3_FIELDS.some((field) => change[field] !== undefined)
-  const notes = isConnectionChanged ? await withTimeLimit(target, (signal) => testTarget(access, signal)) : []
+  const notes = isConnectionChanged
+    ? await withTimeLimit(target, (signal) => testPlace(context, target, { credentials, signal }))
+    : []
   await context.withLock(async () => {
     if ((await requireTarget(context, name)).updatedAt !== before.updatedAt)
       throw new DroverError('resource.conflict', `the backup target ${name} was changed meanwhile: try again`)
@@ -171,15 +209,18 @@ export const updateTarget = async (context: Deps, name: string, change: TargetCh
 
 export const testStoredTarget = async (context: Deps, name: string): Promise<Tested> => {
   const target = await requireTarget(context, name)
-  const access = await accessTo(context, target)
-  const notes = await withTimeLimit(target, (signal) => testTarget(access, signal))
+  const notes = await withTimeLimit(target, (signal) =>
+    testPlace(context, target, { credentials: undefined, signal }),
+  )
   return { target: targetResponseOf(context, target), notes: [...notes] }
 }
 
 export const removeTarget = (context: Deps, name: string): Promise<TargetResponse> =>
   context.withLock(async () => {
-    const response = targetResponseOf(context, await requireTarget(context, name))
+    const target = await requireTarget(context, name)
+    const response = targetResponseOf(context, target)
     await deleteBackupTarget(context.db, name)
+    context.removals.addRecord(RECORD_NAMES.target(name), target.updatedAt)
     context.state.backupLocations.delete(locationKeyOf(name))
     return response
   })

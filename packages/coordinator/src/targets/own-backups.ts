@@ -17,13 +17,21 @@ import {
   readSmallFile,
   type StoredBackup,
 } from './stored-backups.ts'
-import { isDamage, type StoredFile, type TargetStore } from './target-store.ts'
+import {
+  isDamage,
+  type StoredFile,
+  type TargetStore,
+  skipUnreadable,
+  type UnreadableFile,
+} from './target-store.ts'
 import { damagedUpload, hasChecksum, uploadOfBytes, uploadOfFile } from './upload.ts'
 
 /** This installation's backups in one target. */
 export type OwnBackups = {
   /** Lists those that are believed to be intact. */
   readonly list: (signal: AbortSignal) => Promise<readonly SignedManifest[]>
+  /** The files that the last listing couldn't read. Their backups count as damaged. */
+  readonly unreadable: () => readonly UnreadableFile[]
   readonly upload: (archive: LocalArchive, signal: AbortSignal) => Promise<void>
   /** Throws `copy.damaged` if the copy doesn't match its manifest, and no longer lists it then. */
   readonly read: (backup: BackupManifest, signal: AbortSignal) => AsyncIterable<Uint8Array>
@@ -49,6 +57,15 @@ const verifiedOrNull = (text: string, keys: ManifestKeys): SignedManifest | null
   return null
 }
 
+const archivesOf = async (
+  store: TargetStore,
+  backup: BackupManifest,
+  signal: AbortSignal,
+): Promise<readonly StoredFile[]> => {
+  const [path] = pathsOf(backup)
+  return (await store.list(path, signal)).filter((file) => file.path === path && file.bytes === backup.bytes)
+}
+
 export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBackups => {
   const prefix = `${installationIdOf(keys.kek)}/`
   // What is known about each file from reading it, so that a listing reads only what has changed.
@@ -56,6 +73,7 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
   const verdicts = new Map<string, boolean>()
   /** Local archives that an upload found damaged. They are checked before they cost another transfer. */
   const suspect = new Set<string>()
+  let unreadable: readonly UnreadableFile[] = []
   const check = async (file: StoredFile, backup: BackupManifest, signal: AbortSignal): Promise<boolean> => {
     const isIntact = verdicts.get(identityOf(file)) ?? (await hasChecksum(store.read(file, signal), backup))
     verdicts.set(identityOf(file), isIntact)
@@ -76,14 +94,9 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
     for (const file of sized) if (await check(file, signed.manifest, signal)) return [signed]
     return []
   }
-  const archivesOf = async (backup: BackupManifest, signal: AbortSignal): Promise<readonly StoredFile[]> => {
-    const [path] = pathsOf(backup)
-    return (await store.list(path, signal)).filter(
-      (file) => file.path === path && file.bytes === backup.bytes,
-    )
-  }
   const uploadArchive = async ({ manifest, path }: LocalArchive, signal: AbortSignal): Promise<void> => {
-    for (const file of await archivesOf(manifest, signal)) if (await check(file, manifest, signal)) return
+    for (const file of await archivesOf(store, manifest, signal))
+      if (await check(file, manifest, signal).catch(skipUnreadable(file.path, false, () => undefined))) return
     if (suspect.has(path) && !(await hasChecksum(streamFile(path), manifest).catch(() => false)))
       throw damagedUpload("doesn't have the checksum in its manifest")
     try {
@@ -98,18 +111,25 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
   }
   return {
     list: async (signal) => {
-      const files = await store.list(prefix, signal)
+      const skipped: UnreadableFile[] = []
+      const skip = (file: UnreadableFile): void => void skipped.push(file)
+      const files = await store.list(prefix, signal, skip)
       const present = new Set(files.map(identityOf))
       for (const known of [manifests, verdicts])
         for (const id of known.keys()) if (!present.has(id)) known.delete(id)
-      return (await mapInBatches(pairFiles(files), (backup) => ifIntact(backup, signal))).flat()
+      const intact = await mapInBatches(pairFiles(files), (backup) =>
+        ifIntact(backup, signal).catch(skipUnreadable(backup.path, [], skip)),
+      )
+      unreadable = skipped
+      return intact.flat()
     },
+    unreadable: () => unreadable,
     upload: async (archive, signal) => {
       await uploadArchive(archive, signal)
       await store.write(pathsOf(archive.manifest)[1], uploadOfBytes(Buffer.from(archive.text)), signal)
     },
     read: async function* (expected, signal) {
-      const archives = await archivesOf(expected, signal)
+      const archives = await archivesOf(store, expected, signal)
       try {
         yield* readMatchingVersion(store, { archives, expected }, signal)
       } catch (error) {

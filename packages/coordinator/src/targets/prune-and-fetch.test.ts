@@ -193,7 +193,11 @@ describe('pruning', () => {
     const [target] = JSON.parse((await api('GET /api/v1/backup-targets')).text) as [never]
     const copies = listTargets(context()).flatMap((one) => [...one.copies.values()])
     const remove = vi.fn<OwnBackups['remove']>(async () => false)
-    publishTargetLocation(context(), target, { list: async () => copies, remove } as unknown as OwnBackups)
+    publishTargetLocation(context(), target, {
+      unreadable: () => [],
+      list: async () => copies,
+      remove,
+    } as unknown as OwnBackups)
     expect(rows(await api('POST /api/v1/pruning', { target: 'nas' }))).toEqual([
       'nas b keep last',
       'nas a locked',

@@ -27,7 +27,9 @@ export const publishTargetLocation = (
   /** The changes since a listing began, which it may have missed. Null stands for a copy that is gone. */
   const recent = new Map<string, SignedManifest | null>()
   const isPublished = (): boolean => backupLocations.get(key) === location
-  const update = (change: Partial<Pick<BackupLocation, 'copies' | 'checkedAt' | 'error'>>): void => {
+  const update = (
+    change: Partial<Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable'>>,
+  ): void => {
     if (!isPublished()) return
     location = { ...location, ...change }
     backupLocations.set(key, location)
@@ -49,7 +51,9 @@ export const publishTargetLocation = (
   const refresh = (signal: AbortSignal): Promise<void> => {
     const next = listing.then(async () => {
       recent.clear()
-      update({ copies: withRecent(await backups.list(signal)), checkedAt: now() })
+      const copies = withRecent(await backups.list(signal))
+      const unreadable = backups.unreadable().map(({ path, reason }) => `${path}: ${reason}`)
+      update({ copies, unreadable, checkedAt: now() })
       for (const id of lockedAt.keys()) if (!location.copies.has(id)) lockedAt.delete(id)
     })
     listing = next.catch(() => undefined)

@@ -11,10 +11,19 @@ export type StoredFile = {
   readonly etag: string
 }
 
+export type UnreadableFile = { readonly path: string; readonly reason: string }
+
 /** The files of an S3 bucket or a folder. A fault of the target is thrown as a `target.*` error. */
 export type TargetStore = {
-  /** Lists every version of the files whose path starts with the prefix, also of deleted files. */
-  readonly list: (prefix: string, signal: AbortSignal) => Promise<readonly StoredFile[]>
+  /**
+   * Lists every version of the files whose path starts with the prefix, also of deleted files. With
+   * `onUnreadable`, a subfolder that can't be read is reported and skipped.
+   */
+  readonly list: (
+    prefix: string,
+    signal: AbortSignal,
+    onUnreadable?: (file: UnreadableFile) => void,
+  ) => Promise<readonly StoredFile[]>
   readonly read: (file: StoredFile, signal: AbortSignal) => AsyncIterable<Uint8Array>
   /**
    * Writes a file, or continues an interrupted write, and resolves once the target is known to hold the right
@@ -29,6 +38,26 @@ export type TargetStore = {
 
 export const isDamage = (error: unknown): boolean =>
   error instanceof DroverError && error.code === 'copy.damaged'
+
+/** The target doesn't respond at all, which says nothing about its files. */
+export class TargetDownError extends DroverError {
+  constructor(message: string) {
+    super('target.unreachable', message)
+  }
+}
+
+/** True if a target that responds has failed to deliver one file, so that others may still be readable. */
+export const isFileFault = (error: unknown): error is DroverError =>
+  error instanceof DroverError && error.code.startsWith('target.') && !(error instanceof TargetDownError)
+
+/** Returns a `catch` handler that reports a file as unreadable and returns `fallback`. It throws other errors. */
+export const skipUnreadable =
+  <T>(path: string, fallback: T, report: (file: UnreadableFile) => void) =>
+  (error: unknown): T => {
+    if (!isFileFault(error)) throw error
+    report({ path, reason: error.message })
+    return fallback
+  }
 
 export const unusable = (message: string): DroverError => new DroverError('target.unusable', message)
 

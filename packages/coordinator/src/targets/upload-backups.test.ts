@@ -6,6 +6,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   truncateSync,
   utimesSync,
   writeFileSync,
@@ -23,6 +24,14 @@ import { folderErrorOf } from './folder-errors.ts'
 import { selectUploads } from './select-uploads.ts'
 import { createUploadTask } from './upload-backups.ts'
 import { createThrottle } from './upload.ts'
+import {
+  copyDatabaseManually,
+  restartCoordinatorWith,
+  restoreDatabaseBackup,
+} from '@drover/test/kit/coordinator/restore-backup.ts'
+import { createFolderStore } from './folder-store.ts'
+import { openOwnBackups } from './own-backups.ts'
+import { TargetDownError, unusable } from './target-store.ts'
 
 const fixture = {} as {
   coordinator: TestCoordinator
@@ -190,4 +199,52 @@ it("a read-only folder's error has the command that opens the sandbox, and a thr
   const [throttle, start] = [createThrottle(100_000, { now, wait: async (ms) => advance(ms) }), now()]
   await Promise.all([1, 2].map(() => buffer(throttle([Buffer.alloc(500_000)], signal))))
   expect(now() - start).toBe(9950)
+})
+
+it('a second target that is a link to the first is refused, and leaves no file', async () => {
+  await add('nas')
+  symlinkSync(join(fixture.root, 'nas'), join(fixture.root, 'link'))
+  const { status, text } = await add('link')
+  expect([status, text]).toEqual([409, expect.stringContaining('is already the target nas')])
+  expect(readdirSync(join(fixture.root, 'nas'))).toEqual(['.drover-target'])
+})
+
+it('a removed target stays removed after a database restore, and one that was added again stays', async () => {
+  await add('nas')
+  await add('usb')
+  const backup = await copyDatabaseManually(fixture)
+  for (const name of ['nas', 'usb']) await call(`DELETE /api/v1/backup-targets/${name}`)
+  await add('usb')
+  await restartCoordinatorWith(fixture)
+  expect((await call('GET /api/v1/backup-targets')).json).toMatchObject([{ name: 'usb' }])
+  await restoreDatabaseBackup(fixture, backup)
+  expect((await call('GET /api/v1/backup-targets')).json).toEqual([])
+})
+
+it.each([
+  ['is skipped and named', unusable('it is archived'), 1],
+  ['fails the listing if the target is down', new TargetDownError('no answer'), null],
+])('an unreadable manifest %s', async (_, error, count) => {
+  await add('nas')
+  const [first] = [await newArchive({ at: 1 }), await newArchive({ at: 2 })]
+  const [{ keys }, folder] = [
+    fixture.coordinator.context,
+    createFolderStore({ url: join(fixture.root, 'nas'), bandwidth: null }),
+  ]
+  for (const archive of fixture.coordinator.context.state.coordinatorBackups.values())
+    await openOwnBackups(folder, keys).upload(archive, signal)
+  const read: typeof folder.read = (file, reading) => {
+    if (file.path.includes(first.manifest.id)) throw error
+    return folder.read(file, reading)
+  }
+  const backups = openOwnBackups({ ...folder, read }, keys)
+  expect(
+    await backups.list(signal).then(
+      ({ length }) => length,
+      () => null,
+    ),
+  ).toBe(count)
+  expect(backups.unreadable().map(({ path }) => path)).toEqual(
+    count === null ? [] : [backupPathOf(first.manifest)],
+  )
 })

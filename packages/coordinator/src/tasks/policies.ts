@@ -2,7 +2,7 @@ import { catchUpSkippedHosts, isCatchUpDue } from '../operations/policies/catch-
 import { isCertificateRenewalDue, renewCertificates } from '../operations/policies/renew-certificates.ts'
 import { isOsMaintenanceDue, maintainOs } from '../operations/policies/os-updates.ts'
 import { isRepairDue, repairCluster } from '../operations/policies/auto-repair.ts'
-import type { PolicyTask } from '../state/tasks.ts'
+import type { PolicyTask } from '../core/run/purpose.ts'
 import type { Task } from './task.ts'
 
 const policy = (

@@ -39,6 +39,7 @@ export const BACKUP_TASKS: readonly Task[] = [
     summary: 'Converts the backups of older releases, and re-encrypts backups for a new recovery key',
     everyMs: TEN_MINUTES_MS,
     atStart: true,
+    heldAfterRestore: true,
     heldWhenSuperseded: true,
     run: convertBackups,
   },

@@ -5,6 +5,7 @@ import { summarizeHost } from '../state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../state/recovery.ts'
 import type { FleetState } from '../state/fleet-state.ts'
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
+import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
 
 /** A restore of the cluster that this coordinator knows of, or ran itself, is no cause for concern. */
 const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boolean => {
@@ -48,20 +49,25 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
  * hosts differ from the backup.
  */
 export const recoveryView = async (
-  context: FollowUpDeps & Pick<Context, 'epoch'>,
+  context: FollowUpDeps & RestoredRecordsDeps & Pick<Context, 'epoch'>,
 ): Promise<CoordinatorRecovery> => {
   const { state, epoch } = context
   const { restore } = state.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
   const comparison = compare(state, restore)
+  const held = since !== null && confirmed === null
   return {
-    held: since !== null && confirmed === null,
+    held,
     since,
     detectedBy,
     confirmed,
     pausedRuns: [...state.runs.values()]
       .filter(({ state }) => state.kind === 'paused' && state.cause === 'database-restore')
       .map(({ id, cluster }) => ({ id, cluster })),
+    pausedRollouts: [...state.rollouts.values()]
+      .filter(({ state, message }) => state === 'paused' && message?.code === 'rollout.paused.restore')
+      .map(({ id, title }) => ({ id, title })),
+    records: held ? await restoredRecordsOf(context) : [],
     ...comparison,
     needsPromotion: epochSeen >= epoch,
     ...(await recoveryFollowUps(context)),

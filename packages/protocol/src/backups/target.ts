@@ -87,6 +87,10 @@ export const TargetResponseSchema = BackupTargetSchema.extend({
   pending: z.int().describe('how many backups are still to be uploaded'),
   newestAt: TimeSchema.nullable().describe('the time of its newest backup'),
   checkedAt: TimeSchema.nullable().describe('when its contents were last listed'),
+  unreadable: z
+    .array(z.string())
+    .optional()
+    .describe("up to 20 backups that it can't deliver, with the reason; they don't count as intact"),
   error: z.string().nullable().describe('why it last failed; null if it works'),
 }).meta({ id: 'BackupTarget' })
 export type TargetResponse = z.infer<typeof TargetResponseSchema>

@@ -14,6 +14,7 @@ export const CLUSTER_ROLES: Readonly<Record<KubernetesRole, string>> = {
 const ALLOWED: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
   viewer: ['view'],
   auditor: ['view'],
+  planner: ['view'],
   operator: ['view', 'edit'],
   admin: KUBERNETES_ROLES,
 }

@@ -14,6 +14,7 @@ export const ArtifactSchema = z
     arch: z.enum(['amd64', 'arm64']),
     size: z.int(),
     addedAt: TimeSchema,
+    importedBy: z.string().optional().describe('the owner of the token that imported it last'),
     missing: z
       .literal(true)
       .optional()

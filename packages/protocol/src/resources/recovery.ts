@@ -62,6 +62,14 @@ export const CoordinatorRecoverySchema = z
     pausedRuns: z
       .array(z.strictObject({ id: z.string(), cluster: z.string() }))
       .describe('runs that were open in the backup and are still paused'),
+    pausedRollouts: z
+      .array(z.strictObject({ id: z.string(), title: z.string() }))
+      .optional()
+      .describe('rollouts that were open in the backup and are still paused'),
+    records: z
+      .array(z.strictObject({ what: z.string(), value: z.string(), command }))
+      .optional()
+      .describe('keys, targets and other settings as the backup has them; empty unless held'),
     differences: z.array(DifferenceSchema).describe('empty unless held'),
     unreported: z
       .array(z.string())

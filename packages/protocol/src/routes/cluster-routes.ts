@@ -108,7 +108,7 @@ export const CLUSTER_ROUTES = {
   'cluster.forecast': {
     method: 'POST',
     path: '/api/v1/clusters/:name/forecast',
-    right: 'operate',
+    right: 'plan',
     about: 'cluster',
     summary: 'Create a plan from a spec',
     status: 201,

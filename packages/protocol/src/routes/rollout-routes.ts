@@ -47,7 +47,7 @@ export const ROLLOUT_ROUTES = {
   'rollout.create': {
     method: 'POST',
     path: '/api/v1/rollouts',
-    right: 'operate',
+    right: 'plan',
     about: 'rollout',
     summary: 'Begin to plan a rollout of specs',
     status: 201,
@@ -59,7 +59,7 @@ export const ROLLOUT_ROUTES = {
   'rollout.add': {
     method: 'POST',
     path: '/api/v1/rollouts/:id/specs',
-    right: 'operate',
+    right: 'plan',
     about: 'rollout',
     summary: "Plan specs and add them to a rollout that isn't approved yet",
     bodyLimit: SPEC_BATCH.maxBytes,

@@ -19,7 +19,7 @@ export const WEB_PAGE_ROUTES = {
   'spec.check': {
     method: 'POST',
     path: '/api/v1/spec-checks',
-    right: 'operate',
+    right: 'plan',
     about: 'caller',
     summary: 'Validate a spec without looking at hosts or releases; changes nothing',
     bodyLimit: 1_048_576,

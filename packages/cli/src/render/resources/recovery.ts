@@ -51,6 +51,16 @@ const warnings = ({
 const pausedRun = ({ id, cluster }: CoordinatorRecovery['pausedRuns'][number]): string =>
   `Run ${id} on ${cluster} was open in the backup, and is paused.\n  see it:    drover describe run ${id}\n  continue:  drover resume ${id}\n  cancel it: drover cancel ${id}`
 
+const pausedRollout = ({ id, title }: NonNullable<CoordinatorRecovery['pausedRollouts']>[number]): string =>
+  `Rollout ${id} (${title}) was open in the backup, and is paused.\n  see it:    drover rollout status ${id}\n  continue:  drover rollout resume ${id}\n  cancel it: drover rollout cancel ${id}`
+
+const records = ({ records: all = [] }: CoordinatorRecovery): readonly string[] => {
+  const rows = all.map(({ what, value, command }) => `  ${what}: ${value}\n    ${command}`)
+  return rows.length === 0
+    ? []
+    : [['Check these settings, which are as old as the backup:', ...rows].join('\n')]
+}
+
 const supersededText = ({ addresses, at }: NonNullable<CoordinatorRecovery['superseded']>): string =>
   [
     `Another coordinator has taken over at ${addresses.join(', ') || 'an unknown address'}. This one stopped changing clusters and backups at ${timeText(at)}.`,
@@ -93,8 +103,10 @@ const paragraphs = (report: CoordinatorRecovery): readonly string[] =>
         headline(report),
         ...comparison(report),
         ...warnings(report),
+        ...records(report),
         ...followUps(report),
         ...report.pausedRuns.map(pausedRun),
+        ...(report.pausedRollouts ?? []).map(pausedRollout),
       ]
     : [supersededText(report.superseded)]
 

@@ -38,7 +38,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
 
   'artifact.import': async (
     { db, dataDir, now, wake, freeBytes, shareFiles },
-    { params: { sha256 }, query, body, headers },
+    { params: { sha256 }, query, body, headers, principal },
   ) => {
     const message = describeSpaceShortage(
       await freeBytes(dataDir.artifacts),
@@ -48,7 +48,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     if (message !== null) throw new DroverError('storage.full', message)
     const size = await receiveUpload(body, { path: join(dataDir.artifacts, sha256), sha256 })
     await shareFiles([join(dataDir.artifacts, sha256)])
-    const artifact = { ...query, sha256, size, addedAt: now() }
+    const artifact = { ...query, sha256, size, addedAt: now(), importedBy: principal.name }
     await writeArtifact(db, artifact)
     wake(null)
     return artifact

@@ -30,6 +30,7 @@ import { versionsView } from '../../views/versions.ts'
 import { certificatesView } from '../../views/certificates.ts'
 import { readRequest } from '../../store/requests.ts'
 import { pendingPlansOf } from '../../state/pending-plans.ts'
+import { findValidKubeconfigs } from '../../kubeconfigs/records.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -122,9 +123,10 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     if (body.confirm !== cluster.name)
       throw new DroverError('request.invalid', `confirm must be the cluster's name, ${cluster.name}`)
     const { without, release } = body
+    const findings = release === true ? findValidKubeconfigs(context, cluster) : []
     return newPlanResponse(
       context,
-      await planClusterDeletion(context, cluster, { by: principal.name, without, release }),
+      await planClusterDeletion(context, cluster, { by: principal.name, without, release, findings }),
     )
   },
 

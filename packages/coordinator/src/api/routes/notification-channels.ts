@@ -12,6 +12,7 @@ import {
 } from '../../store/notification-channels.ts'
 import { requireCluster } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
+import { RECORD_NAMES } from '../../context/revocations.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'settings' | 'proxies' | 'version' | 'wallTime'>
 
@@ -62,8 +63,9 @@ export const notificationChannelHandlers: Handlers<'receiver'> = {
   },
 
   'receiver.remove': async (context, { params }) => {
-    const { shown } = await requireChannel(context, params.name)
+    const { shown, boxed } = await requireChannel(context, params.name)
     await deleteNotificationChannel(context.db, shown.name)
+    context.removals.addRecord(RECORD_NAMES.channel(boxed))
     return shown
   },
 }

@@ -7,6 +7,7 @@ import type { ChangeDeps, Context } from '../../context/context.ts'
 import { wakeTask } from '../../state/tasks.ts'
 import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
 import type { Handlers } from '../types.ts'
+import { RECORD_NAMES } from '../../context/revocations.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'wallTime'>
 
@@ -20,7 +21,8 @@ const addRecipient = (context: Deps, recipient: string, by: string): Promise<Rec
         'resource.conflict',
         `there are already ${String(all.length)} recovery keys: remove one first`,
       )
-    const added = { recipient, addedAt: context.wallTime(), by }
+    const removedAt = context.removals.removedUpTo(RECORD_NAMES.recoveryKey(recipient))
+    const added = { recipient, addedAt: Math.max(context.wallTime(), removedAt + 1), by }
     await commit(context, { settings: [recoveryKeysSetting([...all, added])] })
     wakeTask(context.state, CONVERT_BACKUPS_TASK)
     return added
@@ -52,6 +54,7 @@ export const recoveryKeyHandlers: Handlers<'recovery-key'> = {
           'this is the last recovery key: first create another with drover backup key create',
         )
       await commit(context, { settings: [recoveryKeysSetting(all.filter((one) => one !== removed))] })
+      context.removals.addRecord(RECORD_NAMES.recoveryKey(recipient), removed.addedAt)
       return removed
     }),
 }

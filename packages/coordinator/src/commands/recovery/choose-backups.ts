@@ -1,8 +1,14 @@
 import { DroverError } from '@drover/protocol'
-import { type BackupManifest, backupTimeOf, type SignedManifest } from '@drover/protocol/backups'
+import {
+  type BackupManifest,
+  backupPathOf,
+  backupTimeOf,
+  type SignedManifest,
+} from '@drover/protocol/backups'
 import type { VerifyKey } from '@drover/protocol/node'
 import { verifyManifest } from '../../archives/signed-manifest.ts'
 import type { FoundBackup } from '../../targets/find-backups.ts'
+import { isFileFault, type UnreadableFile } from '../../targets/target-store.ts'
 
 /** A backup whose manifest is verified. */
 export type Candidate = SignedManifest & Pick<FoundBackup, 'read'>
@@ -82,8 +88,8 @@ export const groupByCluster = (backups: readonly Candidate[]): readonly (readonl
 ]
 
 /**
- * Uses the first backup that is intact and opens with the key, and reports each one that it skips. Any other
- * error, such as a full disk, is no reason to choose older data, and is thrown.
+ * Uses the first backup that is readable, intact and opens with the key, and reports each one that it skips.
+ * Any other error, such as a full disk, is no reason to choose older data, and is thrown.
  */
 export const useFirstIntact = async (
   candidates: readonly Candidate[],
@@ -95,9 +101,25 @@ export const useFirstIntact = async (
       await use(candidate)
       return candidate
     } catch (error) {
-      if (!(error instanceof DroverError) || !['copy.damaged', 'backup.key'].includes(error.code)) throw error
+      if (!(error instanceof DroverError)) throw error
+      if (!['copy.damaged', 'backup.key'].includes(error.code) && !isFileFault(error)) throw error
       const { id, cluster } = candidate.manifest
       out(`Skipping backup ${id} of ${cluster?.snapshot.cluster ?? 'the coordinator'}: ${error.message}.\n`)
     }
   return null
+}
+
+/**
+ * Returns the unreadable files that may belong to a newer backup of the coordinator. Its ID starts with its
+ * time.
+ */
+export const possiblyNewerThan = (
+  manifest: BackupManifest,
+  unreadable: readonly UnreadableFile[],
+): readonly string[] => {
+  const own = backupPathOf(manifest)
+  const folder = own.slice(0, own.lastIndexOf('/') + 1)
+  return unreadable
+    .map(({ path }) => path)
+    .filter((path) => folder.startsWith(path) || (path.startsWith(folder) && path > own))
 }

@@ -53,6 +53,7 @@ export const formatRecoveryPlan = (plan: RecoveryPlan, now: number): string => {
     `  hosts     ${String(contents.hosts)}`,
     ...clusterLines(plan, now),
     ...contents.openRuns.map(({ id, cluster }) => `  open run  ${id} on ${cluster}: will be paused`),
+    ...contents.openRollouts.map((id) => `  rollout   ${id}: will be paused`),
     `  address   ${address}${address === before ? '' : ` (was ${before}; --advertise sets another)`}`,
     '',
   ].join('\n')

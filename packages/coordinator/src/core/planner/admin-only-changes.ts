@@ -80,9 +80,20 @@ const rotatedSecretsOf = ({ spec, settled }: Plan, approved: Approved | undefine
 
 const MAX_NAMES = 8
 
-/** Records in a plan which of its changes to the approved spec need an admin, and says so in a finding. */
-export const withAdminOnlyChanges = (plan: Plan, approved: Approved | undefined): Plan => {
-  const names = [...adminOnlyChangesOf(plan.spec, approved?.spec), ...rotatedSecretsOf(plan, approved)]
+/**
+ * Records in a plan which of its changes to the approved spec need an admin, and says so in a finding.
+ * `others` names such changes that the specs alone don't show.
+ */
+export const withAdminOnlyChanges = (
+  plan: Plan,
+  approved: Approved | undefined,
+  others: readonly string[] = [],
+): Plan => {
+  const names = [
+    ...adminOnlyChangesOf(plan.spec, approved?.spec),
+    ...rotatedSecretsOf(plan, approved),
+    ...others,
+  ]
   if (names.length === 0) return plan
   const more = names.length > MAX_NAMES ? ` and ${String(names.length - MAX_NAMES)} more` : ''
   const adminOnly = `${names.slice(0, MAX_NAMES).join(', ')}${more}`

@@ -50,16 +50,23 @@ export const withoutItems = (rollout: Rollout, names: readonly string[], { by, n
   )
 }
 
-/** Continues a rollout. Failed items get another attempt. */
+const resumedItem = (item: RolloutItem): RolloutItem => {
+  if (item.state === 'failed')
+    return { ...item, state: 'starting', attempt: item.attempt + 1, message: null, endedAt: null }
+  return item.state === 'starting' && item.run === null && item.attempt === 1
+    ? { ...item, state: 'pending', attempt: 0, wave: null, isCanary: false, baseline: null, startedAt: null }
+    : item
+}
+
+/**
+ * Continues a rollout. Failed items get another attempt. Those that were chosen but haven't begun wait for
+ * another wave, because the earlier waves may have developed a fault meanwhile.
+ */
 export const resumed = (rollout: Rollout): Rollout => {
   assertOpen(rollout)
   if (rollout.state !== 'paused' && rollout.state !== 'stopped') return rollout
   const waitEndsAt = rollout.state === 'stopped' ? null : rollout.waitEndsAt
-  return mapItems({ ...rollout, state: 'running', message: null, waitEndsAt }, (item) =>
-    item.state === 'failed'
-      ? { ...item, state: 'starting', attempt: item.attempt + 1, message: null, endedAt: null }
-      : item,
-  )
+  return mapItems({ ...rollout, state: 'running', message: null, waitEndsAt }, resumedItem)
 }
 
 export const cancelled = (rollout: Rollout, { by, now }: Actor): Rollout => {

@@ -19,7 +19,6 @@ const fault = (type: string, status: Fault['status'] = 'False', reason = 'Broken
   host: 'h',
   status,
   reason,
-  isEffect: false,
   text: `${type} is broken`,
 })
 
@@ -170,4 +169,39 @@ it('a cancelled rollout ends once the changes that it has started are complete',
   const { endedAt, items } = pass(finish(rollout), { now: 5 })
   expect([rollout.endedAt, endedAt, items.map(({ state }) => state)]).toEqual([null, 5, ['done', 'skipped']])
   expect(() => resumed(rollout)).toThrow('is cancelled')
+})
+
+describe('what the gate sees', () => {
+  const dead = { ...fault('Reachable', 'False', 'HostUnreachable'), host: 'agent' }
+  const effect = { ...fault('PodNetworkAvailable'), host: null, causedBy: 'HostUnreachable' }
+  const withDead = { faults: { a: [dead] } }
+  const afterCanary = (fleet: Fleet = {}): Rollout =>
+    nextWave(pass(rolloutOf('a b c d', { canary: ['a'] }), fleet), fleet)
+
+  it.each<[string, Fleet, Fault[], string]>([
+    ['a new fault beside a host that was offline before', withDead, [dead, fault('DNS')], 'stopped'],
+    ['a new effect of a host that was offline before', withDead, [dead, effect], 'stopped'],
+    ['a host that has gone offline since, and its effects', {}, [dead, effect], 'running'],
+  ])('in an earlier wave, %s', (...[, before, faults, state]) => {
+    expect(nextWave(afterCanary(before), { faults: { a: faults } }).state).toBe(state)
+  })
+
+  it('in the current wave, a new effect of a host that was offline before', () => {
+    const started = pass(rolloutOf('a b', { canary: ['a'] }), withDead)
+    expect(pass(finish(started), { faults: { a: [dead, effect] } }).state).toBe('stopped')
+  })
+
+  it('a fault that the canary develops while a chosen wave is paused stops that wave', () => {
+    const rollout = pass(resumed(paused(afterCanary(), ALICE)), { faults: { a: [fault('DNS')] } })
+    expect([rollout.state, starting(rollout)]).toEqual(['stopped', ''])
+  })
+
+  it('a late fault of the canary counts although all clusters were offline at the start', () => {
+    const postponed = pass(rolloutOf('a b c d'), {
+      obstacles: { a: OFFLINE, b: OFFLINE, c: OFFLINE, d: OFFLINE },
+    })
+    const waiting = pass(finish(pass(postponed, { now: 1 }), 2), { now: 2 })
+    const second = pass(waiting, { now: 60_002 })
+    expect(nextWave(second, { faults: { a: [fault('DNS')] } }).state).toBe('stopped')
+  })
 })

@@ -11,8 +11,13 @@ import {
   type RolloutItem,
 } from './rollout.ts'
 
-/** `hasJustConnected` means that its faults may still pass by themselves. */
-export type ItemHealth = { readonly faults: readonly Fault[]; readonly hasJustConnected: boolean }
+export type ItemHealth = {
+  readonly faults: readonly Fault[]
+  /** Its faults may still pass by themselves. */
+  readonly hasJustConnected: boolean
+  /** None of its servers is reachable, so nothing is known about it. */
+  readonly isOffline?: boolean
+}
 
 export type Observations = {
   readonly now: Time
@@ -62,15 +67,16 @@ export const itemsToObserve = (rollout: Rollout, now: Time): readonly RolloutIte
     !items.some((item) => isChanging(item) || item.state === 'verifying') &&
     (!items.some(isInWave) || now >= (waitEndsAt ?? Infinity))
   // Postponed clusters may return weeks later, when the faults of the others say nothing about the change.
-  const isWatched = (item: RolloutItem): boolean => item.state === 'done' && postponedAt === null
+  const isWatched = (item: RolloutItem): boolean =>
+    item.state === 'done' && (item.endedAt ?? 0) > (postponedAt ?? -1)
   return items.filter((item) => isInWave(item) || (isBetweenWaves && (isReady(item) || isWatched(item))))
 }
 
 const withHealthChecked = (rollout: Rollout, { now, startedAt, health }: Observations): Rollout =>
   mapItems(rollout, (item) => {
-    const faults = health.get(item.name)?.faults
+    const { faults, isOffline = false } = health.get(item.name) ?? {}
     if (faults === undefined) return item
-    if (item.state === 'done') return checkEarlierItem(item, faults)
+    if (item.state === 'done') return isOffline ? item : checkEarlierItem(item, faults)
     const since = Math.max(startedAt, item.endedAt ?? 0, rollout.waitEndsAt ?? 0)
     return isInWave(item) ? checkChangedItem(item, faults, { now, since }) : item
   })
@@ -123,7 +129,11 @@ const nextWave = (rollout: Rollout, observations: Observations): Rollout => {
   if (canary !== undefined) return stoppedAt(rollout, canary)
   if (rollout.items.some(({ state }) => state === 'pending')) return startWave(rollout, observations)
   return rollout.items.some(isWaitingForTurn)
-    ? { ...rollout, state: 'postponed', postponedAt: rollout.postponedAt ?? now }
+    ? {
+        ...rollout,
+        state: 'postponed',
+        postponedAt: rollout.state === 'postponed' ? rollout.postponedAt : now,
+      }
     : { ...rollout, state: 'done', endedAt: now }
 }
 

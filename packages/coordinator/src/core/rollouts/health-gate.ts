@@ -7,8 +7,8 @@ export type Fault = {
   readonly host: string | null
   readonly status: 'False' | 'Unknown'
   readonly reason: string
-  /** Set if another fault explains it. */
-  readonly isEffect: boolean
+  /** The reason of another fault that explains it. */
+  readonly causedBy?: string | undefined
   readonly text: string
 }
 
@@ -31,17 +31,26 @@ export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
   faults.filter(({ reason }) => !TRANSIENT_REASONS.has(reason)).map((fault) => keyOf(fault))
 
 export const findRootFault = (faults: readonly Fault[]): Fault | undefined =>
-  faults.find(({ status, isEffect }) => status === 'False' && !isEffect)
+  faults.find(({ status, causedBy }) => status === 'False' && causedBy === undefined)
 
 /**
- * Returns the faults that the item didn't have before its change. One that was Unknown for the same reason
- * isn't new.
+ * Returns the faults that the item didn't have before its change, causes first. One that was Unknown for the
+ * same reason isn't new. An effect counts if its cause is older than the change, because any host that is
+ * down is taken for the cause of much else.
  */
-const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): readonly Fault[] =>
-  faults.filter(
-    (fault) =>
-      !fault.isEffect && ![reasonKeyOf(fault), conditionNameOf(fault)].some((key) => baseline?.includes(key)),
-  )
+const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): readonly Fault[] => {
+  const isNew = (fault: Fault): boolean =>
+    ![reasonKeyOf(fault), conditionNameOf(fault)].some((key) => baseline?.includes(key))
+  const causes = faults.filter(({ causedBy }) => causedBy === undefined)
+  const hasOldCause = ({ causedBy, host }: Fault): boolean => {
+    const own = causes.filter(({ reason }) => reason === causedBy)
+    return own.length > 0 && own.every((cause) => !isNew(cause) && (host === null || cause.host !== host))
+  }
+  const effects = faults.filter((fault) => fault.status === 'False' && hasOldCause(fault))
+  return [...causes, ...effects].filter(isNew)
+}
+
+const isFalse = ({ status }: Fault): boolean => status === 'False'
 
 const unhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
   ...item,
@@ -60,7 +69,7 @@ export const checkChangedItem = (
   { now, since }: { readonly now: Time; readonly since: Time },
 ): RolloutItem => {
   const fresh = newFaultsOf(item, faults)
-  const [fault, unknown] = [findRootFault(fresh), fresh[0]]
+  const [fault, unknown] = [fresh.find(isFalse), fresh[0]]
   if (fault !== undefined) return unhealthy(item, fault)
   if (unknown === undefined) return { ...item, state: 'watching', message: null }
   if (now - since < UNKNOWN_LIMIT_MS) {
@@ -72,9 +81,9 @@ export const checkChangedItem = (
   return { ...item, state: 'failed', message }
 }
 
-/** Judges an item of an earlier wave. Going offline long after its change isn't held against it. */
+/** Judges an item of an earlier wave. A host that has gone offline long after the change is excused. */
 export const checkEarlierItem = (item: RolloutItem, faults: readonly Fault[]): RolloutItem => {
-  const isOffline = faults.some(({ type }) => type === 'Reachable')
-  const fault = isOffline ? undefined : findRootFault(newFaultsOf(item, faults))
+  const offline = new Set(faults.flatMap(({ type, host }) => (type === 'Reachable' ? [host] : [])))
+  const fault = newFaultsOf(item, faults).find((one) => isFalse(one) && !offline.has(one.host))
   return fault === undefined ? item : unhealthy(item, fault)
 }

@@ -49,7 +49,7 @@ export type RolloutHeader = {
   readonly scope: string | null
   readonly wave: number
   readonly waitEndsAt: Time | null
-  /** When only postponed items were left for the first time. */
+  /** When only postponed items were last left. */
   readonly postponedAt: Time | null
   readonly createdBy: string
   readonly createdAt: Time

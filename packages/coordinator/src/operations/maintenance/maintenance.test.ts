@@ -12,6 +12,7 @@ import { useHealth } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../rollouts/advance-rollouts.ts'
 import { isRepairDue } from '../policies/auto-repair.ts'
+import { requireRollout } from '../../rollouts/save-rollout.ts'
 
 const SPEC_WITH_REPAIR = `${SMALL_SPEC.replace('server } }', 'server }, count: 3 }')}repair: { after: 15m }\n`
 
@@ -306,5 +307,27 @@ describe('one server, an agent and two hosts in no cluster', () => {
     })
     await advanceUntil('done')
     expect(site.log).toEqual([...cycleOf('node-1'), ...cycleOf('node-2'), 'reboot node-3', 'reboot node-4'])
+  })
+
+  it('a rollout names a host that is offline, and reboots only that one when it returns', async () => {
+    await bringUp(spec)
+    site.stuck.add('node-2')
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    await site.pass(600)
+    const id = /ro-\w+/.exec((await site.drover('reboot --all --yes --wave-wait 0')).out)?.[0] ?? ''
+    const { context } = fixture.coordinator
+    const advanceUntil = async (state: string): Promise<void> => {
+      for (let turn = 0; turn < 100 && (await requireRollout(context, id)).state !== state; turn += 1) {
+        await site.pass(5)
+        await advanceRollouts(context, new AbortController().signal)
+      }
+      expect((await requireRollout(context, id)).state).toBe(state)
+    }
+    await advanceUntil('postponed')
+    expect((await site.drover(`rollout status ${id}`)).out).toContain('not rebooted yet: node-2')
+    site.log.length = 0
+    site.stuck.clear()
+    await advanceUntil('done')
+    expect(site.log).toEqual(cycleOf('node-2'))
   })
 })

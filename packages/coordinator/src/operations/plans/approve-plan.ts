@@ -5,6 +5,7 @@ import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts
 import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
 import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
+import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
 import { compactRun } from '../../core/run/run.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
 import type { Changes } from '../../store/changes.ts'
@@ -31,6 +32,7 @@ type Approval = {
   readonly row: PlanRow
   readonly hash: string
   readonly by: string
+  readonly origin?: RunOrigin
   /** Called under the global lock; it throws to refuse the approval. */
   readonly check?: () => void
 }
@@ -41,18 +43,19 @@ type Approval = {
  */
 export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =>
   context.withLock(async () => {
-    const { row, by } = options
+    const { row, by, origin = 'user' } = options
     assertNotSuperseded(context.state)
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
     options.check?.()
     await assertUndecided(context, row.id)
     const plan = parsePlanRow(row)
+    const kind = runKindOf(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
     await assertSecretsStored(context, plan)
     assertHostsAvailable(context, plan)
     assertSameActions(context, plan)
-    const { run, replaced, changes } = await changesOf(context, { row, content: plan, by })
+    const { run, replaced, changes } = await changesOf(context, { row, content: plan, by, kind, origin })
     await commit(context, changes)
     if (replaced !== null)
       context.log.info({ run: replaced.id, cluster: run.cluster }, 'run replaced by a newer approval')
@@ -77,7 +80,15 @@ export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<vo
     })
   })
 
-type ApprovedPlan = { readonly row: PlanRow; readonly content: Plan; readonly by: string }
+const runKindOf = ({ state }: Deps, { cluster, requests }: Plan): RunKind =>
+  openRequests(state, cluster).find((request) => needsApproval(request) && requests.includes(request.id))
+    ?.kind ?? 'spec'
+
+type ApprovedPlan = Pick<RunRow, 'kind' | 'origin'> & {
+  readonly row: PlanRow
+  readonly content: Plan
+  readonly by: string
+}
 
 /** Everything that an approval changes. `replaced` is the previously open run, if any. */
 type ApprovalResult = { readonly run: RunRow; readonly replaced: RunRow | null; readonly changes: Changes }
@@ -107,7 +118,7 @@ const withdrawOtherRequests = ({ state }: Deps, plan: Plan): readonly RequestRow
     .map((request) => withdrawRequest(request, 'another plan has been approved'))
 
 const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {
-  const { row, content: plan, by } = options
+  const { row, content: plan, by, kind, origin } = options
   const { cluster } = plan
   const now = context.now()
   const run: RunRow = {
@@ -116,6 +127,8 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     forecast: row.id,
     state: { kind: 'running' },
     attempts: {},
+    kind,
+    origin,
     approvedBy: by,
     startedAt: now,
     endedAt: null,
@@ -126,12 +139,13 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     open === undefined || open.endedAt !== null
       ? null
       : compactRun({ ...open, state: { kind: 'superseded', by: run.id }, endedAt: now })
+  const specRun = becomesSpecRun(kind, context.state.specRuns.get(cluster)) ? { specRun: run.id } : {}
   const tokens = await tokensToGenerate(context, plan)
   const secrets = tokens.map((name) => generateSecret(context, secretId(cluster, name)))
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),
-    clusters: [approvedCluster(context, plan)],
+    clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     runs: [...(replaced === null ? [] : [replaced]), run],
     orders: open === undefined ? [] : supersedeQueuedOrders(context, open, run.id),
     requests: withdrawOtherRequests(context, plan),

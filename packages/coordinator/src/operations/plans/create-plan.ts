@@ -36,6 +36,9 @@ import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
 import { findArtifacts } from '../../releases/find-artifacts.ts'
 import { buildPlannerInput } from '../../context/planner-input.ts'
 import { forgetPendingPlans } from '../../state/pending-plans.ts'
+import { secretsRolledBackBy } from '../../state/secret-revisions.ts'
+import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
+import { findUnlistedBinaries, unlistedBinaryFinding } from '../../releases/unlisted-binaries.ts'
 
 type Deps = PlanningDeps
 
@@ -156,13 +159,25 @@ export const createPlan = async (
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
   const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
   await context.specThread.renderCharts({ spec: input.spec, settled: resolved })
-  const plan = planWithDiffs(context, { ...input, settled: resolved }, { runnersUp, findings })
+  const config = { ...input, settled: resolved }
+  const unlisted = await findUnlistedBinaries(context, config)
+  const added = [...unlisted.map(unlistedBinaryFinding), ...findRenderingChanges(config, base)]
+  const adminOnly = unlisted.length === 0 ? [] : ['the imported k3s binary']
+  const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
   return storePlan(context, plan, { ...options, base })
 }
 
-const planWithDiffs = ({ state }: Deps, input: PlannerInput, outcome: ResolveOutcome): Plan => {
+const planWithDiffs = (
+  { state }: Deps,
+  input: PlannerInput,
+  { adminOnly = [], ...outcome }: ResolveOutcome & { readonly adminOnly?: readonly string[] },
+): Plan => {
   const approved = state.clusters.get(input.spec.cluster)
-  return withAdminOnlyChanges(withDiffs(buildPlan(input, outcome), input, approved), approved)
+  const plan = withDiffs(buildPlan(input, outcome), input, approved)
+  const rolledBack = secretsRolledBackBy(state, plan).map(
+    (name) => `the secret ${name} (back to an older value)`,
+  )
+  return withAdminOnlyChanges(plan, approved, [...adminOnly, ...rolledBack])
 }
 
 const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>

@@ -1,8 +1,10 @@
 import { type Plan, formatMessage, type Message } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
+import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { FleetState } from '../../state/fleet-state.ts'
 import { isDbRestoreUnconfirmed } from '../../state/recovery.ts'
-import { policyFailure, type PolicyTask } from '../../state/tasks.ts'
+import { policyFailure } from '../../state/tasks.ts'
 import { approvePlan } from '../plans/approve-plan.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { findUndoneManualChange } from './manual-changes.ts'
@@ -12,6 +14,8 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'emitEvent'>
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {
   readonly task: PolicyTask
+  /** The kind of run that its plan starts. */
+  readonly kind: RunKind
   /** Recorded as the approver. */
   readonly by: string
   /** The host that the events are about, if there is one. */
@@ -26,9 +30,18 @@ export type AutomaticChange = {
   readonly precondition?: (plan: Plan) => string | null
 }
 
+/** Whether a run is open, or has failed and waits for a person to retry or cancel it. */
+export const hasUnfinishedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean =>
+  [runs.get(cluster), specRuns.get(cluster)].some(
+    (run) => run !== undefined && (run.endedAt === null || run.state.kind === 'failed'),
+  )
+
 const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result
+  const { adminOnly, cluster } = result.forecast
+  if (adminOnly !== undefined)
+    return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
   const fatal = result.forecast.findings.find(({ level }) => level === 'fatal')
   return fatal === undefined ? (precondition?.(result.forecast) ?? result) : formatMessage(fatal.said)
 }
@@ -43,7 +56,9 @@ export const planAndAutoApprove = async (
   change: AutomaticChange,
 ): Promise<void> => {
   const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
-  const planned = await approvablePlan(change)
+  const findHold = (): string | null =>
+    appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
+  const planned = findHold() ?? (await approvablePlan(change))
   const result =
     typeof planned === 'string'
       ? planned
@@ -54,12 +69,15 @@ export const planAndAutoApprove = async (
     throw new Error(result)
   }
   const check = (): void => {
-    // Check again, because a database restore may have been detected while the plan was being created.
+    // Check again, because the run may have been stopped or a database restore detected during the planning.
+    const hold = findHold()
+    if (hold !== null) throw new Error(hold)
     if (isDbRestoreUnconfirmed(context.state))
       throw new Error(
         "the coordinator's database is from a backup: check it, then run drover recovery confirm",
       )
   }
-  const run = await approvePlan(context, { row: result.row, hash: result.row.hash, by: change.by, check })
+  const [{ row }, { by, task: origin }] = [result, change]
+  const run = await approvePlan(context, { row, hash: row.hash, by, origin, check })
   await context.emitEvent({ ...subject, at: context.now(), run: run.id, said: change.startedMessage })
 }

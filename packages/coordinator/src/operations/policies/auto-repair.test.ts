@@ -85,6 +85,9 @@ describe('automatic repair of a dead server', () => {
     await fixture.until('done')
     expect(servers().map(({ name }) => name)).not.toContain(third?.name)
     expect(servers()).toHaveLength(3)
+    // Another run doesn't reset the limit.
+    await fixture.approve(await fixture.forecast(SPEC.replace('15m', '16m')))
+    await fixture.until('done')
     await lose(second)
     await advanceMinutes(16)
     await runTask(fixture.coordinator.context, REPAIR_TASK)

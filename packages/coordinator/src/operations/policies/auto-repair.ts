@@ -2,6 +2,7 @@ import { type HostId, createMessage } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../context/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { readRuns } from '../../store/runs.ts'
 import { isRebootExpected } from '../../state/expected-reboot.ts'
 import { flappingDisconnectTimes } from '../../state/flapping.ts'
 import { isWaitingForUpgradeWindow } from '../../state/upgrade-window.ts'
@@ -72,16 +73,9 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
   return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
 }
 
-/** Why the cluster's last run rules out an automatic repair, or null. */
-const repairBlockedReason = ({ state, now }: Deps, { name }: ClusterRow): string | null => {
-  const run = state.runs.get(name)
-  if (run?.approvedBy === APPROVER && now() - run.startedAt < MIN_REPAIR_INTERVAL_MS)
-    return 'it already replaced one within the last day'
-  if (run?.state.kind === 'failed' && run.state.said.code === 'order.failed')
-    return `that would repeat the change of run ${run.id}, with which k3s didn't come up`
-  // Don't repair after a cancelled run: a repair applies the whole spec, including the changes that the
-  // operator cancelled.
-  return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null
+const hasRepairedRecently = async ({ db, now }: Deps, { name }: ClusterRow): Promise<boolean> => {
+  const [last] = await readRuns(db, { cluster: name, origin: 'repair', limit: 1 })
+  return last !== undefined && now() - last.startedAt < MIN_REPAIR_INTERVAL_MS
 }
 
 /** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
@@ -95,12 +89,14 @@ export const repairCluster = async (context: Deps, cluster: ClusterRow): Promise
   const args = { host: dead.host.name, minutes: dead.minutes }
   await planAndAutoApprove(context, cluster, {
     task: 'repair',
+    kind: 'spec',
     by: APPROVER,
     host: args.host,
     startedMessage: createMessage('repair.begun', { ...args, cluster: cluster.name }),
     blockedMessage: (why) => createMessage('repair.blocked', { ...args, why }),
     plan: async () =>
-      repairBlockedReason(context, cluster) ??
-      planHostReplacement(context, dead.host, { by: APPROVER, unasked: true }),
+      (await hasRepairedRecently(context, cluster))
+        ? 'it already replaced one within the last day'
+        : planHostReplacement(context, dead.host, { by: APPROVER, unasked: true }),
   })
 }

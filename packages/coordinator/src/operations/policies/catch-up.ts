@@ -7,7 +7,7 @@ import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../state/host-name.ts'
 import { isHostOnline } from '../../state/fleet-state.ts'
 import { waitForLeftoverOrders } from '../../orders/wait-for-orders.ts'
-import { planAndAutoApprove } from './auto-approve.ts'
+import { hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
@@ -44,7 +44,7 @@ const checkOnlySkippedHosts =
 const markCaughtUp = (context: Deps, run: RunRow, back: readonly HostId[]): Promise<void> =>
   context.withLock(async () => {
     const left = agentsSkippedBy(run).filter((id) => !back.includes(id))
-    if (context.state.runs.get(run.cluster) !== run) return
+    if (context.state.specRuns.get(run.cluster) !== run) return
     await commit(context, {
       runs: [{ ...run, state: left.length === 0 ? { kind: 'done' } : { kind: 'done', left } }],
     })
@@ -56,10 +56,10 @@ const planCatchUp = async (context: Deps, cluster: ClusterRow): Promise<StoredPl
   return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
 }
 
-/** Whether a host that the cluster's last run skipped is back online or was removed. */
+/** Whether a host that the cluster's spec run skipped is back online or was removed. */
 export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
-  const run = context.state.runs.get(name)
-  return run !== undefined && returnedHosts(context, run).length > 0
+  const run = context.state.specRuns.get(name)
+  return run !== undefined && !hasUnfinishedRun(context.state, name) && returnedHosts(context, run).length > 0
 }
 
 /**
@@ -67,16 +67,17 @@ export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
  * the upgrade window like any other.
  */
 export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): Promise<void> => {
-  const run = context.state.runs.get(cluster.name)
+  const run = context.state.specRuns.get(cluster.name)
   if (run === undefined) return
   const back = returnedHosts(context, run)
   const stored = await planCatchUp(context, cluster)
   // A returning host may have reported in the meantime that it rolled the change back.
-  if (context.state.runs.get(cluster.name)?.state.kind !== 'done') return
+  if (context.state.specRuns.get(cluster.name)?.state.kind !== 'done') return
   if (hasNoActions(stored.forecast)) return markCaughtUp(context, run, back)
   const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
   await planAndAutoApprove(context, cluster, {
     task: 'catch-up',
+    kind: 'spec',
     by: APPROVER,
     startedMessage: createMessage('run.catches-up', { hosts, run: run.id }),
     plan: async () => Promise.resolve(stored),

@@ -9,17 +9,15 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { planReboot } from '../maintenance/plan-maintenance.ts'
 import { planOsUpdate } from '../os-updates/plan-os-update.ts'
-import { type AutomaticChange, planAndAutoApprove } from './auto-approve.ts'
+import { type AutomaticChange, hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
-type Stage = Pick<AutomaticChange, 'by' | 'startedMessage' | 'plan'>
+type Stage = Pick<AutomaticChange, 'kind' | 'by' | 'startedMessage' | 'plan'>
 
-/** A window's runs are recognized by these approvers, which are stored in the commit that starts each run. */
 const UPDATE_APPROVER = 'osUpdates.install in the spec'
 const REBOOT_APPROVER = 'osUpdates.reboot in the spec'
 /** Health checks take a moment to confirm a run, and that isn't worth an event. */
 const RECHECK_MS = 120_000
-const MAX_RUNS_PER_WINDOW = 100
 
 const windowOf = ({ spec: { upgrade } }: ClusterRow, now: Time): OpenWindow | null => {
   if (upgrade?.window === undefined) return null
@@ -34,6 +32,7 @@ const rebootStage = (context: Deps, cluster: ClusterRow): Stage | null => {
   if (cluster.spec.osUpdates?.reboot !== 'if-needed' || hosts.length === 0) return null
   const args = { cluster: cluster.name, hosts: formatNameList(hosts) }
   return {
+    kind: 'reboot',
     by: REBOOT_APPROVER,
     startedMessage: createMessage('os-updates.rebooting', args),
     plan: () => planReboot(context, cluster, { ifNeeded: true, inWindow: true, by: REBOOT_APPROVER }),
@@ -44,13 +43,14 @@ const rebootStage = (context: Deps, cluster: ClusterRow): Stage | null => {
 const nextStage = (context: Deps, cluster: ClusterRow, runs: readonly RunRow[]): Stage | null => {
   const window = windowOf(cluster, context.now())
   if (window === null) return null
-  const runBy = (approver: string): RunRow | undefined =>
-    runs.find(({ approvedBy, startedAt }) => approvedBy === approver && startedAt >= window.openedAt)
-  const [{ install = 'none' } = {}, update] = [cluster.spec.osUpdates, runBy(UPDATE_APPROVER)]
-  if (runBy(REBOOT_APPROVER) !== undefined) return null
+  const runOf = (kind: RunRow['kind']): RunRow | undefined =>
+    runs.find((run) => run.origin === 'os-updates' && run.kind === kind && run.startedAt >= window.openedAt)
+  const [{ install = 'none' } = {}, update] = [cluster.spec.osUpdates, runOf('os-update')]
+  if (runOf('reboot') !== undefined) return null
   if (update !== undefined) return update.state.kind === 'done' ? rebootStage(context, cluster) : null
   if (install === 'none') return rebootStage(context, cluster)
   return {
+    kind: 'os-update',
     by: UPDATE_APPROVER,
     startedMessage: createMessage('os-updates.begun', { cluster: cluster.name }),
     plan: () => planOsUpdate(context, cluster, { install, closesAt: window.closesAt, by: UPDATE_APPROVER }),
@@ -62,11 +62,9 @@ const nextStage = (context: Deps, cluster: ClusterRow, runs: readonly RunRow[]):
  * window, until the operator retries or cancels it.
  */
 export const isOsMaintenanceDue = (context: Deps, cluster: ClusterRow): boolean => {
-  if (!wantsOsMaintenance(cluster.spec)) return false
+  if (!wantsOsMaintenance(cluster.spec) || hasUnfinishedRun(context.state, cluster.name)) return false
   const last = context.state.runs.get(cluster.name)
-  if (last === undefined) return nextStage(context, cluster, []) !== null
-  const isIdle = last.state.kind === 'done' || last.state.kind === 'cancelled'
-  return isIdle && nextStage(context, cluster, [last]) !== null
+  return nextStage(context, cluster, last === undefined ? [] : [last]) !== null
 }
 
 /** Returns why the cluster isn't healthy, or null if it is. */
@@ -80,11 +78,12 @@ const findUnhealthy = async (context: Deps, { name }: ClusterRow): Promise<strin
 
 /** Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. */
 export const maintainOs = async (context: Deps, cluster: ClusterRow): Promise<void> => {
-  const runs = await readRuns(context.db, { cluster: cluster.name, limit: MAX_RUNS_PER_WINDOW })
+  const runs = await readRuns(context.db, { cluster: cluster.name, origin: 'os-updates', limit: 2 })
   const stage = nextStage(context, cluster, runs)
   if (stage === null) return
   const unhealthy = await findUnhealthy(context, cluster)
-  if (unhealthy !== null && context.now() - (runs[0]?.endedAt ?? 0) < RECHECK_MS) return
+  const lastEnd = context.state.runs.get(cluster.name)?.endedAt ?? 0
+  if (unhealthy !== null && context.now() - lastEnd < RECHECK_MS) return
   await planAndAutoApprove(context, cluster, {
     ...stage,
     task: 'os-updates',

@@ -6,7 +6,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
 import { certificatesNearExpiry } from '../../state/expiring-certificates.ts'
 import { isHostOnline } from '../../state/fleet-state.ts'
-import { planAndAutoApprove } from './auto-approve.ts'
+import { hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
 import { planRotation } from '../plan-rotation.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
@@ -28,22 +28,10 @@ const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | nul
   return certificatesNearExpiry(state, cluster, now()).own.find(({ id }) => isOnline(id))?.at ?? null
 }
 
-/**
- * Whether the cluster's last run, if any, completed. Certificates aren't renewed while it is unfinished,
- * failed or cancelled.
- */
-const isIdle = ({ state }: Deps, { name }: ClusterRow): boolean => {
-  const run = state.runs.get(name)
-  return run === undefined || run.state.kind === 'done'
-}
-
-/**
- * Whether the cluster's certificates expire soon, its upgrade window is open, and its last run, if any,
- * completed.
- */
+/** Whether the cluster's certificates expire soon, its upgrade window is open, and it has no unfinished run. */
 export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
   isMaintenanceWindowOpen(cluster.spec, context.now()) &&
-  isIdle(context, cluster) &&
+  !hasUnfinishedRun(context.state, cluster.name) &&
   earliestExpiry(context, cluster) !== null
 
 /** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */
@@ -63,6 +51,7 @@ export const renewCertificates = async (context: Deps, cluster: ClusterRow): Pro
   const args = { cluster: cluster.name, date: formatUtcDate(expiresAt) }
   await planAndAutoApprove(context, cluster, {
     task: 'renew-certificates',
+    kind: 'rotate',
     by: APPROVER,
     startedMessage: createMessage('renewal.begun', args),
     blockedMessage: (why) => createMessage('renewal.blocked', { ...args, why }),

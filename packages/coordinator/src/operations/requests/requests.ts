@@ -88,12 +88,14 @@ export type ClusterDeletionOptions = {
   readonly by: string
   readonly without: readonly string[]
   readonly release?: boolean
+  /** What else the plan should say. */
+  readonly findings?: readonly Finding[]
 }
 
 const storeDeletion = async (
   context: Deps,
   cluster: ClusterRow,
-  { by, without, release }: ClusterDeletionOptions,
+  { by, without, release, findings = [] }: ClusterDeletionOptions,
 ): Promise<StoredPlan> => {
   const { state } = context
   assertNoActiveRun(context, cluster)
@@ -112,7 +114,7 @@ const storeDeletion = async (
     cluster,
     requests,
     by,
-    findings: findRemainingBackups(context, cluster.name),
+    findings: [...findRemainingBackups(context, cluster.name), ...findings],
   })
 }
 
@@ -136,7 +138,7 @@ const findRemainingBackups = ({ state, backups }: Deps, cluster: string): readon
  * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
  * for it. A run that is only waiting for its upgrade window doesn't count.
  */
-export const assertNoActiveRun = ({ state }: Deps, cluster: ClusterRow): void => {
+export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, cluster: ClusterRow): void => {
   const running = state.runs.get(cluster.name)
   if (running === undefined || !isRunActive(running) || isWaitingForUpgradeWindow(state, cluster.name)) return
   throw new DroverError(

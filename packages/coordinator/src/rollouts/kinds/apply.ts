@@ -118,9 +118,9 @@ export const APPLY_KIND: RolloutKind = {
 
   progress: async (context, rollout, item) => {
     const { state } = context
-    const [digest, last] = [currentSpecDigestOf(state, item.name), state.runs.get(item.name)]
+    const [digest, last] = [currentSpecDigestOf(state, item.name), state.specRuns.get(item.name)]
     if (digest === null || last === undefined) return itemRunProgress(context, rollout, item)
-    // A later run with the same spec, such as a repair, also completes the change.
+    // A later run that applies the same spec, such as a repair, also completes the change. A drain doesn't.
     return digest === specParamsOf(item).target ? progressOfRun(context, last) : NEWER_SPEC
   },
 }

@@ -16,6 +16,7 @@ export type DatabaseBackupSummary = {
   readonly hosts: number
   readonly clusters: readonly string[]
   readonly openRuns: readonly { readonly id: string; readonly cluster: string; readonly by: string }[]
+  readonly openRollouts: readonly string[]
   /** The time of its last event, or null if it has none. */
   readonly newest: Time | null
   readonly secret: SecretRow | null
@@ -52,6 +53,9 @@ const findProblem = (raw: Database.Database): string | null => {
 const OPEN_RUNS_QUERY =
   'select id, cluster, approved_by as "by" from run where ended_at is null order by cluster'
 
+const OPEN_ROLLOUTS_QUERY =
+  "select id from rollout where ended_at is null and body ->> 'state' in ('running', 'postponed') order by id"
+
 /**
  * Validates a private copy of a database backup, merges its WAL into it and returns a summary. Throws if it
  * can't replace the database. `name` is the path that the operator gave, for error messages.
@@ -64,10 +68,12 @@ export const inspectDatabaseBackup = (
     const fault = checkpointAndValidate(raw)
     if (fault !== null) throw new DroverError('request.invalid', `${name} ${fault}. Nothing was changed.`)
     const first = (sql: string): unknown => raw.prepare(sql).pluck().get()
+    const hasRollouts = first("select count(*) from sqlite_schema where name = 'rollout'") === 1
     return {
       hosts: Number(first("select count(*) from host where state <> 'revoked'")),
       clusters: raw.prepare('select name from cluster order by name').pluck().all() as string[],
       openRuns: raw.prepare(OPEN_RUNS_QUERY).all() as DatabaseBackupSummary['openRuns'],
+      openRollouts: hasRollouts ? (raw.prepare(OPEN_ROLLOUTS_QUERY).pluck().all() as string[]) : [],
       newest: first('select max(at) from event') as Time | null,
       secret: (raw.prepare('select * from secret limit 1').get() as SecretRow | undefined) ?? null,
     }

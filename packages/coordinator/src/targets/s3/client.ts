@@ -154,7 +154,10 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   /** Waits for the next attempt, or throws if there is none. */
   const backOff = async (failed: number, error: unknown, { signal }: S3Request): Promise<void> => {
     if (error instanceof DroverError) throw error
-    if (failed >= ATTEMPTS || signal.aborted) throw connectionErrorOf(error, host)
+    const { cause } = error as Error
+    // A server that keeps failing for one object isn't down.
+    if (failed >= ATTEMPTS || signal.aborted)
+      throw cause instanceof DroverError ? cause : connectionErrorOf(error, host)
     await sleep(retryMs * 2 ** (failed - 1))
   }
   const attempt: S3Client['attempt'] = async (request) => {
@@ -172,9 +175,8 @@ export const createS3Client = (connection: S3Connection): S3Client => {
     const opened = await openRequest(connection, { ...request, headers }, bytes - offset)
     if ([200, 206].includes(opened.statusCode ?? 0)) return opened
     const response = await readResponse(opened)
-    throw isTransient(response)
-      ? new Error(`it responds with ${String(response.status)}`)
-      : errorOf(request, response)
+    const cause = errorOf(request, response)
+    throw isTransient(response) ? new Error(cause.message, { cause }) : cause
   }
   const download = async function* (request: S3Request, bytes: number): AsyncGenerator<Uint8Array> {
     for (let [offset, failures] = [0, 0]; ;)

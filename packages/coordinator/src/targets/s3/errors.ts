@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { DroverError } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { textOf } from './xml.ts'
+import { TargetDownError } from '../target-store.ts'
 
 export type S3Response = {
   readonly status: number
@@ -73,6 +74,8 @@ export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverErr
   const [code, answer] = [errorCodeOf(response), quote(response, secrets)]
   const fault = clockFault(response, about) ?? bucketFault(response, about)
   if (fault !== null) return new DroverError('target.unusable', fault)
+  if (code === 'InvalidObjectState')
+    return new DroverError('target.unusable', `${host} has archived the object: restore it there (${answer})`)
   if (WRONG_CREDENTIALS.test(code) || response.status === 401)
     return new DroverError(
       'target.denied',
@@ -93,7 +96,7 @@ export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverErr
 export const connectionErrorOf = (error: unknown, host: string): DroverError => {
   const { code = '', message, name, cause } = error as NodeJS.ErrnoException
   const unreachable = (reason: string): DroverError =>
-    new DroverError('target.unreachable', `${host} can't be reached: ${reason}`)
+    new TargetDownError(`${host} can't be reached: ${reason}`)
   if (name === 'AbortError') return unreachable('it is too slow to respond')
   if (/CERT|UNABLE_TO_VERIFY/.test(code))
     return unreachable(

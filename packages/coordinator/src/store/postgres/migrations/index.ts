@@ -1,3 +1,4 @@
+import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { FIRST_MIGRATION } from './0009-first.ts'
 
 /**
@@ -6,6 +7,7 @@ import { FIRST_MIGRATION } from './0009-first.ts'
  */
 export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly sql: string }[] = [
   { version: 9, sql: FIRST_MIGRATION },
+  { version: 10, sql: runPurposeSql('text COLLATE "C"') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

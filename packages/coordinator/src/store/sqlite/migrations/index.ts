@@ -1,3 +1,4 @@
+import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { INIT_MIGRATION } from './0001-init.ts'
 import { API_TOKEN_SCOPE_MIGRATION } from './0002-tokens-of-people.ts'
 import { BACKUP_PROVENANCE_MIGRATION } from './0003-words-for-copies.ts'
@@ -19,4 +20,5 @@ export const MIGRATIONS: readonly string[] = [
   CLUSTER_UID_MIGRATION,
   COMPATIBILITY_MIGRATION,
   ROLLOUTS_MIGRATION,
+  runPurposeSql('TEXT'),
 ]

@@ -1,0 +1,69 @@
+import { createMessage, type Finding, type Plan } from '@drover/protocol'
+import { parse, parseAllDocuments } from 'yaml'
+import { finding } from '../finding.ts'
+import { desiredManifests } from './index.ts'
+import { resolvedChartOf } from './resolve-charts.ts'
+
+type Approved = Pick<Plan, 'spec' | 'settled'>
+type Leaf = readonly [path: string, value: unknown]
+
+const MAX_PATHS = 20
+
+/** Lists the values in an object by their paths. A list counts as one value. */
+const leavesOf = (value: unknown, path: string): readonly Leaf[] => {
+  // Helm reads its values as YAML 1.1, in which a plain `no` is false.
+  if (path.endsWith('.valuesContent') && typeof value === 'string')
+    return leavesOf(parse(value, { version: '1.1', logLevel: 'error' }), '')
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, value]]
+  return Object.entries(value).flatMap(([key, inner]) =>
+    leavesOf(inner, path === '' ? key : `${path}.${key}`),
+  )
+}
+
+const valuesOf = (config: Approved, addon: string): ReadonlyMap<string, unknown> =>
+  new Map(
+    desiredManifests(config)
+      .filter((file) => file.addon === addon)
+      .flatMap(({ text }) => parseAllDocuments(text).map((document) => document.toJS() as unknown))
+      .flatMap((object) => {
+        const { kind = '', metadata: _metadata, ...fields } = (object ?? {}) as Record<string, unknown>
+        return leavesOf(fields, String(kind))
+      }),
+  )
+
+const listOf = (paths: readonly string[]): string =>
+  paths.slice(0, MAX_PATHS).join(', ') +
+  (paths.length > MAX_PATHS ? ` and ${String(paths.length - MAX_PATHS)} more` : '')
+
+const findingsOf = (name: string, [before, after]: readonly [Approved, Approved]): readonly Finding[] => {
+  const [old, next] = [valuesOf(before, name), valuesOf(after, name)]
+  const changed = [...new Set([...old.keys(), ...next.keys()])].filter(
+    (path) => JSON.stringify(old.get(path)) !== JSON.stringify(next.get(path)),
+  )
+  const retyped = changed.filter(
+    (path) => old.has(path) && next.has(path) && typeof old.get(path) !== typeof next.get(path),
+  )
+  const others = changed.filter((path) => !retyped.includes(path))
+  return [
+    ...(retyped.length === 0
+      ? []
+      : [finding('asks', createMessage('finding.addon-retyped', { name, paths: listOf(retyped) }))]),
+    ...(others.length === 0
+      ? []
+      : [finding('note', createMessage('finding.addon-values', { name, paths: listOf(others) }))]),
+  ]
+}
+
+/**
+ * Names the values of add-ons that change only because this release renders them differently. The diff of the
+ * spec doesn't show those.
+ */
+export const findRenderingChanges = (plan: Approved, approved: Approved | undefined): readonly Finding[] =>
+  (approved?.spec.addons ?? []).flatMap((addon) => {
+    const [{ name }, next] = [addon, plan.settled.charts?.[addon.name]]
+    if (approved === undefined || addon.manifest !== undefined || next === undefined) return []
+    const { revision, isLegacy } = resolvedChartOf(approved.settled, addon)
+    if (revision === next.revision && isLegacy === next.isLegacy) return []
+    const charts = { ...plan.settled.charts, [name]: { ...next, revision, ...(isLegacy && { isLegacy }) } }
+    return findingsOf(name, [{ spec: plan.spec, settled: { ...plan.settled, charts } }, plan])
+  })

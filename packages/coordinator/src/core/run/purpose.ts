@@ -1,0 +1,40 @@
+import { formatMessage, type RequestKind, type Run } from '@drover/protocol'
+
+/** What a run is for: the request that it serves, or else the spec. */
+export type RunKind = 'spec' | RequestKind
+
+/** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
+export const POLICY_TASKS = ['repair', 'catch-up', 'os-updates', 'renew-certificates'] as const
+export type PolicyTask = (typeof POLICY_TASKS)[number]
+
+/** Who started a run: a person or script, a policy of the spec, or the rollout with this ID. */
+export type RunOrigin = 'user' | PolicyTask | `rollout/${string}`
+
+/**
+ * A drain, uncordon or reboot skips the spec's rules. Every other run also applies whatever the spec still
+ * needs.
+ */
+export const appliesSpec = (kind: RunKind): boolean =>
+  kind !== 'drain' && kind !== 'uncordon' && kind !== 'reboot'
+
+/**
+ * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. OS updates
+ * add nothing to a spec that is, so cancelling them holds nothing back.
+ */
+export const becomesSpecRun = (kind: RunKind, current: Pick<Run, 'state'> | undefined): boolean =>
+  kind === 'os-update' ? current !== undefined && current.state.kind !== 'done' : appliesSpec(kind)
+
+/** Returns why only a person may apply the rest of what a cluster's spec run has left undone, or null. */
+export const specHoldOf = (run: (Run & { readonly cluster: string }) | undefined): string | null => {
+  if (run === undefined) return null
+  const { id, state, cluster } = run
+  const remedy = `review it with drover apply ${cluster}`
+  if (state.kind === 'cancelled') return `that would continue run ${id}, which was cancelled: ${remedy}`
+  if (state.kind === 'superseded')
+    return `that would continue run ${id}, which run ${state.by} replaced: ${remedy}`
+  if (state.kind === 'paused' || state.kind === 'asking')
+    return `run ${id} has stopped: ${formatMessage(state.said)}`
+  return state.kind === 'failed' && state.said.code === 'order.failed'
+    ? `that would repeat the change of run ${id}, with which k3s didn't come up`
+    : null
+}
