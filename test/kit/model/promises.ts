@@ -1,0 +1,117 @@
+import {
+  readClusterSecrets,
+  clusterSecretId,
+} from '../../../packages/coordinator/src/store/cluster-secrets.ts'
+import { readRecipients } from '../../../packages/coordinator/src/store/recovery-keys.ts'
+import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
+import { CLUSTERS, type ClusterName, FIRST_CHANGE, type ModelSite } from './site.ts'
+import type { Order } from '@drover/protocol'
+import type { ScriptedHost } from '../coordinator/scripted-host.ts'
+
+/** What people have decided. It is kept apart from the coordinator, so no restore changes it. */
+export type Decisions = {
+  /** By `CLUSTER CHANGE`: the secret's value when that change was planned, or null if it has no secret. */
+  readonly approved: Map<string, string | null>
+  /** The changes, as `CLUSTER CHANGE`, that a person has cancelled or paused. */
+  readonly stopped: Set<string>
+  readonly removedKeys: Set<string>
+  readonly removedSecrets: Set<string>
+}
+
+export const noDecisions = (): Decisions => ({
+  approved: new Map(CLUSTERS.map((cluster) => [`${cluster} ${String(FIRST_CHANGE)}`, null])),
+  stopped: new Set(),
+  removedKeys: new Set(),
+  removedSecrets: new Set(),
+})
+
+/** Returns the change that a spec, an order or a host's settings have, as `CLUSTER CHANGE`. */
+export const changeIn = (cluster: string, value: unknown): string =>
+  `${cluster} ${/max-pods=(\d+)/.exec(JSON.stringify(value ?? null))?.[1] ?? 'none'}`
+
+const storedValuesOf = async (
+  { coordinator: { context } }: ModelSite,
+  cluster: string,
+): Promise<ReadonlyMap<number, string>> => {
+  const values = new Map<number, string>()
+  for (const secret of await readClusterSecrets(context.db, cluster))
+    values.set(
+      secret.revision,
+      Buffer.from(await readSecret(context.db, clusterSecretId(secret), context.keys.kek)).toString(),
+    )
+  return values
+}
+
+const checkOrder = async (
+  site: ModelSite,
+  { approved, stopped }: Decisions,
+  [host, order]: [ScriptedHost, Order],
+): Promise<string | null> => {
+  const change = changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
+  if (stopped.has(change)) return `${host.name} got ${order.kind} for the stopped change ${change}`
+  if (!approved.has(change)) return `${host.name} got ${order.kind} for the unapproved change ${change}`
+  const revision = /"key":(\d+)/.exec(JSON.stringify(order.params))?.[1]
+  const value = (await storedValuesOf(site, order.cluster)).get(Number(revision))
+  return value === undefined || value === approved.get(change)
+    ? null
+    : `${host.name} got the unapproved secret ${value}`
+}
+
+/** Checks the orders that configure or start k3s, and that aren't in `checked` yet. */
+const checkOrders = async (
+  site: ModelSite,
+  decisions: Decisions,
+  checked: Set<string>,
+): Promise<string | null> => {
+  for (const host of site.hosts)
+    for (const order of host.ledger.filter(
+      ({ id, kind }) => ['k3s.config', 'k3s.start'].includes(kind) && !checked.has(id),
+    )) {
+      checked.add(order.id)
+      const broken = await checkOrder(site, decisions, [host, order])
+      if (broken !== null) return broken
+    }
+  return null
+}
+
+const checkRemovals = async (
+  site: ModelSite,
+  { removedKeys, removedSecrets }: Decisions,
+): Promise<string | null> => {
+  if ((await readRecipients(site.coordinator.context.db)).some((key) => removedKeys.has(key)))
+    return 'a removed recovery key is back'
+  for (const cluster of removedSecrets.size === 0 ? [] : CLUSTERS) {
+    // A restored spec that uses the secret keeps it.
+    if (site.state.clusters.get(cluster)?.settled.secrets !== undefined) continue
+    const back = [...(await storedValuesOf(site, cluster)).values()].find((value) =>
+      removedSecrets.has(value),
+    )
+    if (back !== undefined) return `the deleted secret ${back} is back`
+  }
+  return null
+}
+
+/** A canary that counts as changed must run its change, or the next wave gets an untested one. */
+const checkCanaries = (site: ModelSite, passed: Set<string>): string | null => {
+  for (const { id, kind, items } of site.state.rollouts.values())
+    for (const { name, state } of kind === 'apply' ? items : []) {
+      if (!['verifying', 'watching'].includes(state) || passed.has(`${id} ${name}`)) continue
+      passed.add(`${id} ${name}`)
+      const wanted = changeIn(name, site.state.clusters.get(name)?.spec)
+      const behind = site
+        .membersOf(name as ClusterName)
+        .find(({ facts }) => changeIn(name, facts.config) !== wanted || facts.k3s?.current === false)
+      if (behind !== undefined)
+        return `a rollout counts ${name} as changed, but ${behind.name} lacks the change`
+    }
+  return null
+}
+
+/** Returns a function that describes the first broken promise since its last call, or returns null. */
+export const createPromiseCheck = (site: ModelSite, decisions: Decisions): (() => Promise<string | null>) => {
+  const passed = new Set<string>()
+  return async () =>
+    (await checkOrders(site, decisions, passed)) ??
+    (await checkRemovals(site, decisions)) ??
+    checkCanaries(site, passed)
+}
