@@ -29,13 +29,17 @@ const reportDone = ({ outbox }: ScriptedHost, { id, attempt }: Order): void =>
   void outbox.set(id, { order: id, attempt, state: 'done', result: {}, recovered: false, elapsedMs: 5 })
 
 /** `log` lists the steps that succeeded. A host in `stuck` doesn't return from a reboot until it is removed. */
-type World = {
+export type World = {
   readonly log: string[]
   readonly stuck: Set<string>
   readonly boots: Map<ScriptedHost, number>
 }
 
-const connect = async ({ coordinator }: SiteFixture, { boots }: World, host: ScriptedHost): Promise<void> => {
+type Hosts = Pick<SiteFixture, 'coordinator'> & {
+  readonly site: { readonly hosts: readonly ScriptedHost[]; readonly nodes: ScriptedNodes }
+}
+
+const connect = async ({ coordinator }: Hosts, { boots }: World, host: ScriptedHost): Promise<void> => {
   const boot = boots.get(host)
   const session = coordinator.hub.connect(
     host.id,
@@ -45,11 +49,7 @@ const connect = async ({ coordinator }: SiteFixture, { boots }: World, host: Scr
   await coordinator.context.withLock(() => Promise.resolve())
 }
 
-const execute = async (
-  fixture: SiteFixture,
-  world: World,
-  [host, order]: [ScriptedHost, Order],
-): Promise<void> => {
+const execute = async (fixture: Hosts, world: World, [host, order]: [ScriptedHost, Order]): Promise<void> => {
   const { node = host.name, always = false } = order.params as { node?: string; always?: boolean }
   if (host.script(order) !== null) return executeScriptedOrder(host, order, fixture.site.nodes)
   host.ledger.push(order)
@@ -62,9 +62,9 @@ const execute = async (
   await disconnectHost(fixture.coordinator, host)
 }
 
-const tick = async (fixture: SiteFixture, world: World, seconds: number): Promise<void> => {
+/** Lets hosts run their orders and report. One that is rebooting connects again. */
+export const runMaintainedHosts = async (fixture: Hosts, world: World): Promise<void> => {
   const { coordinator, site } = fixture
-  coordinator.clock.advance(seconds * 1000)
   for (const host of site.hosts) {
     if (coordinator.hub.session(host.id) === undefined && !world.stuck.has(host.name))
       await connect(fixture, world, host)
@@ -73,7 +73,12 @@ const tick = async (fixture: SiteFixture, world: World, seconds: number): Promis
         await execute(fixture, world, [host, order])
     await processOrders(coordinator, host, site.nodes)
   }
-  await coordinator.plan()
+}
+
+const tick = async (fixture: SiteFixture, world: World, seconds: number): Promise<void> => {
+  fixture.coordinator.clock.advance(seconds * 1000)
+  await runMaintainedHosts(fixture, world)
+  await fixture.coordinator.plan()
 }
 
 /** Lets a site's scripted hosts cordon Nodes and reboot. Call it once for each test. */

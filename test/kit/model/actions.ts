@@ -147,8 +147,11 @@ const loseHost = async ({ site }: Turn): Promise<void> => {
 }
 
 const pass = async ({ site }: Turn): Promise<void> => {
+  await site.settle()
+  // Longer than a repair and a rollout wait.
   for (const ms of [1000, 960_000, 20_000]) await site.tick(ms)
   await site.settle()
+  await site.tick()
 }
 
 const restore = async ({ site, memory }: Turn): Promise<void> => {
@@ -185,6 +188,7 @@ export const ACTIONS = {
   'lose-host': loseHost,
   repair: all(loseHost, pass),
   rollout: rollOut,
+  canary: all(rollOut, ({ site }) => site.settle()),
   'cancel-rollout': controlRollout('cancel'),
   'pause-rollout': controlRollout('pause'),
   'resume-rollout': controlRollout('resume'),

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { findBrokenPromise, runSequence, type Step } from './sequences.ts'
 import { ModelSite } from './site.ts'
+import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 
 describe('where features meet', () => {
   let template: ModelSite
@@ -15,10 +16,7 @@ describe('where features meet', () => {
       ['apply edge', 'pause edge', 'drain edge', 'renewal edge'],
     ],
     ["a drain that replaces a canary's run", ['rollout edge', 'pause edge', 'drain edge']],
-    [
-      'a restore',
-      ['rollout edge', 'backup edge', 'cancel-rollout edge', 'restore edge', 'retry edge', 'wait edge'],
-    ],
+    ['a restore', ['canary edge', 'backup edge', 'cancel-rollout edge', 'restore edge']],
   ])("%s doesn't apply a change that a person has stopped", async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })
@@ -35,6 +33,36 @@ describe('where features meet', () => {
     ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
+  })
+
+  it('the actions take effect, so that the promises are put to the test', async () => {
+    const steps: Step[] = [
+      'rollout edge',
+      'wait edge',
+      'drain edge',
+      'reboot home',
+      'renewal edge',
+      'repair home',
+    ]
+    let runs: readonly string[] = []
+    const broken = await runSequence(template, steps, async ({ coordinator }) => {
+      const all = await readRuns(coordinator.context.db)
+      runs = all.map(
+        ({ cluster, kind, origin, state }) =>
+          `${cluster} ${kind} ${origin.replace(/\/.*/, '')} ${state.kind}`,
+      )
+    })
+    expect([broken, runs.toReversed().slice(2)]).toEqual([
+      null,
+      [
+        'edge spec rollout done',
+        'home spec rollout done',
+        'edge drain user done',
+        'home reboot user done',
+        'edge rotate renew-certificates done',
+        'home spec repair done',
+      ],
+    ])
   })
 
   it('random sequences break no promise', { timeout: 300_000 }, async () => {

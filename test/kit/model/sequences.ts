@@ -11,7 +11,7 @@ export type Step = `${ActionName} ${ClusterName}`
  */
 const PHASES: readonly (readonly ActionName[])[] = [
   ['set-secret', 'backup', 'lose-host', 'plan'],
-  ['apply', 'apply', 'rollout', 'rollout', 'plan', 'approve'],
+  ['apply', 'apply', 'rollout', 'canary', 'canary', 'approve'],
   ['tick', 'backup', 'backup', 'wait', 'delete-secret', 'replace-key'],
   ['cancel', 'cancel', 'pause', 'pause', 'cancel-rollout', 'cancel-rollout', 'pause-rollout', 'set-secret'],
   ['drain', 'drain', 'uncordon', 'reboot', 'restore', 'restore', 'takeover'],
@@ -31,7 +31,11 @@ export const drawSequence = (seed: number): readonly Step[] => {
 }
 
 /** Runs steps on a copy of the template, and returns the first broken promise, or null. */
-export const runSequence = async (template: ModelSite, steps: readonly Step[]): Promise<string | null> => {
+export const runSequence = async (
+  template: ModelSite,
+  steps: readonly Step[],
+  inspect?: (site: ModelSite) => Promise<void>,
+): Promise<string | null> => {
   const [site, decisions, memory] = [await template.copy(), noDecisions(), emptyMemory()]
   const check = createPromiseCheck(site, decisions)
   const tick = site.tick.bind(site)
@@ -47,6 +51,7 @@ export const runSequence = async (template: ModelSite, steps: readonly Step[]): 
       broken ??= await check()
       if (broken !== null) break
     }
+    await inspect?.(site)
     return broken
   } finally {
     await site.coordinator.remove()

@@ -13,10 +13,10 @@ import {
   connectHost,
   enrolHost,
   makeScriptedHost,
-  processOrders,
   type ScriptedHost,
   type ScriptedNodes,
 } from '../coordinator/scripted-host.ts'
+import { runMaintainedHosts, type World } from '../coordinator/maintenance-site.ts'
 
 /** `edge` has one server, and is the canary of rollouts. `home` has three, and a spare. */
 export const CLUSTERS = ['edge', 'home'] as const
@@ -48,6 +48,7 @@ export class ModelSite {
   readonly hosts: readonly ScriptedHost[]
   readonly nodes: Record<ClusterName, ScriptedNodes>
   readonly lost = new Set<ScriptedHost>()
+  readonly #world: World = { log: [], stuck: new Set(), boots: new Map() }
 
   private constructor(
     coordinator: TestCoordinator,
@@ -98,6 +99,8 @@ export class ModelSite {
     )
     site.token = this.token
     await site.connect()
+    // Rollouts wait while hosts may still be reconnecting.
+    await site.tick(200_000)
     return site
   }
 
@@ -144,8 +147,11 @@ export class ModelSite {
 
   /** Lets the hosts run what they were sent, and report. */
   async report(): Promise<void> {
-    for (const host of this.hosts)
-      await processOrders(this.coordinator, host, this.nodes[this.clusterOf(host)])
+    for (const cluster of CLUSTERS) {
+      const hosts = this.hosts.filter((host) => this.clusterOf(host) === cluster && !this.lost.has(host))
+      const site = { hosts, nodes: this.nodes[cluster] }
+      await runMaintainedHosts({ coordinator: this.coordinator, site }, this.#world)
+    }
   }
 
   /** Lets time pass, and runs the policies, the rollouts, the reconciler and the hosts once each. */
@@ -153,6 +159,9 @@ export class ModelSite {
     const { context, clock, plan } = this.coordinator
     clock.advance(ms)
     if (ms > 1000) await this.report()
+    // A spare counts only with a recent inventory, which it sends as it connects.
+    for (const host of ms > 60_000 ? this.hosts : [])
+      if (host.facts.claim === null && !this.lost.has(host)) await connectHost(this.coordinator, host)
     for (const task of AUTO_APPROVING_TASKS) await runTask(context, task)
     if (!isDbRestoreUnconfirmed(context.state)) await advanceRollouts(context, new AbortController().signal)
     await plan()
