@@ -51,6 +51,14 @@ describe('what an approval covers', () => {
     expect(await approve(planned, operator)).toBe(status)
   })
 
+  it('the plan that releases a cluster names the personal kubeconfigs that stay valid', async () => {
+    const { state, wallTime } = fleet.coordinator.context
+    const record = { id: 'kc-1', user: 'anna', token: 't', revokedAt: null, expiresAt: wallTime() + 1e7 }
+    state.kubeconfigs.set(state.clusters.get('edge-1')?.uid ?? '', [record as never])
+    const { out } = await fleet.cli(['release', 'cluster', 'edge-1', '--yes'])
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(/kubeconfigs of anna.*kubectl delete clusterrolebindings/)
+  })
+
   it("a drain that replaces the canary's run stops the rollout, and resuming plans the change again", async () => {
     fleet.writeSpecs(A_CHANGE)
     const id = rolloutIdIn(await fleet.apply('--wave-wait', '0'))
