@@ -270,7 +270,8 @@ change_host() {
   sync_path /etc
   OBSTACLE=$(obstacle_to_start)
   if [ -z "$OBSTACLE" ]; then
-    if [ "$RESTART" = yes ]; then systemctl restart "$SERVICE"; else systemctl start "$SERVICE"; fi
+    # A coordinator that exits at once can fail this command. await_coordinator reports that, with the way back.
+    if [ "$RESTART" = yes ]; then systemctl restart "$SERVICE" || true; else systemctl start "$SERVICE" || true; fi
   fi
   rm -f "$RESTART_MARK"
 }
