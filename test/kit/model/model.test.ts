@@ -35,6 +35,19 @@ describe('where features meet', () => {
     expect(await runSequence(template, steps)).toBeNull()
   })
 
+  it('a restored rollout stops at a canary whose change was replaced after the backup', async () => {
+    const before: Step[] = ['canary edge', 'backup edge', 'apply edge', 'wait edge']
+    const after: Step[] = ['restore edge', 'resume-rollout edge', 'wait edge', 'wait edge']
+    let states: unknown
+    const broken = await runSequence(template, [...before, ...after], async ({ state }) => {
+      states = [...state.rollouts.values()].map(({ state, items }) => [
+        state,
+        ...items.map((item) => `${item.name} ${item.state}`),
+      ])
+    })
+    expect([broken, states]).toEqual([null, [['stopped', 'edge failed', 'home pending']]])
+  })
+
   it('the actions take effect, so that the promises are put to the test', async () => {
     const steps: Step[] = [
       'rollout edge',

@@ -91,27 +91,31 @@ const checkRemovals = async (
   return null
 }
 
-/** A canary that counts as changed must run its change, or the next wave gets an untested one. */
-const checkCanaries = (site: ModelSite, passed: Set<string>): string | null => {
+/**
+ * A canary that counts as changed must have run its change, or the next wave gets an untested one. `seen`
+ * collects what each host has run, because a later change may have replaced it that a restored database
+ * doesn't know of.
+ */
+const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
+  for (const { name, facts } of site.hosts)
+    if (facts.k3s?.current !== false) seen.add(changeIn(name, facts.config))
   for (const { id, kind, items } of site.state.rollouts.values())
     for (const { name, state } of kind === 'apply' ? items : []) {
-      if (!['verifying', 'watching'].includes(state) || passed.has(`${id} ${name}`)) continue
-      passed.add(`${id} ${name}`)
-      const wanted = changeIn(name, site.state.clusters.get(name)?.spec)
-      const behind = site
-        .membersOf(name as ClusterName)
-        .find(({ facts }) => changeIn(name, facts.config) !== wanted || facts.k3s?.current === false)
+      if (!['verifying', 'watching'].includes(state) || seen.has(`${id} ${name}`)) continue
+      seen.add(`${id} ${name}`)
+      const spec = site.state.clusters.get(name)?.spec
+      const behind = site.membersOf(name as ClusterName).find((host) => !seen.has(changeIn(host.name, spec)))
       if (behind !== undefined)
-        return `a rollout counts ${name} as changed, but ${behind.name} lacks the change`
+        return `a rollout counts ${name} as changed, but ${behind.name} never ran the change`
     }
   return null
 }
 
 /** Returns a function that describes the first broken promise since its last call, or returns null. */
 export const createPromiseCheck = (site: ModelSite, decisions: Decisions): (() => Promise<string | null>) => {
-  const passed = new Set<string>()
+  const [checked, seen] = [new Set<string>(), new Set<string>()]
   return async () =>
-    (await checkOrders(site, decisions, passed)) ??
+    (await checkOrders(site, decisions, checked)) ??
     (await checkRemovals(site, decisions)) ??
-    checkCanaries(site, passed)
+    checkCanaries(site, seen)
 }
