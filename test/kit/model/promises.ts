@@ -97,8 +97,8 @@ const checkRemovals = async (
  * doesn't know of.
  */
 const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
-  for (const { name, facts } of site.hosts)
-    if (facts.k3s?.current !== false) seen.add(changeIn(name, facts.config))
+  for (const { name, facts } of site.hosts.filter((host) => host.facts.k3s?.current !== false))
+    seen.add(changeIn(name, facts.config))
   for (const { id, kind, items } of site.state.rollouts.values())
     for (const { name, state } of kind === 'apply' ? items : []) {
       if (!['verifying', 'watching'].includes(state) || seen.has(`${id} ${name}`)) continue
