@@ -5,7 +5,7 @@ import { findArtifacts } from '../releases/find-artifacts.ts'
 import { type FleetState, isCloned, isHostOnline, memberHostsOf } from '../state/fleet-state.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { isFullByReport } from '../etcd/read-cluster.ts'
+import { isFullByReport } from '../state/etcd-reports.ts'
 
 export const isClusterChanging = ({ runs }: FleetState, cluster: string): boolean => {
   const run = runs.get(cluster)

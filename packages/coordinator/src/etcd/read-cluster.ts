@@ -57,12 +57,6 @@ const serverOf = (host: HostRow, isFresh: boolean): EtcdServer => {
   }
 }
 
-/** With an alarm of a member that no longer exists, the reason of k3s's exits may be the only sign. */
-export const isFullByReport = ({ etcd, etcdFull, health }: ReportedFacts): boolean =>
-  etcd === null
-    ? etcdFull !== null || (health?.k3s?.evidence ?? '').includes('database space exceeded')
-    : etcd.space?.full === true || etcdFull !== null
-
 /** A run that was stopped may have left a step running. */
 const isChanging = (state: FleetState, { name }: ClusterRow, now: Time): boolean => {
   const run = state.runs.get(name)

@@ -5,10 +5,9 @@ import { isDisruptive } from '../core/planner/actions/action.ts'
 import { orderDeadline } from '../core/run/order-deadline.ts'
 import type { Changes } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
-import { IS_BACKUP_SETTING, readSetting } from '../store/settings.ts'
+import { IS_BACKUP_SETTING } from '../store/settings.ts'
 import { summarizeHost } from '../state/host-summary.ts'
 import { DB_RESTORE_SETTING_KEY, type DatabaseRestoreRecord } from '../state/recovery.ts'
-import { loadTakeoverState } from '../takeover/load.ts'
 import type { KindsWithPolicy } from '../store/restore-policies.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
@@ -97,18 +96,4 @@ export const pauseAfterDatabaseRestore = async (
     host === null ? {} : { host },
     'the database is an older copy: open runs and rollouts are paused, and repair, catch-up, certificate renewal and pruning are off; see `drover recovery`',
   )
-}
-
-/**
- * Loads the records of the last database restore and takeover at startup, before any host connects. If the
- * database file is marked as a backup, pauses open runs and automatic changes.
- */
-export const loadDatabaseRestoreState = async (context: HoldContext): Promise<void> => {
-  context.state.recovery.restore = await readSetting<DatabaseRestoreRecord>(
-    context.db,
-    DB_RESTORE_SETTING_KEY,
-  )
-  await loadTakeoverState(context)
-  if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
-    await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })
 }

@@ -13,7 +13,6 @@ import { makeAction } from '../core/planner/actions/action.ts'
 import { filterRequestedSnapshots } from '../backups/provenance.ts'
 import { prunableBackups, PRUNE_BACKUPS_TASK, backupRetentionOf } from '../backups/prune-backups.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import type { OrderRow } from '../store/orders.ts'
 import { wakeTask } from '../state/tasks.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from '../state/reported-snapshots.ts'
 import type { FleetState } from '../state/fleet-state.ts'
@@ -86,20 +85,6 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
   const failed = (state.backupAttempts.get(keyOf(next))?.failed ?? 0) + 1
   state.backupAttempts.set(keyOf(next), { failed, at: context.now() })
   await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'snapshots' })
-}
-
-const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
-
-/** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
-export const recordUploadResult = ({ backupRefusals, backupErrors }: FleetState, order: OrderRow): void => {
-  const { cluster, host, state, endedAt } = order
-  if (state.kind === 'refused' || state.kind === 'failed') backupErrors.set(cluster, state.message)
-  else backupErrors.delete(cluster)
-  const isForbidden =
-    (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
-  if (!isForbidden) return void backupRefusals.delete(host)
-  const failed = (backupRefusals.get(host)?.failed ?? 0) + 1
-  backupRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
 }
 
 /** Drops the attempt counters of snapshots that are now backed up or no longer available. */

@@ -14,7 +14,7 @@ import { transitionRun } from '../core/run/run.ts'
 import { adoptedNamedSecrets } from '../orders/secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from '../orders/secrets/adopted-tokens.ts'
 import { type ClosedRequest, closeRequest } from '../store/requests.ts'
-import { recordUploadResult } from '../reconciler/reconcile-backups.ts'
+import type { FleetState } from '../state/fleet-state.ts'
 import { storeReportedTokens } from '../orders/secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../system/string-field.ts'
 import { readOwningCluster } from '../store/cluster-identities.ts'
@@ -147,4 +147,18 @@ const orderResultMessage = (context: Deps, order: OrderRow): Message => {
   if (state.kind === 'refused') return createMessage('order.refused', { kind, host, message: state.message })
   context.log.warn({ order: order.id }, formatMessage(createMessage('run.superseded')))
   return createMessage('run.superseded')
+}
+
+const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
+
+/** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
+const recordUploadResult = ({ backupRefusals, backupErrors }: FleetState, order: OrderRow): void => {
+  const { cluster, host, state, endedAt } = order
+  if (state.kind === 'refused' || state.kind === 'failed') backupErrors.set(cluster, state.message)
+  else backupErrors.delete(cluster)
+  const isForbidden =
+    (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
+  if (!isForbidden) return void backupRefusals.delete(host)
+  const failed = (backupRefusals.get(host)?.failed ?? 0) + 1
+  backupRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
 }

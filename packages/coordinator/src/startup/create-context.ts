@@ -18,7 +18,7 @@ import type { Log } from '../system/log.ts'
 import { createReconcileLoop, type ReconcileLoop } from '../reconciler/reconcile-loop.ts'
 import { channelServerUrlOf, createReleaseChannels } from '../releases/release-channels.ts'
 import { createReleaseChecksums } from '../releases/release-checksums.ts'
-import { loadDatabaseRestoreState } from '../operations/database-restore-hold.ts'
+import { loadRecoveryState } from '../takeover/load.ts'
 import { createSpecThread } from '../specs/spec-thread.ts'
 import { type LockOptions, openDatabase } from './open-database.ts'
 import type { Publisher } from '../shared-files/publisher.ts'
@@ -112,7 +112,7 @@ const loadContext = async (
   const state = await loadFleetState(db, now(), backups)
   await loadCoordinatorBackups({ state, dataDir, keys, log })
   const events = createEventBus()
-  await loadDatabaseRestoreState({ db, state, removals, now, log, ...events })
+  await loadRecoveryState({ db, state, removals, now, log, ...events })
   if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
   const hubRef: { hub: Hub | null } = { hub: null }
   // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.

@@ -1,17 +1,20 @@
 import { quorumOf } from '@drover/protocol'
 import { isLaterTerm } from '@drover/protocol/wire'
 import type { CommitDeps, Context } from '../context/context.ts'
+import { pauseAfterDatabaseRestore } from '../operations/database-restore-hold.ts'
 import {
+  type DatabaseRestoreRecord,
+  DB_RESTORE_SETTING_KEY,
   type SupersededRecord,
   TAKEOVER_SETTING_KEYS as KEYS,
   type TakeoverRecord,
 } from '../state/recovery.ts'
-import { readSetting } from '../store/settings.ts'
+import { IS_BACKUP_SETTING, readSetting } from '../store/settings.ts'
 import { saveTakeoverRecord, serversOf } from './await-servers.ts'
 import { logSuperseded } from './supersede.ts'
 
 /** Loads the records of takeovers at startup, after the epoch was raised. */
-export const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
+const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
   const { db, state } = context
   const [epoch, superseded, takeover] = [
     (await readSetting<number>(db, 'epoch')) ?? 0,
@@ -32,4 +35,18 @@ export const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log
       return [cluster.name, { servers, needed: quorumOf(servers.length) }] as const
     })
   await saveTakeoverRecord(context, { ...takeover, awaited: Object.fromEntries(awaited) })
+}
+
+/**
+ * Loads the records of the last database restore and takeover at startup, before any host connects. If the
+ * database file is marked as a backup, pauses open runs and automatic changes.
+ */
+export const loadRecoveryState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
+  context.state.recovery.restore = await readSetting<DatabaseRestoreRecord>(
+    context.db,
+    DB_RESTORE_SETTING_KEY,
+  )
+  await loadTakeoverState(context)
+  if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
+    await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })
 }
